@@ -8,6 +8,7 @@ from functools import cache, partial
 from typing import Any
 
 from playground import values
+from playground.catalog.changes import runs_change
 from playground.core import Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
@@ -32,6 +33,11 @@ LISTED_FORGERY_WEIGHT = 3
 """About how many draws go to the forgeries that the protocol lists, for each that goes to those
 derived from its messages. The listed ones are more targeted."""
 
+RESTART_RATES = {True: (0.1, 0.3, 0.6), None: (0, 0, 0.3), False: (0,)}
+"""By `Scope.restarts`: how often a node that runs a change restarts after an event. Each run draws
+one rate. A mistake in recovery shows only just after particular events, which random crashes miss.
+"""
+
 
 @dataclass(frozen=True, kw_only=True)
 class Scope:
@@ -41,6 +47,7 @@ class Scope:
     vary        also repeat and vary the inputs
     properties  names; by default all that the model promises
     reboots     see `Plan`
+    restarts    whether a change needs restarts of its nodes; None if that is not known
     """
 
     asks: tuple[Ask, ...] | None = None
@@ -48,6 +55,7 @@ class Scope:
     properties: tuple[str, ...] = ()
     seed: int = 0
     reboots: bool = True
+    restarts: bool | None = None
 
 
 def make_plan(session: Session, scope: Scope) -> Plan:
@@ -58,18 +66,23 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     properties += tuple(map(_stability_property, lasting_goals))
     declared = vars(session.protocol.module).values()
     projections = tuple(each for each in declared if isinstance(each, Projection))
+    omen = _find_omen(session)
     inputs = _plan_inputs(session, scope)
     traitors = _list_traitors(session)
     is_synchronous = "synchrony" in world.rules.model.provides
+    changed = [pid for pid, node in world.nodes.items() if runs_change([node])]
     plan = Plan(
-        start=_prepare_start(world, properties, projections),
+        start=_prepare_start(world, properties, [*projections, omen] if omen else projections),
         properties=properties,
         inputs=inputs,
         perfect_detector=needs_perfect_detector(session.properties) or is_synchronous,
         traitors=traitors,
         forgeries=cache(partial(_list_forgeries, session)),
         projections=projections,
+        omen=omen,
         reboots=scope.reboots,
+        restarted=frozenset(changed if world.rules.model.recovery else ()),
+        restart_rates=RESTART_RATES[scope.restarts],
         past_requests=session.state.list_asks(),
     )
     plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
@@ -84,7 +97,17 @@ def make_path_plan(session: Session, scope: Scope, never: Property, may_recover:
         model = replace(world.rules.model, recovery=False)
         world = values.replace(world, rules=values.replace(world.rules, model=model))
     start = _prepare_start(world, (never,), plan.projections)
+    plan = replace(plan, omen=None, restarted=frozenset())  # these aim at the promises of a change
     return replace(plan, start=start, properties=(never,), workload_goals=frozenset())
+
+
+def _find_omen(session: Session) -> Projection | None:
+    """Return a view that says whether a change breaks a promise that others have replaced."""
+    replaced = [p for p in session.properties if p.instead and p.kind == "always"]
+    if not (session.changes and replaced):
+        return None
+    sees = tuple(each for p in replaced for each in p.sees)
+    return Projection("omen", lambda system: not all(p(system) for p in replaced), sees)
 
 
 def _plan_inputs(session: Session, scope: Scope) -> Inputs:

@@ -16,11 +16,7 @@ from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
-from playground.search.change_verdict import (
-    describe_clean_change,
-    describe_open_safety,
-    select_unrun,
-)
+from playground.search.change_verdict import describe_open_safety
 from playground.search.failing_run import FailingRun
 from playground.search.folding import Counterexample, ScriptLine
 from playground.search.lemmas import describe_lemma, is_only_lemma
@@ -60,9 +56,8 @@ def _describe_runs(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
     if result.verdict != "bounded":
         yield Sentence(result.headline(), "bad" if result.complaints else "warn")
         return
-    lines = result.reached.unrun if result.reached else ()
-    if session.changes and (unrun := select_unrun(session, lines)):
-        yield from describe_clean_change(session, unrun)
+    if result.change and not result.change.is_exercised:
+        yield from result.change.describe()
     else:
         yield Sentence(f"{result.headline()} Random runs do not prove that there is none.", "warn")
     if session.changes:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from os import PathLike
 from typing import TYPE_CHECKING, Any, NamedTuple
 from warnings import warn
@@ -15,6 +16,7 @@ from playground.fuzz.goal_notes import GoalNote, describe_notes, describe_skippe
 from playground.model_checker.result import NO_PROPERTIES_WARNING
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
+from playground.search.change_verdict import ChangeCheck
 from playground.search.folding import Counterexample
 from playground.search.lemmas import is_only_lemma
 from playground.search.regression.nearby import Claim
@@ -123,6 +125,13 @@ class FuzzResult:
         )
         return "inconclusive" if always_gave_up or self.is_timed_run_undecided else "bounded"
 
+    @cached_property
+    def change(self) -> ChangeCheck | None:
+        """What the runs say about the session's changes, if they have found no violation."""
+        if not (self.session.changes and self.verdict == "bounded"):
+            return None
+        return ChangeCheck.of_random_runs(self.session, self.reached.unrun if self.reached else ())
+
     def headline(self) -> str:
         if self.violation:
             return self.violation.headline()
@@ -132,6 +141,8 @@ class FuzzResult:
         """Return the verdict on runs that gave no counterexample."""
         if self.complaints:
             return Verdict("violated", ("Availability",))
+        if self.change and not self.change.is_exercised:
+            return self.change.verdict
         if self.verdict == "bounded":
             scope = "before the interrupt" if self.stopped == "interrupt" else ""
             return Verdict("not found", scope=scope)
@@ -142,13 +153,15 @@ class FuzzResult:
 
     def check(self) -> FuzzResult:
         """Raise AssertionError with the counterexample, or with why the runs are no pass. Warn if
-        the protocol has no properties.
+        the protocol has no properties, or the runs have left out lines of a change.
         """
         __tracebackhide__ = True  # pytest shows the line that called it
         if self.verdict != "bounded":
             raise AssertionError(str(self))
         if not (self.session.properties or is_program(self.session.protocol.name)):
             warn(NO_PROPERTIES_WARNING, stacklevel=2)
+        if self.change and not self.change.is_exercised:
+            warn(self.headline(), stacklevel=2)
         return self
 
     def __str__(self) -> str:
@@ -229,6 +242,8 @@ class FuzzResult:
             report["cluster_problems"] = list(self.cluster_problems)
         if self.unexamined:
             report["unexamined"] = list(self.unexamined)
+        if self.change:
+            report["change"] = self.change.report()
         if self.complaints:
             report["complaints"] = list(self.complaints)
         if is_program(self.session.protocol.name):

@@ -11,6 +11,7 @@ from types import ModuleType
 from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.changes import runs_change
 from playground.catalog.program_names import is_program
 from playground.core import Ask, World, begin
 from playground.core.client_programs import start_client
@@ -35,7 +36,9 @@ from playground.model_checker.result import NO_PROPERTIES_WARNING, Bounds, Progr
 from playground.model_checker.timekeeping import keep_deadline, read_clock
 from playground.portfolio.check import check_protocol
 from playground.protocol import Map, Nodes, Property
+from playground.search.change_verdict import ChangeCheck
 from playground.search.counterexample import replay_actions
+from playground.search.exercise import Exercise
 from playground.search.options import GIVEN_INPUTS, SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.search.save_run import check_destination, save_counterexample
@@ -152,8 +155,8 @@ def search(
         else:
             protocol.find_mask(setup).warn()
             result = _run_auto(protocol, request) if auto else _search_protocol(protocol, request)
-    if protocol is not None:
-        result = replace(result, warning=_describe_vacuity(protocol, selected, auto))
+    if protocol is not None and (vacuity := _describe_vacuity(protocol, selected, auto)):
+        result = replace(result, warning=vacuity)
     if fast and not auto:  # programs that pass it may read the odds of a missed state
         result = replace(result, odds=0.0)
     used_setup = dict(setup)  # the caller may change its own before saving
@@ -247,7 +250,21 @@ def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
         forging = Session(protocol, request.setup)
         faults = replace(faults, forgeable=select_forgeries(forging))
     verify = _make_verifier(world, checked, liveness, is_selected=request.selected is not None)
-    return _drive(Start(world, faults), verify, request, [protocol.module], forging)
+    result = _drive(Start(world, faults), verify, request, [protocol.module], forging)
+    if result.violation or not runs_change(nodes):
+        return result
+    session = Session(protocol, request.setup)
+    exercise = Exercise(session)
+    exercise.record(result)
+    return _add_doubt(result, ChangeCheck.of_search(session, exercise, result))
+
+
+def _add_doubt(result: Result, change: ChangeCheck | None) -> Result:
+    """Give a result without a violation the verdict on its change, if that is unknown."""
+    if change is None or change.verdict.word != "unknown":
+        return result
+    headline = change.verdict.format_sentence()
+    return replace(result, headline=headline, warning=headline)
 
 
 def _choose_inputs(asks: Inputs, protocol: ProtocolFile, nodes: Nodes, world: World) -> list[Ask]:
@@ -315,7 +332,7 @@ def _run_auto(protocol: ProtocolFile, request: _Request) -> Result:
     if found.result.violation is None:
         if found.is_interrupted:
             raise KeyboardInterrupt
-        return found.result
+        return _add_doubt(found.result, found.change)
     # The session's actions include the choice of traitors, so the run starts at its world.
     violation = replace(found.result.violation, trace=found.actions)
     result = replace(found.result, start=session.world, violation=violation)

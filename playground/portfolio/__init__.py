@@ -9,6 +9,7 @@ rising_bounds  a series of searches with rising bounds, which are listed in `lad
 known_bounds   searches with the bounds of the protocol's other known bugs
 random_runs    the fuzzer's part
 changed_rules  what differs if a change is selected; `change_report` words its verdict
+reaching_bounds  searches with the faults and inputs that reach a change
 lessons        searches for a change from the middle of a related bug's lesson
 turns          how long a method may search, by the `stopwatch` that all share
 outcome        what they have found, as a result, JSON and a file

@@ -16,12 +16,14 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from playground.model_checker.result import Progress, SkippedCheck
-from playground.portfolio.known_bounds import KnownBounds
+from playground.portfolio.known_bounds import HintedSearches, KnownBounds
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.random_runs import RandomRuns, fuzz_everything
+from playground.portfolio.reaching_bounds import ReachingBounds
 from playground.portfolio.rising_bounds import RisingBounds
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
+from playground.search.exercise import Exercise
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.session.session import Session
@@ -33,8 +35,8 @@ FIRST_TURN_STATES = 60_000
 FIRST_TURN_SHARE = 0.04
 """The share of the time after which a first turn ends in any case."""
 
-CHANGE_TURN_SHARE = 0.12
-"""The same for the bounds of known bugs, if a change is selected. Most changes resemble one."""
+CHANGE_TURN_SHARE = 0.08
+"""The same for the bounds that reach a change, and for those of the bugs that it may resemble."""
 
 OVERRUN = 2
 """The factor by which a turn may grow, to let its last search end."""
@@ -48,7 +50,10 @@ FUZZ_UNTIL_PLAIN = 0.65
 FUZZ_UNTIL_CHANGE = 0.95
 """The same for a change, whose deeper violations only the fuzzer finds in a short time."""
 
-Searches = RisingBounds | KnownBounds
+FUZZ_UNTIL_UNEXERCISED = 0.75
+"""The same if a search that would exercise the change is unfinished, which then gets the rest."""
+
+Searches = RisingBounds | HintedSearches
 
 
 def run_auto(
@@ -62,7 +67,7 @@ def run_auto(
     for phase in (portfolio.take_first_turns, portfolio.fuzz, portfolio.take_last_turns):
         if not portfolio.is_decided:
             phase()
-    return portfolio.conclude()
+    return replace(portfolio.conclude(), exercise=portfolio.exercise)
 
 
 class _Portfolio:
@@ -71,6 +76,7 @@ class _Portfolio:
     _main   rising bounds, for the selected properties or else for those of safety
     _known  the bounds of known bugs
     _goals  rising bounds for dead ends, if the goals need a series of their own
+    _reaching  the bounds that reach a change, if one is selected
     """
 
     def __init__(
@@ -84,12 +90,18 @@ class _Portfolio:
         self._options = options
         self._progress = progress
         self._watch = watch
+        self.exercise = Exercise(session) if session.changes else None
         self._main = RisingBounds(session, options, progress, watch)
-        self._known = KnownBounds(session, options, progress, watch)
+        self._main.exercise = self.exercise
+        self._known = KnownBounds(session, options, progress, watch, self.exercise)
+        self._reaching: ReachingBounds | None = None
         self._goals: RisingBounds | None = None
         self._random: RandomRuns | None = None
         # A dead end is often the symptom of a safety violation, so the goals come last.
         self._searches: list[Searches] = [self._main, self._known]
+        if self.exercise:
+            self._reaching = ReachingBounds(session, options, progress, watch, self.exercise)
+            self._searches.insert(0, self._reaching)
         if names := _list_separate_goals(session, options):
             only_goals = replace(options, properties=names, only_owed=True, symmetry="")
             self._goals = RisingBounds(session, only_goals, progress, watch)
@@ -112,16 +124,20 @@ class _Portfolio:
 
     def take_first_turns(self) -> None:
         for each in self._searches:
-            is_favoured = each is self._known and self._session.changes
+            is_favoured = isinstance(each, HintedSearches) and self._session.changes
             length = self._watch.share(CHANGE_TURN_SHARE if is_favoured else FIRST_TURN_SHARE)
             now = self._watch.elapsed
             turn = Turn(
                 last_start=now + length, end=now + OVERRUN * length, states=FIRST_TURN_STATES
             )
             self._give_turn(each, turn)
+            if isinstance(each, ReachingBounds):
+                self._known.favour_crashes(each.needs_restarts)
 
     def fuzz(self) -> None:
-        if self._session.changes:
+        if self._reaching and self._reaching.can_exercise:
+            share = FUZZ_UNTIL_UNEXERCISED
+        elif self._session.changes:
             share = FUZZ_UNTIL_CHANGE
         elif self._owes_plain:
             share = FUZZ_UNTIL_PLAIN
@@ -129,13 +145,16 @@ class _Portfolio:
             share = FUZZ_UNTIL
         end = self._watch.share(share)
         is_small = all(each.is_finished for each in self._searches)
+        restarts = self._reaching.needs_restarts if self._reaching else None
         self._random = fuzz_everything(
-            self._session, self._options, self._progress, self._watch, end, is_small
+            self._session, self._options, self._progress, self._watch, end, is_small, restarts
         )
 
     def take_last_turns(self) -> None:
         if self._owes_plain:
             self._main.run_plain()
+        if self._reaching and self._reaching.can_exercise:
+            self._reaching.finish_exercise()
         unfinished = [each for each in reversed(self._searches) if not each.is_finished]
         for number, each in enumerate(unfinished):
             turns_left = len(unfinished) - number  # they share what the earlier ones have not used
@@ -143,7 +162,8 @@ class _Portfolio:
             self._give_turn(each, Turn(last_start=end, end=end))
 
     def _give_turn(self, searches: Searches, turn: Turn) -> None:
-        if not self.is_decided:
+        # The main series runs in any case, because the outcome is built on its first search.
+        if not self.is_decided or (searches is self._main and not searches.searches):
             searches.run(turn)
 
     def conclude(self) -> PortfolioOutcome:
@@ -156,12 +176,17 @@ class _Portfolio:
         found = self._main.conclude()
         assert found.auto is not None  # the record of the series of searches
         series = found.auto._replace(known=self._known.report())
-        if hinted := self._known.violation:  # the outcome of a search in a known bug's bounds
-            searches = series.searches + self._known.searches
-            series = series._replace(reported=self._known.summarize(hinted), searches=searches)
-            return PortfolioOutcome(replace(hinted, auto=series), self._random)
+        if self._reaching:
+            series = series._replace(reaching=self._reaching.list_largest())
+        hinted = [each for each in self._searches if isinstance(each, HintedSearches)]
+        for each in hinted:
+            if broken := each.violation:  # the outcome of one of its searches
+                searches = series.searches + sum(other.searches for other in hinted)
+                series = series._replace(reported=each.summarize(broken), searches=searches)
+                return PortfolioOutcome(replace(broken, auto=series), self._random)
         # The violations that are no bug, one for each property.
-        excused = self._known.lemmas | {each.property.name: each for each in found.given_up}
+        lemmas = [broken for each in hinted for broken in each.lemmas.values()]
+        excused = {each.property.name: each for each in (*lemmas, *found.given_up)}
         result = replace(found.result, not_promised=tuple(excused.values()))
         found = replace(found, auto=series, result=result)
         if self._goals and self._goals.best and not self._main.violation:

@@ -12,11 +12,7 @@ from playground.catalog.settings import format_settings
 from playground.portfolio.known_bounds import list_related_bugs
 from playground.portfolio.lessons import LessonStart
 from playground.portfolio.outcome import PortfolioOutcome
-from playground.search.change_verdict import (
-    describe_clean_change,
-    describe_open_safety,
-    select_unrun,
-)
+from playground.search.change_verdict import describe_open_safety
 from playground.search.sentences import Sentence, describe_series
 from playground.search.syntax import Syntax
 from playground.session.session import Session
@@ -56,16 +52,17 @@ def _describe_safety(safety: PortfolioOutcome, syntax: Syntax) -> Iterator[Sente
 
 def _describe_clean(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
     session = found.search.session
-    fuzzed = found.random and found.random.result
-    if fuzzed and fuzzed.reached:
-        unrun = fuzzed.reached.unrun
-    else:
-        unrun = found.search.never_run(uncalled=True)
-    breaks_lemma = any(each.property.lemma for each in found.search.given_up)
-    yield from describe_clean_change(session, select_unrun(session, unrun), breaks_lemma)
-    if breaks_lemma:
+    change = found.change
+    assert change is not None
+    yield from change.describe()
+    longer = f"Try {syntax.spell_option('time', SUGGESTED_SECONDS)}."
+    if change.breaks_lemma:
         doubt = "Either a longer run breaks a promise, or the change needs another proof"
-        yield Sentence(f"{doubt}. Try {syntax.spell_option('time', SUGGESTED_SECONDS)}.", "warn")
+        yield Sentence(f"{doubt}. {longer}", "warn")
+    elif not change.is_exercised:
+        is_bounded = not found.search.options.allows_random_runs
+        unbounded = "A search without bounds chooses the faults and inputs that reach the change."
+        yield Sentence(unbounded if is_bounded else longer, "warn")
     yield from _describe_related_bugs(session, syntax)
 
 

@@ -11,6 +11,7 @@ from playground.portfolio.auto import run_auto
 from playground.portfolio.changed_rules import check_change, choose_options
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.stopwatch import Stopwatch
+from playground.search.exercise import Exercise
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
 from playground.session.session import Session
@@ -33,7 +34,12 @@ def check_protocol(
         if options.auto:
             run = check_change if session.changes else run_auto
             return run(session, options, progress, watch)
-        return _run_plain(session, options, progress, watch)
+        found = _run_plain(session, options, progress, watch)
+    if not session.changes:
+        return found
+    exercise = Exercise(session)
+    exercise.record(found.result)
+    return replace(found, exercise=exercise)
 
 
 def _run_plain(

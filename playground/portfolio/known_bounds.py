@@ -35,6 +35,7 @@ from playground.protocol.aliases import find_current_name
 from playground.protocol.roles import kinds
 from playground.search.auto_report import AutoAttempt, KnownReport
 from playground.search.counterexample import spell_input
+from playground.search.exercise import Exercise
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.option_table import BUDGETS
@@ -52,15 +53,19 @@ CHANGE_STATES = 100_000
 
 
 class Hint(NamedTuple):
-    """The search of a known bug, for the user's set-up. `bounds` are those that it sets."""
+    """A search for the user's set-up. `bounds` are those that it sets, and `bug` is the known bug
+    from which it has them, if any.
+    """
 
     bug: str
     options: SearchOptions
     bounds: dict[str, Any]
 
 
-class KnownBounds:
-    """Takes the hints in turn, with a limit on states that grows in each round."""
+class HintedSearches:
+    """Takes the queued hints in turn, with a limit on states that grows in each round."""
+
+    growth = GROWTH
 
     def __init__(
         self,
@@ -68,15 +73,15 @@ class KnownBounds:
         options: SearchOptions,
         progress: Callable[[Progress], None],
         watch: Stopwatch,
+        exercise: Exercise | None,
     ) -> None:
         self._session = session
         self._options = options
         self._progress = progress
         self._watch = watch
-        states = CHANGE_STATES if session.changes else FIRST_STATES
-        self._queue = [(hint, states) for hint in list_hints(session, options)]
-        self._hint_count = len(self._queue)
-        self._completed: list[AutoAttempt] = []
+        self._exercise = exercise
+        self._queue: list[tuple[Hint, int]] = []  # each with its limit on states
+        self.completed: list[AutoAttempt] = []
         self._explored = 0
         self._violating_hint: Hint | None = None
         self.searches = 0
@@ -97,6 +102,9 @@ class KnownBounds:
             except KeyboardInterrupt:
                 self.stopped = "interrupt"
 
+    def _follow_up(self, hint: Hint) -> None:
+        """Queue the searches that are worth trying once this one is complete."""
+
     def _attempt(self, hint: Hint, states: int, turn: Turn) -> None:
         """Run a hint's search with this limit on states. If it is cut short, queue it again."""
         self.searches += 1
@@ -106,7 +114,8 @@ class KnownBounds:
         except BadInput:
             return  # the inputs were made for another set-up, and need not make sense in this one
         self._explored += found.result.states
-        if self._session.changes:
+        if self._exercise:
+            self._exercise.record(found.result)
             lemmas = (each for each in found.given_up if each.property.lemma)
             self.lemmas |= {each.property.name: each for each in lemmas}
         stopped = found.result.stopped
@@ -115,13 +124,14 @@ class KnownBounds:
                 self.violation = replace(found, options=hint.options)
                 self._violating_hint = hint
         elif stopped is None:
-            self._completed.append(self._describe_attempt(hint, found))
+            self.completed.append(self._describe_attempt(hint, found))
+            self._follow_up(hint)
         elif stopped == "interrupt":
             self.stopped = stopped
         elif stopped == "seconds":  # the turn is over
             self._queue.append((hint, states))
         elif stopped == "states" and states < (self._options.bounds.states or inf):
-            self._queue.append((hint, GROWTH * states))
+            self._queue.append((hint, self.growth * states))
 
     def _is_inside_model(self, found: SearchOutcome) -> bool:
         """Return whether a violation counts: it is a bug or of a property that the user has named,
@@ -144,17 +154,43 @@ class KnownBounds:
             hint.bounds, len(asks), result.states, result.depth, own_inputs, hint.bug
         )
 
+
+class KnownBounds(HintedSearches):
+    """The searches of the other known bugs."""
+
+    def __init__(
+        self,
+        session: Session,
+        options: SearchOptions,
+        progress: Callable[[Progress], None],
+        watch: Stopwatch,
+        exercise: Exercise | None = None,
+    ) -> None:
+        super().__init__(session, options, progress, watch, exercise)
+        states = CHANGE_STATES if session.changes else FIRST_STATES
+        self._queue = [(hint, states) for hint in list_hints(session, options)]
+        self._hint_count = len(self._queue)
+
+    def favour_crashes(self, are_needed: bool) -> None:
+        """Put the searches with crashes first if a change needs one. They slow down any other."""
+        self._queue.sort(key=lambda entry: bool(entry[0].options.crashes) != are_needed)
+
     def report(self) -> KnownReport:
-        return KnownReport(self._hint_count, tuple(self._completed))
+        return KnownReport(self._hint_count, tuple(self.completed))
+
+
+def select_safety(session: Session, options: SearchOptions) -> SearchOptions | None:
+    """Return the options without any goal that they name, or None if they check nothing else."""
+    selected = options.select_properties(session)
+    safety = [p.name for p in selected if p.kind != "eventually"]
+    return replace(options, properties=safety if options.properties else ()) if safety else None
 
 
 def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
     """Return the distinct searches of the other known bugs, for the safety properties."""
-    selected = options.select_properties(session)
-    safety = [p.name for p in selected if p.kind != "eventually"]
-    if not safety:
+    plain = select_safety(session, options)
+    if plain is None:
         return []
-    plain = replace(options, properties=safety if options.properties else ())
     hints: list[Hint] = []
     for bug in _list_other_bugs(session):
         hint = read_hint(session, plain, bug.name, bug.search)
@@ -176,19 +212,7 @@ def _adapt_to_change(session: Session, hints: list[Hint]) -> list[Hint]:
             if without_inputs.options not in (each.options for each in (*inputless, *hints)):
                 inputless.append(without_inputs)
     related = {bug.name for _, bug in list_related_bugs(session)}
-    is_about_restart = any(
-        name == "recover" or name in change.role.names()
-        for change in session.changes
-        for name in _list_rules(change.role, change.own)
-    )
-
-    def rank(hint: Hint) -> tuple[bool, bool]:
-        # A change to recovery or to a field needs crashes, which only slow down any other search.
-        has_wrong_faults = bool(hint.options.crashes) != is_about_restart
-        is_unrelated = hint.bug not in related
-        return has_wrong_faults, is_unrelated
-
-    return sorted([*inputless, *hints], key=rank)
+    return sorted([*inputless, *hints], key=lambda hint: hint.bug not in related)
 
 
 def list_related_bugs(session: Session) -> Iterator[tuple[ProtocolFile, Bug]]:

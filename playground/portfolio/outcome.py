@@ -14,6 +14,8 @@ from playground.portfolio.lacked import list_lacked
 from playground.portfolio.lessons import LessonStart
 from playground.portfolio.random_runs import RandomRuns
 from playground.protocol import Clash
+from playground.search.change_verdict import ChangeCheck
+from playground.search.exercise import Exercise
 from playground.search.outcome import SearchOutcome
 from playground.search.save_run import save_counterexample
 
@@ -25,12 +27,21 @@ class PortfolioOutcome:
     random  None if no random runs were due
     safety  the later search for a broken promise, if a change has only missed a goal
     lesson  where the search has begun, if not in the user's session
+    exercise  how far the searches have exercised the session's changes, if it has any
     """
 
     search: SearchOutcome
     random: RandomRuns | None = None
     safety: PortfolioOutcome | None = None
     lesson: LessonStart | None = None
+    exercise: Exercise | None = None
+
+    @property
+    def change(self) -> ChangeCheck | None:
+        """What the searches say about the session's changes, if they have found no violation."""
+        if self.exercise is None or self.result.violation:
+            return None
+        return ChangeCheck.of_search(self.search.session, self.exercise, self.result)
 
     @property
     def finding(self) -> Finding | None:
@@ -84,6 +95,8 @@ class PortfolioOutcome:
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""
         report = self.search.report()
+        if change := self.change:
+            report["change"] = change.report()
         if self.lesson:
             report["start"] = self.lesson._asdict()
         if self.safety:

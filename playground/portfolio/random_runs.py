@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import inf
 
 from playground.core import Ask
@@ -105,22 +105,29 @@ def fuzz_everything(
     watch: Stopwatch,
     end: float,
     is_small: bool,
+    restarts: bool | None = None,
 ) -> RandomRuns | None:
     """Make the runs of `playground fuzz` until the stopwatch reads `end`. Return None if the user
     has given a bound that they would ignore. Raises BadInput and FailingRun.
 
     is_small  the searches have left nothing to explore, so a fixed number of steps will do
+    restarts  see `Scope`
     """
     if not options.allows_random_runs:
         return None
-    scope = Scope(
+    scope = replace(choose_scope(session, options), restarts=restarts)
+    steps = AUTO_STEPS if is_small or watch.limit is None else inf
+    return _run_fuzzer(session, scope, Budget(end - watch.elapsed, steps), progress)
+
+
+def choose_scope(session: Session, options: SearchOptions) -> Scope:
+    """Return the inputs and properties of the random runs in `--auto`."""
+    return Scope(
         asks=_select_inputs(session, options),
         vary=GIVEN_INPUTS not in options.given,
         properties=tuple(options.properties),
         seed=options.seed,
     )
-    steps = AUTO_STEPS if is_small or watch.limit is None else inf
-    return _run_fuzzer(session, scope, Budget(end - watch.elapsed, steps), progress)
 
 
 def _is_due(session: Session, p: Property, is_named: bool) -> bool:

@@ -36,6 +36,7 @@ from playground.portfolio.ladders import Ladder, list_ladders
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
 from playground.search.auto_report import AutoAttempt, AutoReport
+from playground.search.exercise import Exercise
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
@@ -80,6 +81,7 @@ class RisingBounds:
     unfinished  the last one that the user's limit has stopped, and `stopped` that limit
     best        the largest completed search that includes the plain one, or else the plain one
     excused     violations of properties that the model does not promise, by name
+    exercise    is told of every search, if a change is selected
     """
 
     def __init__(
@@ -117,6 +119,7 @@ class RisingBounds:
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
         self.excused: dict[str, Violation] = {}
+        self.exercise: Exercise | None = None
 
     def _list_ladders(self, goals: bool) -> list[Ladder]:
         return list_ladders(self.session.world, self.options, goals)
@@ -220,6 +223,8 @@ class RisingBounds:
         limited = turn.limit_search(options, limit)
         found = self._find(limited)
         self.explored += found.result.states
+        if self.exercise:
+            self.exercise.record(found.result)
         return replace(found, options=options)
 
     def _has_too_many_down(self, found: SearchOutcome) -> bool:

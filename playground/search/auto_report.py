@@ -41,8 +41,9 @@ class AutoAttempt(NamedTuple):
     def to_json(self) -> dict[str, Any]:
         bounds = {name: _to_json_value(value) for name, value in self.bounds.items()}
         size = {"inputs": self.inputs, "states": self.states, "depth": self.depth}
-        origin = {"asks": list(self.asks), "known_bug": self.bug} if self.bug else {}
-        return {"bounds": bounds, **size, **origin}
+        asks = {"asks": list(self.asks)} if self.asks or self.bug else {}
+        origin = {"known_bug": self.bug} if self.bug else {}
+        return {"bounds": bounds, **size, **asks, **origin}
 
 
 def _to_json_value(value: Any) -> int | str:
@@ -83,6 +84,7 @@ class AutoReport(NamedTuple):
     inputs      the number of all inputs
     goals       the series that has searched for dead ends beside this one
     known       the searches with the bounds of known bugs beside it
+    reaching    the completed searches whose bounds were chosen to reach a change
     """
 
     reported: AutoAttempt
@@ -95,6 +97,7 @@ class AutoReport(NamedTuple):
     seconds: float
     goals: AutoReport | None = None
     known: KnownReport = KnownReport()
+    reaching: tuple[AutoAttempt, ...] = ()
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -107,4 +110,5 @@ class AutoReport(NamedTuple):
             "seconds": round(self.seconds, 3),
             **({"goals": self.goals.to_json()} if self.goals else {}),
             **({"known_bugs": self.known.to_json()} if self.known.searches else {}),
+            **({"reaching": [each.to_json() for each in self.reaching]} if self.reaching else {}),
         }

@@ -1,24 +1,26 @@
-"""The sentences about a change that a search and the fuzzer share.
+"""The verdict on a change, which a search, the fuzzer and the library share.
 
 A *change* is a user's variant of a protocol, which overrides some of its methods.
 """
 
 from __future__ import annotations
 
-import inspect
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from contextlib import suppress
-from pathlib import Path
+from dataclasses import dataclass
+from typing import Any
 
 from playground.catalog.given_settings import split_setup
-from playground.model_checker.exhaustive.coverage import Line, LineTracer
+from playground.model_checker.exhaustive.coverage import Line
+from playground.model_checker.result import Result
 from playground.protocol import Property
+from playground.search.exercise import DIFFERENCE, Exercise
 from playground.search.lemmas import list_promises
 from playground.search.sentences import MAX_UNEXECUTED_LINES, Sentence
 from playground.search.syntax import Syntax
 from playground.search.verdicts import doubt_change, name_changes
 from playground.session.session import Session
-from playground.text.english import join_words
+from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.verdict import Verdict
 
@@ -33,40 +35,81 @@ def name_subject(session: Session) -> str:
     return protocol.name
 
 
-def select_unrun(session: Session, lines: Iterable[Line]) -> list[Line]:
-    """Return those of the lines that belong to the changes, and did not run at the start either."""
-    # `own` are the classes that hold a change's code, as opposed to the roles that it edits.
-    classes = [own for change in session.changes for own in change.own]
-    files = {Path(inspect.getfile(own)).name for own in classes}
-    names = {name for own in classes for name in vars(own)}
-    # A search traces only its steps, so start a session again to see which lines that runs.
-    tracer = LineTracer(session.nodes)
-    model = session.world.rules.model
-    tracer.trace(lambda: Session(session.protocol, session.setup, model))
-    unrun_at_start = {(each.file, each.number) for each in tracer.list_all_lines(tracer.unrun)}
-    changed = (each for each in lines if each.file in files and each.function in names)
-    return [each for each in changed if (each.file, each.number) in unrun_at_start]
+@dataclass(frozen=True)
+class ChangeCheck:
+    """What runs that break no promise say about the session's changes. See `exercise` for terms.
 
-
-def describe_clean_change(
-    session: Session, unrun: Sequence[Line], breaks_lemma: bool = False
-) -> Iterator[Sentence]:
-    """Give the verdict on a change for which no run has broken a promise.
-
-    `unrun` are lines of the change.
+    unrun         their lines that no completed search has run, or no random run if `is_sampled`
+    is_idle       those searches lack a step on which the original would act differently
+    has_searched  some search was completed
     """
-    doubts = ["a lemma fails"] if breaks_lemma else []
-    if unrun:
-        doubts.append("the lines below never ran")
-    if doubts:
-        yield Sentence(doubt_change(session, ", and ".join(doubts)).format_sentence(), "warn")
-    else:
-        clean = Verdict("not found", scope=f"with {name_changes(session)}").format_sentence()
-        yield Sentence(f"{clean} That is no proof: it covers only the runs below.", "warn")
-    yield from (Sentence(str(line), indent=2) for line in unrun[:MAX_UNEXECUTED_LINES])
-    if not unrun and (sizes := _list_sizes(session)):
-        tried = join_words(f"{name}={value}" for name, value in sizes.items())
-        yield Sentence(f"All runs have {tried}. Some changes fail only with more nodes.", "warn")
+
+    session: Session
+    unrun: tuple[Line, ...] = ()
+    is_idle: bool = False
+    has_searched: bool = True
+    breaks_lemma: bool = False
+    is_sampled: bool = False
+
+    @classmethod
+    def of_search(cls, session: Session, exercise: Exercise, result: Result) -> ChangeCheck:
+        return cls(
+            session,
+            unrun=tuple(line for line in exercise.lines if line in exercise.missing),
+            is_idle=DIFFERENCE in exercise.missing,
+            has_searched=exercise.has_searched,
+            breaks_lemma=any(each.property.lemma for each in result.not_promised),
+            is_sampled=result.stopped == "walks",
+        )
+
+    @classmethod
+    def of_random_runs(cls, session: Session, unrun: Collection[Line]) -> ChangeCheck:
+        """`unrun` may have lines of all roles."""
+        lines = tuple(line for line in Exercise(session).lines if line in unrun)
+        return cls(session, lines, is_sampled=True)
+
+    @property
+    def is_exercised(self) -> bool:
+        return self.has_searched and not (self.unrun or self.is_idle)
+
+    @property
+    def verdict(self) -> Verdict:
+        doubts = ["a lemma fails"] if self.breaks_lemma else []
+        if not self.is_exercised:
+            doubts.append(self._describe_gap())
+        if doubts:
+            return doubt_change(self.session, ", and ".join(doubts))
+        return Verdict("not found", scope=f"with {name_changes(self.session)}")
+
+    def _describe_gap(self) -> str:
+        runs = "no run" if self.is_sampled else "no completed search"
+        if not self.has_searched:
+            return "no search was completed"
+        if self.unrun:
+            return f"{runs} executed {format_count(len(self.unrun), 'changed line')}"
+        return f"{runs} had a step that differs from the original"
+
+    def describe(self) -> Iterator[Sentence]:
+        headline = self.verdict.format_sentence()
+        if self.verdict.word != "unknown":
+            headline += " That is no proof: it covers only the runs below."
+        yield Sentence(headline, "warn")
+        yield from (Sentence(str(line), indent=2) for line in self.unrun[:MAX_UNEXECUTED_LINES])
+        if sizes := _list_sizes(self.session):
+            tried = join_words(f"{name}={value}" for name, value in sizes.items())
+            limit = f"All runs have {tried}. Some changes fail only with more nodes."
+            yield Sentence(limit, "warn")
+
+    def report(self) -> dict[str, Any]:
+        """Return the key `change` of the JSON."""
+        return {
+            "verdict": self.verdict.word,
+            "why": self.verdict.detail or None,
+            "exercised": self.is_exercised,
+            "lines_never_run": [str(line) for line in self.unrun],
+            "breaks_lemma": self.breaks_lemma,
+            "sizes": _list_sizes(self.session),
+        }
 
 
 def describe_open_safety(session: Session, broken: Property, syntax: Syntax) -> Iterator[Sentence]:

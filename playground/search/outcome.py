@@ -76,13 +76,13 @@ class SearchOutcome:
         """Return the handlers that had no effect in any state."""
         return find_idle_handlers(self.result.behaviour) if self.result.behaviour else ()
 
-    def never_run(self, uncalled: bool = False) -> tuple[Line, ...]:
-        """Return the lines that no handler executed; with `uncalled`, also of unused methods."""
+    def never_run(self) -> tuple[Line, ...]:
+        """Return the lines that no handler executed, in the methods that were called."""
         hurried = self.result.stopped in ("seconds", "interrupt", "cluster")
         if is_large(self.session) and (hurried or self.result.stopped == "memory"):
             return ()  # running the handlers again would overrun the limit
         behaviour = self.result.behaviour
-        return find_unrun_lines(behaviour, hurried, uncalled) if behaviour else ()
+        return find_unrun_lines(behaviour, hurried) if behaviour else ()
 
     def replay(self) -> Session:
         """Return a session of its own at the end of the run."""

@@ -180,6 +180,7 @@ def describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     if found.result.violation:
         yield from series.describe_success()
         return
+    yield from series.describe_reaching()
     yield from series.describe_completed(found.options.bounds.depth)
     yield from series.describe_goals()
     yield from series.describe_known_bugs(lists_each=bool(found.session.changes))
@@ -198,6 +199,11 @@ class _Series(NamedTuple):
         yield Sentence(f"{self.syntax.auto} found it after {self._format_searches()}: {bounds}.")
         if attempt.bug:
             yield Sentence(f"These are the bounds of the known bug {attempt.bug}.")
+
+    def describe_reaching(self) -> Iterator[Sentence]:
+        if completed := self.report.reaching:
+            yield Sentence("Completed with the faults and inputs that reach the change:")
+            yield from (Sentence(self._format_attempt(each), indent=2) for each in completed)
 
     def describe_completed(self, depth: int | None) -> Iterator[Sentence]:
         completed = self.report.completed

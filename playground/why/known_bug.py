@@ -227,11 +227,11 @@ def _run_again(session: Session, replayer: Replayer, taken: ReplayedStep | None)
 
 def _convert(state: State, classes: Classes) -> State:
     """Return the state with each role's class replaced as `classes` says, and its fields kept."""
-    nodes = Map((pid, _convert_role(node, classes)) for pid, node in state.world.nodes.items())
+    nodes = Map((pid, convert_role(node, classes)) for pid, node in state.world.nodes.items())
     return replace(state, world=replace(state.world, nodes=nodes))
 
 
-def _convert_role(node: Role, classes: Classes) -> Role:
+def convert_role(node: Role, classes: Classes) -> Role:
     """Change the class of a node, its layers and the templates of its future layers."""
     if parts := dict(_convert_parts(node, classes)):
         node = with_fields(node, parts)
@@ -242,6 +242,6 @@ def _convert_parts(node: Role, classes: Classes) -> Iterator[tuple[str, Any]]:
     """Yield each field that holds a role or a map of roles, with its converted value."""
     for name, held in vars(node).items():
         if isinstance(held, Role):
-            yield name, _convert_role(held, classes)
+            yield name, convert_role(held, classes)
         elif isinstance(held, Map) and isinstance(next(iter(held.values()), None), Role):
-            yield name, Map((key, _convert_role(part, classes)) for key, part in held.items())
+            yield name, Map((key, convert_role(part, classes)) for key, part in held.items())

@@ -122,7 +122,7 @@ def test_a_proposer_that_ignores_reported_values_gets_two_decided() -> None:
         def highest_accepted_value(self):
             return self.value
     """
-    found = search(start(PAXOS, source))
+    found = search(start(PAXOS, source, acceptors=1))
     assert read_answer(found) == ("decision_agreement", "BasicProposer.highest_accepted_value")
     found.save(Path("found.toml"))
     playback = Playback(scenario.load(Path("found.toml")))
@@ -219,7 +219,7 @@ def test_no_promise_to_a_change_counts_a_majority() -> None:
 
 def test_a_search_that_never_runs_the_change_is_unknown() -> None:
     verdict = read_verdict(search(start(RAFT, FORGETS_VOTE), timers=0))
-    assert verdict.startswith("Unknown whether the change Mine is safe: the lines below never ran.")
+    assert verdict.startswith("Unknown whether the change Mine is safe: no completed search")
     assert "mine.py:5 recover: self.voted_for = None" in verdict
 
 

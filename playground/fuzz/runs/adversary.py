@@ -173,6 +173,8 @@ class Adversary:
         if crashes:
             self._maybe_reboot(pid)
         self.choose(pid)
+        if pid in self.limits.plan.restarted:
+            self._maybe_restart(pid)
         if self.run.corrupt and self.random.random() < self.rates.echo:
             self._echo_votes(sent)
         return True
@@ -395,6 +397,11 @@ class Adversary:
         pid = self.random.choice(side)
         if self.attempt(Crash(pid)):
             self._maybe_reboot(pid)
+
+    def _maybe_restart(self, pid: Pid) -> None:
+        rate = self.policy.get("restart", self.limits.plan.restart_rates)
+        if self.random.random() < rate and self.attempt(Crash(pid)):
+            self.recover(pid)
 
     def _maybe_reboot(self, pid: Pid) -> None:
         if self.random.random() < self.rates.reboot:

@@ -22,7 +22,7 @@ from random import Random
 from typing import Literal
 
 from playground.core import Action, Corrupt, Drop
-from playground.fuzz.runs import phases
+from playground.fuzz.runs import omens, phases
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.convergence import Convergence, Stall, converge
 from playground.fuzz.runs.failures import run_failures
@@ -79,6 +79,7 @@ class Fuzzer:
         self.meter = Meter(plan.start)
         self._confirm = confirm
         self._has_missed_goal = False
+        self._omen_steps = 0
         self._step_limit = 0  # where the batch ends; a failure may move it
         self._hangs = HangFilter(plan)
         self._has_reliable_links = "lossy" not in self.limits.model.links
@@ -110,6 +111,7 @@ class Fuzzer:
             poll()
 
         self._has_missed_goal = False
+        self._omen_steps = 0
         self._hangs = HangFilter(self.plan)
         self._empty_caches(0, count_and_poll)
         emptied_at = 0
@@ -170,6 +172,23 @@ class Fuzzer:
                 phases.end_with_crashes(adversary)
         except (Violated, Raised) as error:
             self._note_failure(error, adversary, tally)
+        else:
+            self._follow_omen(adversary, tally)
+
+    def _follow_omen(self, ended: Adversary, tally: Tally) -> None:
+        """If a run has an omen, try some sequels from where that first appears."""
+        began = self.runner.steps
+        if self._omen_steps > omens.OMEN_SHARE * began or not omens.has_omen(ended):
+            return
+        sequel = start = Adversary(Run(self.runner, self._checker), self.limits, ended.random)
+        try:
+            omens.replay_to_omen(start, ended.run.log)
+            for _ in range(omens.SEQUELS):
+                sequel = start.fork()
+                omens.deliver_rest(sequel)
+        except (Violated, Raised) as error:
+            self._note_failure(error, sequel, tally)
+        self._omen_steps += self.runner.steps - began
 
     def _begin(self, adversary: Adversary, kind: RunKind) -> None:
         if kind == "operated":

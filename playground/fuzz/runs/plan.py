@@ -25,7 +25,9 @@ class Plan:
     forgeries         returns the prepared forgeries for a set of traitors
     workload_goals    names of the goals that are expected only in runs without further inputs
     projections       the views of the state that the protocol declares
+    omen              for a change, whether a state is worth following up (see `omens`)
     reboots           a node with stable fields may crash even if the model's bound is 0
+    restarted         the nodes that restart just after an event, at one of `restart_rates`
     exemptions        for each goal, why any run from `start` may need further requests
     past_requests     the requests before `start`
     """
@@ -37,7 +39,10 @@ class Plan:
     traitors: Mapping[Pid, Sequence[type[Role]]]
     forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
     projections: tuple[Projection, ...] = ()
+    omen: Projection | None = None
     reboots: bool = True
+    restarted: frozenset[Pid] = frozenset()
     workload_goals: frozenset[str] = frozenset()
+    restart_rates: Sequence[float] = (0,)
     exemptions: Mapping[str, Acquittal] = field(default_factory=dict)
     past_requests: tuple[Ask, ...] = ()

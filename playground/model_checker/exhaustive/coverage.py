@@ -74,13 +74,8 @@ def find_unforged_kinds(behaviour: Behaviour) -> tuple[str, ...]:
     return tuple(e.__name__ for e in messages if e not in behaviour.forged)
 
 
-def find_unrun_lines(
-    behaviour: Behaviour, hurried: bool = False, uncalled: bool = False
-) -> tuple[Line, ...]:
-    """Return the lines of the roles that no handler call ran; () if there are too many calls.
-
-    uncalled  include the methods that were never called
-    """
+def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
+    """Return the lines of the roles that no handler call ran; () if there are too many calls."""
     searches = (*behaviour.earlier, behaviour)
     if sum(each.calls for each in searches) > (MAX_HURRIED_RERUNS if hurried else MAX_RERUNS):
         return ()
@@ -91,13 +86,11 @@ def find_unrun_lines(
                 each.rerun(tracer.run_call, tracer.trace)
     except KeyboardInterrupt:  # the search is over, and its verdict is still to be printed
         return ()
-    if uncalled:
-        return tracer.list_all_lines(tracer.unrun)
     return tracer.list_unrun_lines(tracer.unrun)
 
 
 class LineTracer:
-    """Records which lines of the nodes' methods run.
+    """Records which lines of the nodes' methods run, or of those that `is_traced` selects.
 
     `trace` records a call in one of two ways:
 
@@ -107,15 +100,19 @@ class LineTracer:
                     been recorded, so `run_call` need not skip anything.
     """
 
-    def __init__(self, nodes: Iterable[Role]) -> None:
+    def __init__(
+        self, nodes: Iterable[Role], is_traced: Callable[[CodeType], bool] = lambda _: True
+    ) -> None:
         self._roles = _role_classes(nodes)
         defined = (value for role in self._roles for _, value in list_attributes(role))
         self._methods = [value for value in defined if isinstance(value, FunctionType)]
         codes = {id(method.__code__): method.__code__ for method in self._methods}
+        codes = {key: code for key, code in codes.items() if is_traced(code)}
         self._codes = list(codes.values())
         # The lines of each method that have not run. The key is its code's identity, because
         # hashing a code object reads all of it.
         self._unrun_by_code = {key: _list_line_numbers(code) for key, code in codes.items()}
+        self._all_by_code = {key: frozenset(lines) for key, lines in self._unrun_by_code.items()}
         # For each handler, the sets in `_unrun_by_code` of the methods that it may call.
         self._reachable: dict[tuple[type[Role], str], list[set[int]]] = {}
         self._monitoring_thread: int | None = None  # the thread that is in `monitor`
@@ -134,6 +131,11 @@ class LineTracer:
             return follow
 
         self._enter = enter
+
+    def reset(self) -> None:
+        """Forget which lines have run. It must not be called within `monitor`."""
+        for key, lines in self._all_by_code.items():
+            self._unrun_by_code[key].update(lines)
 
     def run_call(
         self, node: Role, call: LayerCall, clock: Instant | None

@@ -270,6 +270,11 @@ class Behaviour:
             (i, self.bodies[i][body], action, now) for i, body, action, now in self._cached_calls
         )
 
+    def list_calls(self) -> Iterator[tuple[int, Body, Action, Instant | None]]:
+        """Yield the same for every recorded transition, also those of other processes."""
+        for i, body, action, now in [*self._cached_calls, *self._remote_calls]:
+            yield i, self.bodies[i][body], action, now
+
     def calls_since(self, count: int) -> list[Call]:
         """Return the cached transitions after the first `count`, with states as indices."""
         return self._cached_calls[count:]
@@ -289,8 +294,7 @@ class Behaviour:
         performed in a world of its own, as `trace(function, *arguments)`.
         """
         trace(self.repeat_prelude)
-        for i, number, action, now in [*self._cached_calls, *self._remote_calls]:
-            body = self.bodies[i][number]
+        for i, body, action, now in self.list_calls():
             if not body.program and (found := self._find_call(body, action, now)):
                 run_handlers(body.role, *found, run)
             else:
