@@ -207,12 +207,12 @@ def _has_order(kind: Any) -> bool:
 
 def _is_ordered(one: Any, order: Relation, other: Any) -> bool:
     """Evaluate an order such as `<`. It is false if a side has no value."""
-    if isinstance(one, Map) and isinstance(other, Map):
-        pairs = [(one.get(key, 0), other.get(key, 0)) for key in {*one, *other}]
-        differing = [pair for pair in pairs if pair[0] != pair[1]]
-        return all(order(*pair) for pair in differing or [(0, 0)])
+    pairs = [(one, other)]
+    if isinstance(one, Map) and isinstance(other, Map):  # vectors: the entries that differ decide
+        entries = ((one.get(key, 0), other.get(key, 0)) for key in {*one, *other})
+        pairs = [(mine, theirs) for mine, theirs in entries if mine != theirs] or [(0, 0)]
     try:
-        return isinstance(one, (*NUMBER_TYPES, tuple)) and order(one, other)
+        return all(isinstance(a, (*NUMBER_TYPES, tuple)) and order(a, b) for a, b in pairs)
     except TypeError:
         return False
 
@@ -330,7 +330,9 @@ def _make_locator(
     has_clock = session.world.time is not None and (reads_card or field.source == "row")
 
     def locate(system: System) -> tuple[Role, Instant | None]:
-        node = next(node for node in system.all(role) if node.pid == field.pid)
+        # A traitor's strategy may have replaced the role.
+        nodes = (node for kind in (role, Role) for node in system.all(kind))
+        node = next(node for node in nodes if node.pid == field.pid)
         return node, system.local_time(field.pid) if has_clock else None
 
     return locate
