@@ -9,7 +9,7 @@ p3.vt == [1, 1, 0]     {p1:1, p2:1}   the field itself; vectors are compared wit
 p1.log == 1 * 4        "1 * 4"        the protocol's short form, with `*` at the same places
 p1.log == A B          (A, B)         the entries of a map whose keys are consecutive slots
 
-A text that is not in the notation also matches whenever the node's card shows it.
+A text that is neither in the notation nor a short form also matches whenever the card shows it.
 """
 
 from __future__ import annotations
@@ -130,7 +130,8 @@ def compare_with(session: Session, field: Field, typed: str) -> Comparison:
     is_exact = _is_notation(session, field, typed) and not _may_be_label(
         field, readings[0], typed, pids
     )
-    return Comparison(field, readings, pids, "" if is_exact else typed)
+    is_short = readings[0].kind is ShortForm
+    return Comparison(field, readings, pids, "" if is_exact or is_short else typed)
 
 
 def list_meanings(session: Session, typed: str, kind: Any) -> list[Any]:

@@ -133,7 +133,8 @@ def _list_doubts(session: Session, comparison: Comparison) -> Iterator[Doubt]:
         return
     wanted, kind, _ = comparison.readings[0]
     if kind is ShortForm:
-        words = (word for word in wanted.split() if word.isalnum() and word not in EMPTY_WORDS)
+        # The numbers in a short form are terms and rounds, and no strings.
+        words = [w for w in wanted.split() if w.isidentifier() and w not in EMPTY_WORDS]
         yield from _doubt_value(session, comparison.field, tuple(words), Any)
     elif wanted is None and not can_be_equal(kind, NoneType):
         yield from _doubt_value(session, comparison.field, "none", kind)
