@@ -39,7 +39,8 @@ TRUE = {
     "raft": [
         "p1.state == LEADER", "p1.state == 'leader'", "p1.log == no-op₁ A₁", "p1.log == [1,1]",
         "p1.log == (1, 1)", "p1.log == no-op_1 A_1", "p1.log == no-op1 A1", "p1.log[2] == A₁",
-        "p1.log != 1 7 9", "p1.log[2] != 7", "p1.log != no-op₁", "p1.log != empty", "p1.commit == 1 of 2", "p1.term ≥ 1",
+        "p1.log != 1 7 9", "p1.log[2] != 7", "p1.log != no-op₁", "p1.log != empty",
+        "p1.commit == 1 of 2", "p1.term ≥ 1",
         "p1.voted_for != null", "p1.state in {leader, candidate}", "p2.state not in {leader}",
         "2 in p1.log", "3 not in p1.log", "A₁ in p1.log", "p2.next_index[p1] != 0",
     ],
