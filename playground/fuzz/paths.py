@@ -18,11 +18,11 @@ SHRINK_STEPS = 60_000
 """The step budget for shrinking. A search with the bounds of the run usually replaces it."""
 
 
-def fuzz_path(plan: Plan, budget: Budget, progress: Callable[[Status], None]) -> Result:
+def fuzz_path(plan: Plan, seed: int, budget: Budget, progress: Callable[[Status], None]) -> Result:
     """Make random runs until one violates the plan's only property. The result counts events as
     states, like that of random walks. Raises the errors of a search.
     """
-    campaign = Campaign(_PathSampler(plan), budget, progress)
+    campaign = Campaign(_PathSampler(plan, seed), budget, progress)
     with pause_gc():
         campaign.sample()
         reached = campaign.conclude()
@@ -44,14 +44,15 @@ def fuzz_path(plan: Plan, budget: Budget, progress: Callable[[Status], None]) ->
 class _PathSampler:
     """A `campaign.Sampler` whose only failures are the path and an exception in a handler."""
 
-    def __init__(self, plan: Plan) -> None:
+    def __init__(self, plan: Plan, seed: int) -> None:
+        self._seed = seed
         self._fuzzer = Fuzzer(plan, lambda _: None)
 
     def count_steps(self, number: int) -> float:
         return count_batch_steps(number)
 
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
-        self._fuzzer.run_batch(0, number, tally, poll)
+        self._fuzzer.run_batch(self._seed, number, tally, poll)
 
     def reduce(self, failure: Failure) -> _PathReduction:
         return _PathReduction(self._fuzzer, failure)

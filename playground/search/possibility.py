@@ -177,10 +177,11 @@ class Possibility:
             return ""
         if self.beyond.path:
             return join_words(self.beyond.path.needs)
-        raised = list(starmap(_count_raised, self.beyond.highest.items()))
-        parts = [] if "asks" in self.beyond.highest else [_count_inputs(self.beyond.asks)]
-        if raised:
-            parts.append(f"up to {join_words(raised, 'or')}")
+        highest = self.beyond.highest
+        parts = [] if "asks" in highest else [_count_inputs(self.beyond.asks)]
+        if raised := sorted(highest.items(), key=lambda item: item[1] is None):
+            counts = join_words(starmap(_count_raised, raised), "or")
+            parts.append(counts if raised[0][1] is None else f"up to {counts}")
         world = self.plain.session.world
         if world.down and not self.plain.options.recoveries:
             parts.append(f"{join_words(sorted(world.down))} down")

@@ -104,12 +104,26 @@ def test_both_answers_are_given_and_the_named_bounds_repeat_the_run():
         ("paxos", "a1.learned == Z", {}, ["p1 Propose value=Z"]),
         ("best_effort_broadcast", "p1 down", {"crashes": 1}, []),
         ("om", "l1 down", {"crashes": 1}, []),
+        ("lamport_mutex", "p1 down and p2.phase == waiting", {"crashes": 1}, []),
     ],
 )
 def test_only_what_the_run_needs_is_named(protocol, condition, bounds, asks):
     raised = ask(start(protocol), condition).report()["raised"]
     assert (raised["default_verdict"], raised["bounds"]) == ("impossible", bounds)
     assert raised["asks"] == asks
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", catalog.names())
+def test_in_any_protocol_the_bounds_that_are_named_repeat_the_answer(name, monkeypatch):
+    monkeypatch.setattr(answer, "SEARCH_STATES", 300)
+    session = start(name)
+    node = next(pid for pid in session.world.rules.pids if pid not in session.world.rules.memory)
+    way = ask(session, f"{node} down", has_workload=False)
+    assert way.answer == "possible"
+    typed = way.beyond.path.bounds.bounds
+    assert list(typed) == ["crashes"]
+    assert ask(session, f"{node} down", False, **typed).answer == "possible"
 
 
 def test_a_request_that_the_workload_lacks_is_tried_unless_the_inputs_are_given(ticker):

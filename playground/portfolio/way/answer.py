@@ -7,7 +7,8 @@ Each has a fixed amount of work, which only a typed time limit cuts.
 
 "Impossible" is then earned if all of this holds, and otherwise the answer is unknown:
 
-- For each bound, a complete search has had it higher than the plain one.
+- For each bound, a complete search has had it higher than the plain one, and has had as many
+  crashes as the condition names.
 - The random runs came to their end, and the model has no fault that neither method makes.
 - No number in the condition is still being approached as the bounds rise.
 - No run reaches the condition with more nodes down than the model allows.
@@ -19,6 +20,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from playground.core import Ask, Crash
+from playground.core.crash_bounds import total_crashes
 from playground.model_checker.result import Progress, is_final
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
@@ -130,6 +132,11 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
         first = fitted.search(fitted.options, SEARCH_STATES)
     if is_final(first.result):
         return _accept(question, first)
+    if question.casualties:  # these crashes are the user's choice, even if the model has none
+        crashes = question.count_by_role(question.casualties)
+        found = fitted.search(replace(fitted.options, crashes=crashes, recoveries=0), SEARCH_STATES)
+        if is_final(found.result):
+            return _accept(question, found)
     series = PathSeries(fitted, first)
     series.run(Turn(states=question.scale(SERIES_STATES)))
     if series.is_final:
@@ -201,6 +208,8 @@ def _find_doubt(question: Question, series: PathSeries, random: SearchOutcome) -
         return f"{counter} still grows with the bounds, and has reached {series.counters[counter]}"
     if unraised := series.list_unraised():
         return f"a search with more {BOUND_NOUNS[unraised[0]][1]} is too large to complete"
+    if total_crashes(series.report_highest().get("crashes", 0)) < len(question.casualties):
+        return "the condition needs more crashes than any search with higher bounds has completed"
     model = question.session.world.rules.model
     if model.partitionable and not question.session.world.cuts:
         return "the model allows partitions, which no search makes; set one up first"

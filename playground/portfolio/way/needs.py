@@ -107,6 +107,8 @@ def _count_bounds(
         most = getattr(options, name)
         if most is not None and used[kind] > total_crashes(most) and not unbounded.get(name):
             yield name, used[kind]
+    if used[Crash] and found.outside and world.rules.groups:  # a total keeps to the groups' bounds
+        yield "crashes", question.count_by_role(a.pid for a in run if isinstance(a, Crash))
     if options.recoveries is not None and used[Recover] > options.recoveries:
         yield "recoveries", used[Recover]
     if traitors := tuple(dict.fromkeys(a.pid for a in run if isinstance(a, Corrupt))):

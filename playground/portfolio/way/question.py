@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections import Counter
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from functools import cached_property
 from random import Random
@@ -20,7 +21,7 @@ from playground.model_checker.result import Progress
 from playground.model_checker.walks.campaign import Budget
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
-from playground.protocol import Pid, Property, Role, System
+from playground.protocol import Map, Pid, Property, Role, System
 from playground.protocol.detector import Oracle
 from playground.search.find import build_outcome, convert_errors, deny_goal, find_path
 from playground.search.inputs import parse_inputs
@@ -65,6 +66,18 @@ class Question:
         return frozenset(self.session.world.rules.pids).intersection([*subjects, *owners])
 
     @cached_property
+    def casualties(self) -> frozenset[Pid]:
+        """The running nodes that the condition wants down."""
+        world = self.session.world
+        named = re.findall(r"(?<!not )\b(\w+)\s+down\b", self.condition)
+        return frozenset(world.rules.pids).intersection(named) - world.down
+
+    def count_by_role(self, pids: Iterable[Pid]) -> Map[str, int]:
+        """Return the bound on crashes that lets these nodes crash, whatever the model allows."""
+        nodes = self.session.world.nodes
+        return Map(Counter(type(nodes[pid]).__name__.lower() for pid in sorted(pids)))
+
+    @cached_property
     def goal(self) -> Property:
         """The condition. A traitor's state means nothing, so the nodes in it must stay loyal."""
         stated = self.parsed.goal()
@@ -104,7 +117,8 @@ class Question:
         budget = Budget(self.watch.remaining, self.scale(steps))
         with convert_errors(session, ()):
             plan = make_path_plan(session, scope, deny_goal(self.goal), self.may_recover)
-            result = fuzz_path(replace(plan, inputs=inputs), budget, relay_progress(self.progress))
+            plan = replace(plan, inputs=inputs)
+            result = fuzz_path(plan, self.options.seed, budget, relay_progress(self.progress))
         return build_outcome(session, self.options, Finding(result))
 
     @property

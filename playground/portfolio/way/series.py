@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Any
 
 from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
 from playground.model_checker.caveats import count_tolerated_down, sets_timers
@@ -122,11 +123,11 @@ class PathSeries(RisingBounds):
             and (ladder.name != "timers" or self._has_timers)
         ]
 
-    def report_highest(self) -> dict[str, object]:
+    def report_highest(self) -> dict[str, Any]:
         """Return the highest value of each bound that a complete search has raised."""
         return dict(self._list_highest())
 
-    def _list_highest(self) -> Iterator[tuple[str, object]]:
+    def _list_highest(self) -> Iterator[tuple[str, Any]]:
         for axis, ladder in enumerate(self.ladders):
             position = max((point[axis] for point in self._list_full()), default=0)
             if position > ladder.start:
