@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from playground.catalog import catalog
+from playground.core.crash_bounds import crashable_nodes
 from playground.portfolio import stopwatch
 from playground.portfolio.report import answer_request
 from playground.portfolio.way import answer, filled_in, series
@@ -118,7 +119,7 @@ def test_only_what_the_run_needs_is_named(protocol, condition, bounds, asks):
 def test_in_any_protocol_the_bounds_that_are_named_repeat_the_answer(name, monkeypatch):
     monkeypatch.setattr(answer, "SEARCH_STATES", 300)
     session = start(name)
-    node = next(pid for pid in session.world.rules.pids if pid not in session.world.rules.memory)
+    node = min(crashable_nodes(session.world, 1) or session.world.rules.pids)
     way = ask(session, f"{node} down", has_workload=False)
     assert way.answer == "possible"
     typed = way.beyond.path.bounds.bounds

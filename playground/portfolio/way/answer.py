@@ -20,7 +20,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from playground.core import Ask, Crash
-from playground.core.crash_bounds import total_crashes
+from playground.core.crash_bounds import reliable_nodes, total_crashes
 from playground.model_checker.result import Progress, is_final
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
@@ -205,9 +205,12 @@ def _find_doubt(question: Question, series: PathSeries, random: SearchOutcome) -
     if not series.plain.result.transitions:
         return "nothing can happen without an input or a fault, so the question was hardly tested"
     if counter := series.find_rising_counter():
-        return f"{counter} still grows with the bounds, and has reached {series.counters[counter]}"
+        highest = series.counters[counter]
+        return f"the variable {counter} still grows with the bounds, and has reached {highest}"
     if unraised := series.list_unraised():
         return f"a search with more {BOUND_NOUNS[unraised[0]][1]} is too large to complete"
+    if spared := sorted(question.casualties & reliable_nodes(question.session.world)):
+        return f"{spared[0]} never fails in this model; crash it before you ask"
     if total_crashes(series.report_highest().get("crashes", 0)) < len(question.casualties):
         return "the condition needs more crashes than any search with higher bounds has completed"
     model = question.session.world.rules.model
