@@ -504,12 +504,18 @@ class ProtocolFile:
 
 
 def _adapt_to_change(declared: Sequence[Property]) -> tuple[Property, ...]:
-    """Return the properties of a protocol that may have other quorums than majorities."""
+    """Return the properties of a protocol that may have other quorums than majorities. The model
+    still lets a minority stay down, which larger quorums need not survive.
+    """
+    if all(p.instead is None for p in declared):
+        return tuple(declared)
     names = {p.name for p in declared}
     adapted: list[Property] = []
     for p in declared:
-        is_lemma = p.instead is not None and p.kind != "eventually"
-        adapted.append(p.as_lemma() if is_lemma else p)
+        if p.kind == "eventually":
+            adapted.append(p.unless(*p.excuses, "permanent crash"))
+        else:
+            adapted.append(p if p.instead is None else p.as_lemma())
         adapted += [each for each in p.instead or () if each.name not in names]
         names.update(each.name for each in adapted)
     return tuple(adapted)

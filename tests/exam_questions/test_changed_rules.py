@@ -30,6 +30,7 @@ from playground.search.options import SearchOptions
 from playground.search.syntax import SHELL
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
+from playground.text.grammar import parse
 from playground.why import explain
 
 PAXOS = "from protocols.consensus.paxos import *\n"
@@ -176,6 +177,20 @@ def test_quorums_that_intersect_are_no_bug() -> None:
     found = search(session, RIVALS, timers=0)
     assert found.result.complete
     assert read_verdict(found).startswith("Unknown whether the change Mine is safe: a lemma fails")
+    assert fuzz(session, Scope(), Budget(inf, 3_000)).violation is None
+
+
+def test_a_quorum_of_all_acceptors_may_wait_for_one_that_is_down() -> None:
+    source = """
+    class Mine(Proposer):
+        def on_promise(self, src, n, accepted):
+            if n == self.n and self.phase == "prepare":
+                self.promises |= {src: accepted}
+                if len(self.promises) == len(self.acceptors):
+                    super().on_promise(src, n, accepted)
+    """
+    session = start(PAXOS, source)
+    session.do(parse("crash a1"))
     assert fuzz(session, Scope(), Budget(inf, 3_000)).violation is None
 
 
