@@ -195,7 +195,10 @@ def _adapt_run(script: Script, may_differ: bool) -> Replayed:
     properties = saved.session.properties
     failures = {p.name: saved for p in properties if run.verdicts[p.name] in FAILURES}
     nearby = NearbySearch(script, saved)
-    found = nearby.find_other_failures() if may_differ else {}
+    end = saved.session.state
+    ends_in_bug = any(each.bug and each.step == end.step for each in end.broken)
+    is_confirmed = ends_in_bug and not saved.misses
+    found = nearby.find_other_failures() if may_differ and not is_confirmed else {}
     for name, failing in found.items():
         other = _summarize(failing.session, None)
         run.verdicts[name] = other.verdicts[name]
