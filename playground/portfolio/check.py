@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
+from playground.fuzz.probe import measure_search
 from playground.model_checker.result import Progress, mark_cut
 from playground.portfolio import random_runs
 from playground.portfolio.auto import run_auto
 from playground.portfolio.changed_rules import check_change, choose_options
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.stopwatch import Stopwatch
-from playground.search.exercise import Exercise
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
 from playground.session.session import Session
@@ -37,9 +37,7 @@ def check_protocol(
         found = _run_plain(session, options, progress, watch)
     if not session.changes:
         return found
-    exercise = Exercise(session)
-    exercise.record(found.result)
-    return replace(found, exercise=exercise)
+    return replace(found, exercise=measure_search(session, found.result))
 
 
 def _run_plain(

@@ -68,7 +68,7 @@ class ReachingBounds(HintedSearches):
         super().__init__(session, options, progress, watch, exercise)
         self._targets = exercise
         self._plain = select_safety(session, options)
-        self._is_due = options.allows_random_runs and not is_large(session)
+        self._is_due = not is_large(session)
         self._probe: Probe | None = None
         self._tried: list[SearchOptions] = []  # the searches that were chosen to reach a target
         self._outlines: list[object] = []  # see `_is_new`
@@ -106,6 +106,8 @@ class ReachingBounds(HintedSearches):
                 break
         if DIFFERENCE in probe.runs:
             self._targets.expect_difference()
+        if not self._options.allows_random_runs:  # the user has chosen the bounds
+            return
         for target in sorted(probe.runs, key=lambda each: (len(probe.runs[each]), str(each))):
             if self.violation or self.stopped or not self._watch.remaining:
                 return

@@ -87,7 +87,7 @@ class ChangeCheck:
             return "no search was completed"
         if self.unrun:
             return f"{runs} executed {format_count(len(self.unrun), 'changed line')}"
-        return f"{runs} had a step that differs from the original"
+        return f"{runs} had an event that the original handles differently"
 
     def describe(self) -> Iterator[Sentence]:
         headline = self.verdict.format_sentence()

@@ -12,6 +12,7 @@ A step is measured by taking it again in a world with only its node, with and wi
 from __future__ import annotations
 
 import inspect
+from itertools import takewhile
 from types import CodeType
 from typing import Final, Literal
 
@@ -76,6 +77,14 @@ class Exercise:
         """Note that some run differs from the original's, so a completed search must have one."""
         if DIFFERENCE not in self._reached:
             self.missing.add(DIFFERENCE)
+
+    def has_reached_difference(self, result: Result) -> bool:
+        """Return whether a search has a step that differs from the original's."""
+        last = result.behaviour
+        searched = (*last.earlier, last) if last else ()
+        steps = ((each, call) for each in searched for call in each.list_calls())
+        in_time = takewhile(lambda _: not is_overdue(), steps)
+        return any(DIFFERENCE in self.measure(each, *call) for each, call in in_time)
 
     def record(self, result: Result) -> None:
         """Strike out the targets that a search has reached, if it is complete up to its depth or

@@ -120,10 +120,9 @@ def test_a_branch_for_repeated_messages_is_searched_with_one() -> None:
 
 def test_lines_that_run_without_making_a_difference_do_not_exercise_a_change() -> None:
     """With one proposal, the promise and the vote have the same ballot."""
-    session = start(RELABELS_VOTE)
-    _, exercise = reach(session)
-    exercise.record(search_within(session, timers=0, crashes=Map({"acceptor": 1})).result)
-    assert exercise.missing == {"difference"}
+    found = search_within(start(RELABELS_VOTE), timers=0, crashes=Map({"acceptor": 1}))
+    gap = "no completed search had an event that the original handles differently."
+    assert read_headline(found) == UNKNOWN + gap
 
 
 def test_a_copy_of_the_original_needs_only_its_lines_to_run() -> None:
@@ -139,7 +138,7 @@ def test_a_copy_of_the_original_needs_only_its_lines_to_run() -> None:
 
 def test_a_changed_field_is_unknown_without_a_step_that_it_affects() -> None:
     found = search_within(start(FORGETS_PROMISE, **SMALL), timers=0)
-    gap = "no completed search had a step that differs from the original."
+    gap = "no completed search had an event that the original handles differently."
     assert read_headline(found) == UNKNOWN + gap
 
 
