@@ -61,6 +61,10 @@ class AskTemplate(NamedTuple):
         first, *rest = (t.draw(random, serial + n) for n, t in enumerate(self.templates))
         return Ask(self.pid, first, tuple(rest))
 
+    def make_example(self) -> Ask:
+        """Return one of the requests that can be drawn, and always the same."""
+        return self.draw(Random(0), 0)
+
 
 @dataclass(frozen=True)
 class Inputs:

@@ -123,13 +123,7 @@ def _rise(question: Question, timed: SearchOptions) -> Possibility:
 
 
 def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
-    asks = question.fit_inputs()
-    if not (asks or plain.result.transitions):  # nothing has happened, so faults would test nothing
-        asks = question.pick_request()
-    fitted = replace(question, options=replace(question.options, asks=asks))
-    first = plain
-    if asks != tuple(plain.options.asks):
-        first = fitted.search(fitted.options, SEARCH_STATES)
+    fitted, first = _search_fitted(question, plain)
     if is_final(first.result):
         return _accept(question, first)
     if question.casualties:  # these crashes are the user's choice, even if the model has none
@@ -141,10 +135,7 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
     series.run(Turn(states=question.scale(SERIES_STATES)))
     if series.is_final:
         return _accept(question, series.violation)
-    runs = [fitted.fuzz(RANDOM_STEPS)]
-    has_more_inputs = question.variety.others or (question.is_scripted and question.variety.repeats)
-    if has_more_inputs and not is_final(runs[0].result):
-        runs.append(fitted.fuzz(INVENTED_STEPS, invents_inputs=True))
+    runs = _make_random_runs(fitted)
     random = runs[-1]
     unusual = _list_unusual_inputs(fitted, random)
     if is_final(random.result) and not (unusual or _leaves_model(random)):
@@ -155,7 +146,7 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
         return _accept(question, series.violation)
     stops = [series.stopped, first.result.stopped, *(each.result.stopped for each in runs)]
     return Beyond(
-        asks=asks,
+        asks=tuple(fitted.options.asks),
         highest=series.report_highest(),
         completed=series.list_completed(),
         steps=sum(each.result.transitions for each in runs),
@@ -163,6 +154,26 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
         doubt=_find_doubt(question, series, random),
         stopped="seconds" if "seconds" in stops or not question.watch.remaining else None,
     )
+
+
+def _search_fitted(question: Question, plain: SearchOutcome) -> tuple[Question, SearchOutcome]:
+    """Return the question with inputs that test it, and its search within the default bounds."""
+    asks = question.fit_inputs()
+    if not (asks or plain.result.transitions):  # nothing has happened, so faults would test nothing
+        asks = question.pick_request()
+    if asks == tuple(question.options.asks):
+        return question, plain
+    fitted = replace(question, options=replace(question.options, asks=asks))
+    return fitted, fitted.search(fitted.options, SEARCH_STATES)
+
+
+def _make_random_runs(question: Question) -> list[SearchOutcome]:
+    """Fuzz with the usual requests and, if that finds no path, with all."""
+    runs = [question.fuzz(RANDOM_STEPS)]
+    has_more_inputs = question.variety.others or (question.is_scripted and question.variety.repeats)
+    if has_more_inputs and not is_final(runs[0].result):
+        runs.append(question.fuzz(INVENTED_STEPS, invents_inputs=True))
+    return runs
 
 
 def _accept(question: Question, found: SearchOutcome | None) -> Beyond:

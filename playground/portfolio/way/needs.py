@@ -98,6 +98,16 @@ def _count_bounds(
 
     are_reports_inputs  the failure detector errs, so its reports have to be given as inputs
     """
+    yield from _count_faults(question, found)
+    reports = [] if are_reports_inputs else _list_reports(question, found)
+    if reports:
+        yield "reports", len(reports)
+    requests = [ask for ask in _list_requests(found.actions) if ask not in reports]
+    if not Counter(requests) <= Counter(question.options.asks):
+        yield "asks", tuple(requests)
+
+
+def _count_faults(question: Question, found: SearchOutcome) -> Iterator[tuple[str, Any]]:
     options = question.options
     world = question.session.world
     run = _list_counted(found)
@@ -116,12 +126,6 @@ def _count_bounds(
     duration = sum(action.by for action in run if isinstance(action, Elapse))
     if options.horizon is not None and duration > options.horizon:
         yield "horizon", duration
-    reports = [] if are_reports_inputs else _list_reports(question, found)
-    if reports:
-        yield "reports", len(reports)
-    requests = [ask for ask in _list_requests(run) if ask not in reports]
-    if not Counter(requests) <= Counter(options.asks):
-        yield "asks", tuple(requests)
 
 
 def _list_requests(run: Sequence[Action]) -> Iterator[Ask]:

@@ -7,7 +7,6 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from functools import cached_property
-from random import Random
 from typing import Any
 
 from playground.core import Ask
@@ -143,7 +142,7 @@ class Question:
         """Return a request of the workload for a running node, unless the script has made any."""
         if self.is_scripted:
             return ()
-        drawn = (each.draw(Random(0), 0) for each in self.variety.repeats)
+        drawn = (each.make_example() for each in self.variety.repeats)
         asks = (*self.variety.workload, *drawn)
         return tuple(ask for ask in asks if ask.pid not in self.session.world.down)[:1]
 
@@ -172,7 +171,7 @@ class Question:
         """Return requests like the workload's, at running nodes, that have this value."""
         usable = [each for each in self.variety.repeats if each.pid not in self.session.world.down]
         changed = [_put_value(each, value) for each in usable]
-        return [each.draw(Random(0), 0) for each in changed if each not in usable]
+        return [each.make_example() for each in changed if each not in usable]
 
     @cached_property
     def _payloads(self) -> list[str]:
