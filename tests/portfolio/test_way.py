@@ -186,6 +186,11 @@ def test_a_node_in_the_condition_does_not_reach_it_by_turning_traitor():
     assert ask(start("om"), condition).answer == "impossible"
 
 
+def test_a_traitor_that_the_cluster_does_not_tolerate_leaves_the_answer_unknown():
+    way = ask(start("om", {"n": 3}), "l1.decision == RETREAT and c.decision == ATTACK")
+    assert way.answer == "unknown" and "no traitor" in tell(way)[1]
+
+
 def test_only_a_typed_time_limit_cuts_the_work(ticker, monkeypatch):
     late = SearchOptions().with_bounds(seconds=1000)
     monkeypatch.setattr(stopwatch.Stopwatch, "elapsed", property(lambda watch: next(clock)))

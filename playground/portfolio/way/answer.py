@@ -11,7 +11,7 @@ Each has a fixed amount of work, which only a typed time limit cuts.
   crashes as the condition names.
 - The random runs came to their end, and the model has no fault that neither method makes.
 - No number in the condition is still being approached as the bounds rise.
-- No run reaches the condition with more nodes down than the model allows.
+- No run reaches the condition with more faulty nodes than the model allows.
 """
 
 from __future__ import annotations
@@ -19,7 +19,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from playground.core import Ask, Crash
+from playground.core import Ask, Crash, World
+from playground.core.assumptions import tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes, total_crashes
 from playground.model_checker.result import Progress, is_final
 from playground.portfolio.stopwatch import Stopwatch
@@ -208,7 +209,7 @@ def _list_unusual_inputs(question: Question, found: SearchOutcome) -> tuple[Ask,
 def _find_doubt(question: Question, series: PathSeries, random: SearchOutcome) -> str:
     """Return why the searches do not earn "impossible", as a clause, or ""."""
     if series.excluded or _leaves_model(random):
-        return "a run reaches it, but with more nodes down at once than the model allows"
+        return "a run reaches it, but with more faulty nodes at once than the model allows"
     if not series.plain.result.complete:
         is_fitted = tuple(series.options.asks) != tuple(question.options.asks)
         which = "inputs that fit the condition" if is_fitted else "higher bounds"
@@ -220,11 +221,19 @@ def _find_doubt(question: Question, series: PathSeries, random: SearchOutcome) -
         return f"the variable {counter} still grows with the bounds, and has reached {highest}"
     if unraised := series.list_unraised():
         return f"a search with more {BOUND_NOUNS[unraised[0]][1]} is too large to complete"
-    if spared := sorted(question.casualties & reliable_nodes(question.session.world)):
+    world = question.session.world
+    if spared := sorted(question.casualties & reliable_nodes(world)):
         return f"{spared[0]} never fails in this model; crash it before you ask"
     if total_crashes(series.report_highest().get("crashes", 0)) < len(question.casualties):
         return "the condition needs more crashes than any search with higher bounds has completed"
-    model = question.session.world.rules.model
-    if model.partitionable and not question.session.world.cuts:
+    return _name_untried_fault(world)
+
+
+def _name_untried_fault(world: World) -> str:
+    """Return a fault that the protocol is about, but that no method makes, as a clause, or ""."""
+    model = world.rules.model
+    if model.partitionable and not world.cuts:
         return "the model allows partitions, which no search makes; set one up first"
+    if model.byzantine and not (tolerated_traitors(world) or world.corrupt):
+        return "so few nodes tolerate no traitor, so none was tried; corrupt one first"
     return ""

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
-from playground.model_checker.caveats import count_tolerated_down, sets_timers
+from playground.model_checker.caveats import sets_timers
 from playground.model_checker.result import Result
 from playground.portfolio.ladders import Ladder, list_ladders
 from playground.portfolio.rising_bounds import Point, RisingBounds
@@ -56,6 +56,8 @@ class PathSeries(RisingBounds):
         ladders["crashes"] = self._adapt_crashes(ladders.get("crashes", Ladder("crashes", [0])))
         if len(ladders["crashes"].values) == 1 and not self.session.world.down:
             ladders.pop("reports", None)
+        if "corrupt" not in ladders and not self.session.world.corrupt:
+            ladders.pop("forgeries", None)  # they would come from an external attacker
         plain = {name: getattr(self.options, name) for name in ladders}
         plain["asks"] = tuple(self.options.asks)
         return [
@@ -65,14 +67,12 @@ class PathSeries(RisingBounds):
         ]
 
     def _adapt_crashes(self, ladder: Ladder) -> Ladder:
-        world = self.session.world
-        tolerated = count_tolerated_down(world)
-        room = max(0, tolerated + len(unbounded_nodes(world)) - len(world.down))
-        if tolerated > tolerated_crashes(world):  # a condition may need a traitor to be down
-            return ladder._replace(values=range(room + 1))
+        """If no node recovers, end the ladder where the model allows no further one to be down."""
         if self.question.may_recover:
             return ladder
-        return ladder._replace(values=ladder.values[: room + 1])
+        world = self.session.world
+        room = tolerated_crashes(world) + len(unbounded_nodes(world)) - len(world.down)
+        return ladder._replace(values=ladder.values[: max(0, room) + 1])
 
     def _find(self, options: SearchOptions) -> SearchOutcome:
         is_plain = all(
