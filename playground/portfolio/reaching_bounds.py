@@ -114,7 +114,7 @@ class ReachingBounds(HintedSearches):
             if target in self._targets.missing:
                 self._try_reaching(probe, target, turn)
         # The searches that have reached their limit wait for the last turn.
-        while not (self.violation or self.stopped):
+        while self._watch.remaining and not (self.violation or self.stopped):
             small = next((each for each in self._queue if each[1] == FIRST_STATES), None)
             if small is None or turn.is_over(self._watch.elapsed, self._explored):
                 return
