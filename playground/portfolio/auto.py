@@ -101,7 +101,8 @@ class _Portfolio:
         self._searches: list[Searches] = [self._main, self._known]
         if self.exercise:
             self._reaching = ReachingBounds(session, options, progress, watch, self.exercise)
-            self._searches.insert(0, self._reaching)
+            # A bug that the workload shows at once is easiest to follow, so that comes first.
+            self._searches.insert(1, self._reaching)
         if names := _list_separate_goals(session, options):
             only_goals = replace(options, properties=names, only_owed=True, symmetry="")
             self._goals = RisingBounds(session, only_goals, progress, watch)
@@ -162,8 +163,7 @@ class _Portfolio:
             self._give_turn(each, Turn(last_start=end, end=end))
 
     def _give_turn(self, searches: Searches, turn: Turn) -> None:
-        # The main series runs in any case, because the outcome is built on its first search.
-        if not self.is_decided or (searches is self._main and not searches.searches):
+        if not self.is_decided:
             searches.run(turn)
 
     def conclude(self) -> PortfolioOutcome:
