@@ -1,6 +1,5 @@
 """A user's property may call a released one, and list only the observations that it had then."""
 
-from copy import copy
 from dataclasses import replace
 
 import pytest
@@ -33,12 +32,17 @@ CASES = [(each, kept) for kept, names in RELEASED.items() for each in names.spli
 
 
 @pytest.mark.parametrize(("name", "kept"), CASES)
-def test_a_property_gives_the_same_verdict_with_its_released_observations(name, kept) -> None:
+def test_a_property_gives_the_same_verdict_with_its_released_observations(
+    name, kept, monkeypatch
+) -> None:
     protocol, _, short = name.partition(".")
-    whole, earlier = load(protocol), copy(load(protocol))
+    whole = load(protocol)
     full = whole.property(short)
-    vars(earlier)["properties"] = (replace(full, sees=tuple(full.sees[at] for at in kept)),)
-    runs = [with_workload(whole), with_workload(earlier)]
+    earlier = replace(full, sees=tuple(full.sees[at] for at in kept))
+    runs = [with_workload(whole)]
+    with monkeypatch.context() as patch:
+        patch.setattr(type(whole), "properties", (earlier,))
+        runs.append(with_workload(replace(whole)))  # a copy, without the cached properties
     for run in runs:
         run.say("run fifo 60")
     assert len(runs[1].properties) < len(runs[0].properties)
