@@ -316,7 +316,7 @@ class Driver:
         finer = replace(self, starts=lambda: starts, bounds=_fix_size(self.bounds, UNIT_STEPS))
         again = finer.check_safety(properties)
         if again.result.stopped == "seconds":
-            return Finding(mark_cut(found.result, "the search in steps of time"))
+            return Finding(mark_cut(found.result, "the search with time steps"))
         return again if is_final(again.result) else found
 
     def _check_liveness(self, plan: _Plan, result: Result | None) -> Finding:

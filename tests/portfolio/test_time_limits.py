@@ -129,7 +129,7 @@ FURTHER_CHECKS = [
     ("", "", Campaign, "_run_here", "the random runs after"),
     ("", "", driver.Driver, "_check_lasting", "the search for a goal that is lost again"),
     ("", "--property done", goals, "find_livelock", "the search for livelocks"),
-    ("'timed'", "", driver, "sets_timers", "the search in steps of time"),
+    ("'timed'", "", driver, "sets_timers", "the search with time steps"),
 ]
 
 
