@@ -126,7 +126,7 @@ def replay(
         return _summarize(session, refused)
     script = Script(start, lines, strict=True)
     may_differ = refused or session.outside() or any(line.is_positional for line in script.lines)
-    return _adapt_run(script, may_differ=bool(may_differ))
+    return _adapt_run(script, may_differ=bool(may_differ or _list_replaced(session)))
 
 
 def check_run(
@@ -185,6 +185,12 @@ def _summarize(session: Session, refused: str | None) -> Replayed:
     return Replayed(refused, session.verdicts(), broken, session.outside(), session.world.nodes)
 
 
+def _list_replaced(session: Session) -> list[str]:
+    """Return the violated properties that count majorities, if a change has made them lemmas."""
+    violated = (session.protocol.property(each.property) for each in session.state.broken)
+    return [each.name for each in violated if each.lemma and each.instead is not None]
+
+
 def _adapt_run(script: Script, may_differ: bool) -> Replayed:
     """Follow the run of a test that an earlier release has saved. Only the assertion after it names
     the property, so all of them are checked.
@@ -204,6 +210,8 @@ def _adapt_run(script: Script, may_differ: bool) -> Replayed:
         run.verdicts[name] = other.verdicts[name]
         if name in other.bugs:
             run.bugs.append(name)
+    if run.bugs:  # such a test names the property that a change was judged by at the time
+        run.bugs.extend(name for name in _list_replaced(saved.session) if name not in run.bugs)
     for name, failing in (failures | found).items():
         _LOG.warning(describe_failure(failing, saved.session.protocol.property(name), saved))
     if saved.misses and properties and not (found or run.bugs):

@@ -291,3 +291,25 @@ def test_a_known_bug_fails_in_spite_of_unread_messages(name, cli, tmp_path, monk
     add_unread_messages(monkeypatch)
     with pytest.raises(AssertionError, match=row.property):
         run_test(path)
+
+
+FORGETFUL = """
+from protocols.consensus.paxos import *
+
+
+class Mine(Proposer):
+    def highest_accepted_value(self):
+        return self.value
+"""
+
+
+def test_an_earlier_test_of_a_change_to_paxos_still_fails_by_its_property(tmp_path, monkeypatch):
+    monkeypatch.setattr(nearby, "NEARBY_WORK", 100)
+    (tmp_path / "mine.py").write_text(FORGETFUL)
+    lines = []
+    for proposer, value in (("p1", "A"), ("p2", "B")):  # it ends before anyone decides
+        lines += [f"ask {proposer} Propose value={value}", f"deliver Prepare {proposer}>a1,a2"]
+        lines += [f"deliver Promise a1,a2>{proposer}", f"deliver Accept {proposer}>a1,a2"]
+    changed = load(tmp_path / "mine.py")
+    assert replay(changed, lines, {"bug": "mine"}).bugs == []
+    assert "agreement" in replay(changed, lines, {"bug": "mine"}, adapt=True).bugs
