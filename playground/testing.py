@@ -119,6 +119,7 @@ def replay(
            have the failures of similar runs
     """
     start = _start_session(protocol, setup)
+    start.mask.warn()
     lines = read_lines(lines)
     session = start.fork()
     refused = _execute_lines(session, lines)
@@ -147,6 +148,7 @@ def check_run(
     """
     __tracebackhide__ = True  # pytest shows the line that called it
     start = _start_session(protocol, setup)
+    start.mask.warn()
     try:
         claim = Claim(start.protocol.property(property), bug, reached)
     except BadInput as error:
@@ -165,9 +167,7 @@ def check_run(
 def _start_session(protocol: ProtocolLike, setup: Mapping[str, Any]) -> Session:
     check_setup(setup)
     loaded = read_protocol(protocol)
-    session = Session(loaded, restore_setup(loaded.name, setup))
-    session.mask.warn()
-    return session
+    return Session(loaded, restore_setup(loaded.name, setup))
 
 
 def _execute_lines(session: Session, lines: Iterable[str]) -> str | None:
