@@ -184,13 +184,15 @@ def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> s
     what is reported                  the command
     a finding of the fuzzer           `fuzz`, with the typed flags that it shares
     the same, with --auth             `search --auto` as typed, since `fuzz` has no --auth
+    the same, after a search's lead   `search --auto` as typed, since `fuzz` has no leads
     a search that omits all inputs    `search --auto` as typed, since no flag asks for that
     any other search                  `search` with its bounds and inputs in place of --auto
     """
     search = outcome.search
     if search.auto is None:
         return ""
-    if outcome.finding and not ctx.params["auth"]:
+    has_leads = outcome.random and outcome.random.has_leads
+    if outcome.finding and not (ctx.params["auth"] or has_leads):
         fuzz = _write_fuzz_command(ctx, "ask", "property_", "time", "seed", "verbose")
         chosen = () if ctx.params["property_"] else search.options.properties
         return " ".join([fuzz, *(f"--property {quote(name)}" for name in chosen)])

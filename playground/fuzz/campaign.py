@@ -151,6 +151,7 @@ def _fuzz_protocol(
         cluster_problems=problems,
         goal_notes=notes,
         unexamined=review.skipped,
+        lemmas={name: (*healing, *run) for name, run in campaign.tally.lemmas.items()},
     )
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from playground import values
 from playground.catalog.changes import runs_change
-from playground.core import Ask, Corrupt, Envelope, World
+from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
 from playground.fuzz.past import find_past_exemptions, is_excused_for_good, lacks_requests
@@ -47,6 +47,7 @@ class Scope:
     vary        also repeat and vary the inputs
     properties  names; by default all that the model promises
     reboots     see `Plan`
+    leads       see `Plan`
     restarts    whether a change needs restarts of its nodes; None if that is not known
     """
 
@@ -55,6 +56,7 @@ class Scope:
     properties: tuple[str, ...] = ()
     seed: int = 0
     reboots: bool = True
+    leads: tuple[tuple[Action, ...], ...] = ()
     restarts: bool | None = None
 
 
@@ -66,20 +68,21 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     properties += tuple(map(_stability_property, lasting_goals))
     declared = vars(session.protocol.module).values()
     projections = tuple(each for each in declared if isinstance(each, Projection))
-    omen = _find_omen(session)
+    omens = _list_omens(session)
     inputs = _plan_inputs(session, scope)
     traitors = _list_traitors(session)
     is_synchronous = "synchrony" in world.rules.model.provides
     changed = [pid for pid, node in world.nodes.items() if runs_change([node])]
     plan = Plan(
-        start=_prepare_start(world, properties, [*projections, omen] if omen else projections),
+        start=_prepare_start(world, properties, [*projections, *omens]),
         properties=properties,
         inputs=inputs,
         perfect_detector=needs_perfect_detector(session.properties) or is_synchronous,
         traitors=traitors,
         forgeries=cache(partial(_list_forgeries, session)),
         projections=projections,
-        omen=omen,
+        omens=omens,
+        leads=scope.leads,
         reboots=scope.reboots,
         restarted=frozenset(changed if world.rules.model.recovery else ()),
         restart_rates=RESTART_RATES[scope.restarts],
@@ -97,17 +100,18 @@ def make_path_plan(session: Session, scope: Scope, never: Property, may_recover:
         model = replace(world.rules.model, recovery=False)
         world = values.replace(world, rules=values.replace(world.rules, model=model))
     start = _prepare_start(world, (never,), plan.projections)
-    plan = replace(plan, omen=None, restarted=frozenset())  # these aim at the promises of a change
+    plan = replace(plan, omens=(), restarted=frozenset())  # these aim at the promises of a change
     return replace(plan, start=start, properties=(never,), workload_goals=frozenset())
 
 
-def _find_omen(session: Session) -> Projection | None:
-    """Return a view that says whether a change breaks a promise that others have replaced."""
-    replaced = [p for p in session.properties if p.instead and p.kind == "always"]
-    if not (session.changes and replaced):
-        return None
-    sees = tuple(each for p in replaced for each in p.sees)
-    return Projection("omen", lambda system: not all(p(system) for p in replaced), sees)
+def _list_omens(session: Session) -> tuple[Projection, ...]:
+    """Return a view for each invariant that is only a lemma, if a change is selected."""
+    lemmas = (p for p in session.properties if p.lemma and p.kind == "always")
+    return tuple(map(_view_violation, lemmas)) if session.changes else ()
+
+
+def _view_violation(lemma: Property) -> Projection:
+    return Projection(lemma.name, lambda system: not lemma(system), lemma.sees)
 
 
 def _plan_inputs(session: Session, scope: Scope) -> Inputs:

@@ -19,8 +19,6 @@ from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.guidance.guide import Guide
 from playground.fuzz.runs.limits import Limits
 from playground.model_checker.errors import Raised
-from playground.model_checker.result import Result
-from playground.model_checker.timekeeping import is_overdue
 from playground.model_checker.traces.minimise import shrink_run
 from playground.model_checker.traces.replay import Actions, Ended
 from playground.model_checker.walks.reach import Meter
@@ -30,8 +28,7 @@ from playground.model_checker.walks.transitions import Transitions
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.membership import NewView
-from playground.search.exercise import DIFFERENCE, Exercise, Target
-from playground.search.outcome import is_large
+from playground.search.exercise import Exercise, Target
 from playground.session.session import Session
 
 PROBE_STEPS = 1_500
@@ -121,23 +118,6 @@ class Probe:
             reached |= self._exercise.measure(behaviour, i, run.body(pid), action, run.now)
         run.apply(action)
         return reached
-
-
-def measure_search(session: Session, result: Result) -> Exercise:
-    """Return how far a single search has exercised the session's changes. If it has run their lines
-    without any effect, random runs tell whether wider bounds would show one.
-    """
-    exercise = Exercise(session)
-    exercise.record(result)
-    is_open = exercise.has_searched and not (exercise.missing or is_large(session))
-    if is_open and not exercise.has_reached_difference(result):
-        probe = Probe(session, Scope(reboots=False), exercise)
-        for _ in probe.sample():
-            if DIFFERENCE in probe.runs or is_overdue():
-                break
-        if DIFFERENCE in probe.runs:
-            exercise.expect_difference()
-    return exercise
 
 
 def _list_acting_nodes(run: Run, action: Action) -> list[Pid]:

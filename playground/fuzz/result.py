@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from warnings import warn
 
 from playground.catalog.program_names import is_program
+from playground.core import Action
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
 from playground.fuzz.goal_notes import GoalNote, describe_notes, describe_skipped
@@ -70,6 +71,7 @@ class FuzzResult:
     outside  a failure that is no violation, because it needs a fault that the model lacks
     goal_notes        the goals that some run reached only after further requests, without a bug
     unexamined        the goals with such a run, for which the time limit left no time
+    lemmas            for a change, the lemmas that some run has violated, each with such a run
     cluster_problems  the workers that were lost or refused, and why the cluster failed
 
     Only for programs:
@@ -106,6 +108,7 @@ class FuzzResult:
     notes: tuple[str, ...] = ()
     goal_notes: tuple[GoalNote, ...] = ()
     unexamined: tuple[str, ...] = ()
+    lemmas: Mapping[str, tuple[Action, ...]] = field(default_factory=dict)
 
     def describe_goals(self) -> list[Sentence]:
         """Describe the runs that reached a goal only after further requests."""

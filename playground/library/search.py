@@ -15,7 +15,6 @@ from playground.catalog.changes import runs_change
 from playground.catalog.program_names import is_program
 from playground.core import Ask, World, begin
 from playground.core.client_programs import start_client
-from playground.fuzz.probe import measure_search
 from playground.library.arguments import (
     Inputs,
     Properties,
@@ -39,6 +38,7 @@ from playground.portfolio.check import check_protocol
 from playground.protocol import Map, Nodes, Property
 from playground.search.change_verdict import ChangeCheck
 from playground.search.counterexample import replay_actions
+from playground.search.exercise import measure_search
 from playground.search.options import GIVEN_INPUTS, SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.search.save_run import check_destination, save_counterexample

@@ -15,10 +15,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from playground.model_checker.result import Progress, SkippedCheck
+from playground.model_checker.result import Progress, SkippedCheck, Violation
 from playground.portfolio.known_bounds import HintedSearches, KnownBounds
 from playground.portfolio.outcome import PortfolioOutcome
-from playground.portfolio.random_runs import RandomRuns, fuzz_everything
+from playground.portfolio.random_runs import RandomRuns, follow_leads, fuzz_everything
 from playground.portfolio.reaching_bounds import ReachingBounds
 from playground.portfolio.rising_bounds import RisingBounds
 from playground.portfolio.stopwatch import Stopwatch
@@ -97,6 +97,7 @@ class _Portfolio:
         self._reaching: ReachingBounds | None = None
         self._goals: RisingBounds | None = None
         self._random: RandomRuns | None = None
+        self._followed: list[Violation] = []  # see `_follow_leads`
         # A dead end is often the symptom of a safety violation, so the goals come last.
         self._searches: list[Searches] = [self._main, self._known]
         if self.exercise:
@@ -165,6 +166,18 @@ class _Portfolio:
     def _give_turn(self, searches: Searches, turn: Turn) -> None:
         if not self.is_decided:
             searches.run(turn)
+        if self._session.changes and not self.is_decided:
+            self._follow_leads()
+
+    def _follow_leads(self) -> None:
+        """Look for a broken promise just behind each new run in which a change violates a lemma."""
+        hinted = (each for each in self._searches if isinstance(each, HintedSearches))
+        met = [*self._main.excused.values(), *(v for each in hinted for v in each.lemmas.values())]
+        known = [each.trace for each in self._followed]
+        leads = [each for each in met if each.property.lemma and each.trace not in known]
+        self._followed += leads
+        runs = follow_leads(self._session, self._options, self._progress, self._watch, leads)
+        self._random = runs or self._random
 
     def conclude(self) -> PortfolioOutcome:
         """Return the search that has found a violation, or else the main one, with what the other
@@ -186,7 +199,8 @@ class _Portfolio:
                 return PortfolioOutcome(replace(broken, auto=series), self._random)
         # The violations that are no bug, one for each property.
         lemmas = [broken for each in hinted for broken in each.lemmas.values()]
-        excused = {each.property.name: each for each in (*lemmas, *found.given_up)}
+        sampled = self._random.list_broken_lemmas() if self._random else []
+        excused = {each.property.name: each for each in (*sampled, *lemmas, *found.given_up)}
         result = replace(found.result, not_promised=tuple(excused.values()))
         found = replace(found, auto=series, result=result)
         if self._goals and self._goals.best and not self._main.violation:

@@ -56,11 +56,12 @@ def _describe_clean(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentenc
     assert change is not None
     yield from change.describe()
     longer = f"Try {syntax.spell_option('time', SUGGESTED_SECONDS)}."
+    is_bounded = not found.search.options.allows_random_runs  # so more time would not help
     if change.breaks_lemma:
         doubt = "Either a longer run breaks a promise, or the change needs another proof"
-        yield Sentence(f"{doubt}. {longer}", "warn")
+        advice = "Leave out the bounds to look for such a run." if is_bounded else longer
+        yield Sentence(f"{doubt}. {advice}", "warn")
     elif not change.is_exercised:
-        is_bounded = not found.search.options.allows_random_runs
         unbounded = "A search without bounds chooses the faults and inputs that reach the change."
         yield Sentence(unbounded if is_bounded else longer, "warn")
     yield from _describe_related_bugs(session, syntax)

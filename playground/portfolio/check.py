@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from playground.fuzz.probe import measure_search
 from playground.model_checker.result import Progress, mark_cut
 from playground.portfolio import random_runs
 from playground.portfolio.auto import run_auto
 from playground.portfolio.changed_rules import check_change, choose_options
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.stopwatch import Stopwatch
+from playground.search.exercise import measure_search
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
 from playground.session.session import Session

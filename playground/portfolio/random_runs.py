@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 
@@ -12,11 +12,12 @@ from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope
 from playground.fuzz.report import relay_progress
 from playground.fuzz.result import FuzzResult
-from playground.model_checker.result import Bound, Progress
+from playground.model_checker.result import Bound, Progress, Violation
 from playground.model_checker.timekeeping import limit_fixed_work
 from playground.portfolio.stopwatch import Stopwatch
 from playground.protocol import Property
 from playground.protocol.containment import is_accident
+from playground.search.lemmas import list_promises
 from playground.search.options import GIVEN_INPUTS, SearchOptions
 from playground.session.blame import blame
 from playground.session.session import Session
@@ -34,6 +35,9 @@ LOOK_NODES = 64
 AUTO_STEPS = 60_000
 """The steps in `--auto` if there is no time limit, or if the searches leave nothing to explore."""
 
+LEAD_STEPS = 3_000
+"""The steps that look for a broken promise behind the violations of lemmas in a turn."""
+
 
 @dataclass(frozen=True)
 class RandomRuns:
@@ -43,6 +47,7 @@ class RandomRuns:
     finding   the violation that counts, if any
     obstacle  why it has not come to an end, as a clause
     is_late   time has ended it without a violation
+    has_leads its runs have continued those of a search, so `fuzz` would not repeat them
     """
 
     result: FuzzResult | None = None
@@ -50,6 +55,7 @@ class RandomRuns:
     obstacle: str = ""
     is_interrupted: bool = False
     is_late: bool = False
+    has_leads: bool = False
 
     @property
     def cut_by(self) -> Bound | None:
@@ -57,6 +63,17 @@ class RandomRuns:
         if self.is_interrupted:
             return "interrupt"
         return "seconds" if self.is_late else None
+
+    def list_broken_lemmas(self) -> list[Violation]:
+        """Return the violations of lemmas by a change, in runs that stay inside the model."""
+        if self.result is None or self.finding:
+            return []
+        session = self.result.session
+        broken = (
+            Violation.of(session.world, session.protocol.property(name), run, "long")
+            for name, run in self.result.lemmas.items()
+        )
+        return [each for each in broken if not each.outside]
 
 
 def count_look_steps(session: Session) -> int:
@@ -118,6 +135,29 @@ def fuzz_everything(
     scope = replace(choose_scope(session, options), restarts=restarts)
     steps = AUTO_STEPS if is_small or watch.limit is None else inf
     return _run_fuzzer(session, scope, Budget(end - watch.elapsed, steps), progress)
+
+
+def follow_leads(
+    session: Session,
+    options: SearchOptions,
+    progress: Callable[[Progress], None],
+    watch: Stopwatch,
+    leads: Sequence[Violation],
+) -> RandomRuns | None:
+    """Continue runs in which a change violates a lemma, to look for a broken promise. Return None
+    unless that has found one or was interrupted. Raises BadInput and FailingRun.
+    """
+    promises = tuple(list_promises(session))
+    # With rounds, a random run gives its inputs before the first, so it can't begin with a lead.
+    has_rounds = session.world.rules.model.timing == "rounds"
+    if has_rounds or not (leads and promises and options.allows_random_runs):
+        return None
+    traces = tuple(tuple(each.trace) for each in leads)
+    scope = replace(choose_scope(session, options), properties=promises, leads=traces)
+    budget = Budget(watch.remaining, LEAD_STEPS)
+    runs = _run_fuzzer(session, replace(scope, reboots=False), budget, progress)
+    is_bug = runs.finding and runs.finding.blame.bug
+    return replace(runs, has_leads=True) if is_bug or runs.is_interrupted else None
 
 
 def choose_scope(session: Session, options: SearchOptions) -> Scope:

@@ -37,7 +37,7 @@ from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
 from playground.protocol import Choice, Instant, Map
 from playground.search.auto_report import AutoAttempt
-from playground.search.exercise import DIFFERENCE, Exercise, Target
+from playground.search.exercise import Exercise, Target
 from playground.search.find import convert_errors
 from playground.search.options import GIVEN_INPUTS, SearchOptions
 from playground.search.outcome import is_large
@@ -104,8 +104,6 @@ class ReachingBounds(HintedSearches):
         for _ in probe.sample():
             if not self._watch.remaining:
                 break
-        if DIFFERENCE in probe.runs:
-            self._targets.expect_difference()
         if not self._options.allows_random_runs:  # the user has chosen the bounds
             return
         for target in sorted(probe.runs, key=lambda each: (len(probe.runs[each]), str(each))):

@@ -42,6 +42,7 @@ class ChangeCheck:
     unrun         their lines that no completed search has run, or no random run if `is_sampled`
     is_idle       those searches lack a step on which the original would act differently
     has_searched  some search was completed
+    is_copy       their source is that of the original
     """
 
     session: Session
@@ -50,6 +51,7 @@ class ChangeCheck:
     has_searched: bool = True
     breaks_lemma: bool = False
     is_sampled: bool = False
+    is_copy: bool = False
 
     @classmethod
     def of_search(cls, session: Session, exercise: Exercise, result: Result) -> ChangeCheck:
@@ -60,13 +62,15 @@ class ChangeCheck:
             has_searched=exercise.has_searched,
             breaks_lemma=any(each.property.lemma for each in result.not_promised),
             is_sampled=result.stopped == "walks",
+            is_copy=exercise.is_copy,
         )
 
     @classmethod
     def of_random_runs(cls, session: Session, unrun: Collection[Line]) -> ChangeCheck:
         """`unrun` may have lines of all roles."""
-        lines = tuple(line for line in Exercise(session).lines if line in unrun)
-        return cls(session, lines, is_sampled=True)
+        exercise = Exercise(session)
+        lines = tuple(line for line in exercise.lines if line in unrun)
+        return cls(session, lines, is_sampled=True, is_copy=exercise.is_copy)
 
     @property
     def is_exercised(self) -> bool:
@@ -95,6 +99,8 @@ class ChangeCheck:
             headline += " That is no proof: it covers only the runs below."
         yield Sentence(headline, "warn")
         yield from (Sentence(str(line), indent=2) for line in self.unrun[:MAX_UNEXECUTED_LINES])
+        if self.is_copy:
+            yield Sentence("The change has the same code as the original.", "warn")
         if sizes := _list_sizes(self.session):
             tried = join_words(f"{name}={value}" for name, value in sizes.items())
             limit = f"All runs have {tried}. Some changes fail only with more nodes."

@@ -3,20 +3,22 @@
 A *change* is a user's variant of a protocol, which overrides some of its methods or fields. Its
 *targets* are its lines, and DIFFERENCE: a step that the original code would have taken otherwise.
 Lines alone are not enough. An acceptor that relabels its vote with its promise runs all its lines
-with one proposal, but the two ballots are then equal. A change may also equal the original, so the
-difference is a target only once some run has shown one, or if the change has nothing but fields.
+with one proposal, but the two ballots are then equal. The difference is no target for a *copy*,
+whose source is that of the original, nor for a change that takes effect as the nodes start.
 
 A step is measured by taking it again in a world with only its node, with and without the change.
 """
 
 from __future__ import annotations
 
+import ast
 import inspect
-from itertools import takewhile
+from textwrap import dedent
 from types import CodeType
 from typing import Final, Literal
 
-from playground.catalog.changes import find_unchanged, list_applied, runs_change
+from playground.catalog.changes import Change, find_unchanged, list_applied, runs_change
+from playground.catalog.idle_members import list_members
 from playground.core import Action, CannotStep, Crash, Deliver, World, perform
 from playground.model_checker.exhaustive.coverage import Line, LineTracer
 from playground.model_checker.packed.behaviour import Behaviour
@@ -39,6 +41,7 @@ class Exercise:
 
     lines         those of the changes, except the ones that run as the nodes start
     missing       the targets that no completed search has reached
+    is_copy       the changes only repeat methods of the original
     has_searched  some search was completed
     """
 
@@ -61,10 +64,11 @@ class Exercise:
         self._places = self._tracer.unrun
         self.lines = self._tracer.list_all_lines(self._places)
         self.missing: set[Target] = {*self.lines}
-        if not (has_methods or self._starts_differently()):
+        self.is_copy = all(map(_is_copy, session.changes))
+        acts_at_start = (has_methods and not self.lines) or self._starts_differently()
+        if not (self.is_copy or acts_at_start):
             self.missing.add(DIFFERENCE)
         self.has_searched = False
-        self._reached: set[Target] = set()
         self._steps: dict[tuple[Body, Action, Instant | None], frozenset[Target]] = {}
 
     def _starts_differently(self) -> bool:
@@ -72,19 +76,6 @@ class Exercise:
         setup = {name: value for name, value in session.setup.items() if name != "bug"}
         restored = [convert_role(node, self._originals) for node in session.nodes]
         return restored != list(session.protocol.setup(setup))
-
-    def expect_difference(self) -> None:
-        """Note that some run differs from the original's, so a completed search must have one."""
-        if DIFFERENCE not in self._reached:
-            self.missing.add(DIFFERENCE)
-
-    def has_reached_difference(self, result: Result) -> bool:
-        """Return whether a search has a step that differs from the original's."""
-        last = result.behaviour
-        searched = (*last.earlier, last) if last else ()
-        steps = ((each, call) for each in searched for call in each.list_calls())
-        in_time = takewhile(lambda _: not is_overdue(), steps)
-        return any(DIFFERENCE in self.measure(each, *call) for each, call in in_time)
 
     def record(self, result: Result) -> None:
         """Strike out the targets that a search has reached, if it is complete up to its depth or
@@ -95,15 +86,11 @@ class Exercise:
         self.has_searched = True
         last = result.behaviour
         for behaviour in (*last.earlier, last) if last else ():
-            self._strike(self._run_prelude(behaviour))
+            self.missing -= self._run_prelude(behaviour)
             for call in behaviour.list_calls():
                 if not self.missing or is_overdue():
                     return
-                self._strike(self.measure(behaviour, *call))
-
-    def _strike(self, targets: frozenset[Target]) -> None:
-        self._reached |= targets
-        self.missing -= targets
+                self.missing -= self.measure(behaviour, *call)
 
     def _run_prelude(self, behaviour: Behaviour) -> frozenset[Target]:
         self._tracer.reset()
@@ -144,6 +131,41 @@ class Exercise:
         """Return the world with the original code, and the same fields."""
         nodes = world.nodes.items()
         return replace(world, nodes=Map((p, convert_role(n, self._originals)) for p, n in nodes))
+
+
+def measure_search(session: Session, result: Result) -> Exercise:
+    """Return how far a single search has exercised the session's changes."""
+    exercise = Exercise(session)
+    exercise.record(result)
+    return exercise
+
+
+def _is_copy(change: Change) -> bool:
+    """Check whether all members of a change are methods with the same source as the original's."""
+    members = [(own, name) for own in change.own for name in list_members(own)]
+    for own, name in members:
+        source = _read_method(own, name)
+        if source is None or source not in (_read_method(base, name) for base in change.bases):
+            return False
+    return True
+
+
+def _read_method(role: type, name: str) -> str | None:
+    """Return a method's statements without comments and docstring, or None if it is no method or
+    calls `super`, which means something else in a subclass.
+    """
+    method = getattr(role, name, None)
+    if not inspect.isfunction(method) or "super" in method.__code__.co_names:
+        return None
+    try:
+        definition = ast.parse(dedent(inspect.getsource(method))).body[0]
+    except (OSError, SyntaxError):  # it has no file, or a string in it prevents the dedent
+        return None
+    if not isinstance(definition, ast.FunctionDef):
+        return None
+    body = definition.body[1:] if ast.get_docstring(definition) else definition.body
+    parameters = [each.arg for each in definition.args.args]
+    return "\n".join([*parameters, *map(ast.unparse, (*definition.args.defaults, *body))])
 
 
 def _try_step(world: World, action: Action) -> World | None:

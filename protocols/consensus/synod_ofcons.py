@@ -357,7 +357,7 @@ def ballots_never_fall(before: System, after: System) -> Verdict:
 def chosen_stays(system: System) -> Verdict:
     """When a majority has accepted one ballot's value, all later ballots impose that value."""
     said = {(m.ballot, m.value) for _, m in system.seen(imposed)}
-    said |= {vote for _, vote in system.seen(accepted)}  # includes forged values
+    said |= set(_list_votes(system))  # includes forged values
     for ballot, value in _chosen(system):
         for later, other in sorted(said):
             if later > ballot and other != value:
@@ -410,8 +410,13 @@ chosen = chosen.unless("loss").assuming_majorities()
 returns = returns.unless("loss")
 
 
+def _list_votes(system: System) -> list[tuple[Ballot, Value]]:
+    """Return the votes of all processes so far. To erase an estimate is not to vote."""
+    return [(ballot, value) for _, (ballot, value) in system.seen(accepted) if value is not None]
+
+
 def _chosen(system: System) -> list[tuple[Ballot, Value]]:
     """Return the ballots that a majority has accepted, with their values."""
     needed = majority(system.all(Process)[0].all)
-    votes = Counter(vote for _, vote in system.seen(accepted))
+    votes = Counter(_list_votes(system))
     return sorted(vote for vote, count in votes.items() if count >= needed)

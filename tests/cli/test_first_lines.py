@@ -81,7 +81,7 @@ REPORTS = {
     f"search {COMMIT} --way 'p1.state == prepared'": "Possible: p1.state == prepared.",
     f"search {COMMIT} --way 'p1.state == aborted' --timers 0": "Impossible within bounds: ",
     f"search {COMMIT} --way 'p1.state == committed' --states 3": "Unknown: no run to ",
-    "search mine.py --set participants=2 --set bug=same --timers 1": "No violation found with the ",
+    "search mine.py --set participants=2 --set bug=same --timers 1": "Unknown whether the change ",
     "search mine.py --set participants=2 --set bug=idle --timers 1": "Unknown whether the change ",
     "search mine.py --set participants=2 --set bug=hopeful --timers 1": "unanimity is violated (",
     f"fuzz {COMMIT} --steps 200 --jobs 1": "No violation found. ",

@@ -16,13 +16,14 @@ from playground.fuzz.campaign import Budget, fuzz
 from playground.fuzz.planning import Scope
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
+from playground.portfolio.random_runs import RandomRuns, follow_leads
 from playground.portfolio.reaching_bounds import ReachingBounds
 from playground.portfolio.report import describe_verdict
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
 from playground.protocol import Map
 from playground.search import Faults, search
-from playground.search.exercise import Exercise
+from playground.search.exercise import DIFFERENCE, Exercise
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.search.syntax import SCREEN
@@ -66,6 +67,21 @@ class Mine(Proposer):
         if src in self.promises:
             self.repeated = True
         super().on_promise(src, n, accepted)
+"""
+
+PICKS_VOTE = """
+class Mine(Proposer):
+    def highest_accepted_value(self):
+        _, value = {}(filter(None, self.promises.values()), default=(self.n, self.value))
+        return value
+"""
+
+DECIDES_EARLY = """
+class Mine(Proposer):
+    def on_accepted(self, src, n, value):
+        if n == self.n and self.phase == "accept":
+            self.phase = "done"
+            self.send(Decide(self.value), to={self.pid, *self.learners})
 """
 
 
@@ -113,7 +129,7 @@ def test_a_change_to_a_timer_is_searched_with_a_timeout_and_no_crash() -> None:
 
 def test_a_branch_for_repeated_messages_is_searched_with_one() -> None:
     searches, exercise = reach(start(COUNTS_DUPLICATES, acceptors=1, proposers=1))
-    assert not exercise.missing
+    assert exercise.missing == {DIFFERENCE}  # it only sets a field of its own
     bounds = [each.bounds for each in searches.completed]
     assert any(each.get("duplicates") or each["timers"] for each in bounds)
 
@@ -127,13 +143,61 @@ def test_lines_that_run_without_making_a_difference_do_not_exercise_a_change() -
 
 def test_a_copy_of_the_original_needs_only_its_lines_to_run() -> None:
     source = """
-    class Mine(Acceptor):
-        def promise(self, src, n):
-            super().promise(src, n)
+    class Mine(Proposer):
+        def abandon_ballot(self):
+            self.phase = "idle"
     """
-    found = search_within(start(source, **SMALL), timers=0)
+    assert not Exercise(start(source)).is_copy  # it copies the method of a more distant class
+    found = search_within(start(PICKS_VOTE.format("max"), **SMALL), timers=0)
     assert read_headline(found).startswith("No violation found with the change Mine.")
+    assert describe_verdict(found, SCREEN)[1].text.endswith("same code as the original.")
     assert found.report()["change"]["verdict"] == "not found"
+
+
+def test_a_change_is_unknown_if_its_inputs_never_let_it_differ() -> None:
+    found = search_within(start(PICKS_VOTE.format("min"), **SMALL), timers=1)
+    gap = "no completed search had an event that the original handles differently."
+    assert read_headline(found) == UNKNOWN + gap
+
+
+def test_a_failed_lemma_within_given_bounds_advises_to_leave_them_out() -> None:
+    found = search_within(start(DECIDES_EARLY), timers=0)
+    text = " ".join(each.text for each in describe_verdict(found, SCREEN))
+    assert text.startswith(f"{UNKNOWN}a lemma fails") and "Leave out the bounds" in text
+    assert "120" not in text
+
+
+def test_a_lemma_that_fails_in_a_search_is_followed_to_a_broken_promise() -> None:
+    session = start(DECIDES_EARLY)
+    leads = search_within(session, timers=0).result.not_promised
+    options = SearchOptions(asks=parse_inputs(session), auto=True)
+    runs = follow_leads(session, options, lambda _: None, Stopwatch(None), leads)
+    assert runs and runs.finding and runs.finding.property.name == "decision_agreement"
+    assert runs.finding.minimal and runs.has_leads
+
+
+def test_random_runs_of_a_safe_change_note_the_lemmas_that_fail() -> None:
+    source = """
+    def on_promise(self, src, n, accepted):
+        if n == self.n and self.phase == "prepare":
+            self.promises |= {src: accepted}
+            if len(self.promises) == len(self.acceptors):
+                super().on_promise(src, n, accepted)
+    """
+    session = start(DECIDES_EARLY + source.lstrip("\n"))
+    runs = RandomRuns(fuzz(session, Scope(properties=("decision_agreement",)), Budget(inf, 1_500)))
+    assert runs.result and not runs.result.violation
+    assert "only_chosen" in [each.property.name for each in runs.list_broken_lemmas()]
+
+
+def test_erasing_a_vote_on_recovery_is_a_bug_and_breaks_no_check() -> None:
+    source = """
+    class Mine(Acceptor):
+        def recover(self):
+            self.accepted = None
+    """
+    found = fuzz(start(source), Scope(restarts=True), Budget(inf, 20_000)).violation
+    assert found and found.blame.bug and found.property.name == "decision_agreement"
 
 
 def test_a_changed_field_is_unknown_without_a_step_that_it_affects() -> None:
@@ -184,6 +248,17 @@ def test_random_runs_that_leave_out_a_line_of_the_change_are_unknown() -> None:
 def test_random_runs_carry_two_chosen_values_through_to_their_decisions() -> None:
     found = fuzz(start(FORGETS_PROMISE), Scope(), Budget(inf, 20_000)).violation
     assert found and found.blame.bug and found.property.name == "decision_agreement"
+
+
+def test_erasing_an_estimate_on_recovery_breaks_no_check_of_the_synod() -> None:
+    source = """
+    class Mine(Process):
+        def recover(self):
+            self.estimate = None
+    """
+    session = start(source, "consensus.synod_ofcons")
+    result = fuzz(session, Scope(restarts=True), Budget(inf, 4_000))
+    assert result.violation or result.stopped == "steps"
 
 
 @pytest.mark.slow

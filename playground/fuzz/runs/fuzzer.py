@@ -17,6 +17,7 @@ A batch depends only on the plan, the seed and its number, so any process can ru
 from __future__ import annotations
 
 import gc
+from collections import Counter
 from collections.abc import Callable
 from random import Random
 from typing import Literal
@@ -79,7 +80,7 @@ class Fuzzer:
         self.meter = Meter(plan.start)
         self._confirm = confirm
         self._has_missed_goal = False
-        self._omen_steps = 0
+        self._omen_steps = Counter[str]()  # spent on the sequels of each omen
         self._step_limit = 0  # where the batch ends; a failure may move it
         self._hangs = HangFilter(plan)
         self._has_reliable_links = "lossy" not in self.limits.model.links
@@ -111,7 +112,7 @@ class Fuzzer:
             poll()
 
         self._has_missed_goal = False
-        self._omen_steps = 0
+        self._omen_steps.clear()
         self._hangs = HangFilter(self.plan)
         self._empty_caches(0, count_and_poll)
         emptied_at = 0
@@ -173,24 +174,34 @@ class Fuzzer:
         except (Violated, Raised) as error:
             self._note_failure(error, adversary, tally)
         else:
-            self._follow_omen(adversary, tally)
+            self._follow_omen(adversary, guide, tally)
 
-    def _follow_omen(self, ended: Adversary, tally: Tally) -> None:
-        """If a run has an omen, try some sequels from where that first appears."""
+    def _follow_omen(self, ended: Adversary, guide: Guide, tally: Tally) -> None:
+        """If a run has omens, try some sequels from where the least followed one first appears."""
         began = self.runner.steps
-        if self._omen_steps > omens.OMEN_SHARE * began or not omens.has_omen(ended):
+        if self._omen_steps.total() > omens.OMEN_SHARE * began:
             return
+        found = omens.list_omens(ended)
+        if not found:
+            return
+        omen = min(found, key=lambda each: self._omen_steps[each.name])
         sequel = start = Adversary(Run(self.runner, self._checker), self.limits, ended.random)
         try:
-            omens.replay_to_omen(start, ended.run.log)
-            for _ in range(omens.SEQUELS):
+            omens.replay_to_omen(start, ended.run.log, omen)
+            tally.lemmas.setdefault(omen.name, tuple(start.run.log))
+            for number in range(omens.SEQUELS):
                 sequel = start.fork()
+                if number % 2:
+                    guide.follow(sequel, deep=False)
+                    phases.resume_run(sequel, guide, checks_liveness=False)
                 omens.deliver_rest(sequel)
         except (Violated, Raised) as error:
             self._note_failure(error, sequel, tally)
-        self._omen_steps += self.runner.steps - began
+        self._omen_steps[omen.name] += self.runner.steps - began
 
     def _begin(self, adversary: Adversary, kind: RunKind) -> None:
+        if self.plan.leads:
+            omens.replay_lead(adversary, adversary.random.choice(self.plan.leads))
         if kind == "operated":
             adversary.operation = adversary.random.choice(self._operations)
             adversary.unasked = []  # it gets none of the workload

@@ -1,38 +1,59 @@
-"""Follows up a run in which a change breaks a promise of the original that counts majorities.
+"""Follows up a run in which a change violates a lemma of the original.
 
-Such a violation is an *omen*: no bug, since the change may use other quorums, but often a few
-deliveries away from one. If two values are chosen, their leaders have yet to learn it. Further
-faults mostly waste that chance, so the run is cut where the omen appears, and only delivers.
+Such a violation is an *omen*: no bug, since the change may have another proof, but often a few
+events away from one. If two values are chosen, their leaders have yet to learn it. Further faults
+mostly waste that chance, so the run is cut where the omen appears, and gets several short sequels.
+
+A *lead* is a run to an omen that a search has found.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.core import Action, Deliver
+from playground.core import Action, Ask, Deliver
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.guidance.declared import project_state
 from playground.fuzz.runs.policy import Policy
 from playground.fuzz.runs.strategies import BURST_STEPS
+from playground.protocol.projections import Projection
 
 SEQUELS = 6
-"""How many orders of delivery are tried after an omen."""
+"""How many sequels are tried after an omen. Every other one only delivers what is in flight."""
 
 OMEN_SHARE = 0.2
 """The most of all steps that these take. With other quorums, every run may have an omen."""
 
 
-def has_omen(adversary: Adversary) -> bool:
-    omen = adversary.limits.plan.omen
-    return bool(omen and not adversary.twins and project_state(omen, adversary.run))
+def list_omens(adversary: Adversary) -> list[Projection]:
+    """Return the omens in the run's present state."""
+    omens = () if adversary.twins else adversary.limits.plan.omens
+    return [omen for omen in omens if project_state(omen, adversary.run)]
 
 
-def replay_to_omen(adversary: Adversary, actions: Sequence[Action]) -> None:
-    """Take a new run through these actions, up to the first omen."""
+def replay_to_omen(adversary: Adversary, actions: Sequence[Action], omen: Projection) -> None:
+    """Take a new run through these actions, until this omen appears."""
     for action in actions:
-        if has_omen(adversary):
+        if project_state(omen, adversary.run):
             return
-        adversary.run.apply(action)
+        _repeat(adversary, action)
+
+
+def replay_lead(adversary: Adversary, lead: Sequence[Action]) -> None:
+    """Take a new run through a lead, as far as that stays inside the model."""
+    for action in lead:
+        if not adversary.limits.allows(adversary.run, action):
+            return
+        _repeat(adversary, action)
+
+
+def _repeat(adversary: Adversary, action: Action) -> None:
+    """Take an action of another run. What it sends is delayed, and its input is not given again."""
+    adversary.run.apply(action)
+    if action in adversary.unasked:
+        adversary.unasked.remove(action)
+    elif isinstance(action, Ask):
+        adversary.serial += 1 + len(action.then)
 
 
 def deliver_rest(adversary: Adversary) -> None:

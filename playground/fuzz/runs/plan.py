@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
-from playground.core import Ask, Envelope, World
+from playground.core import Action, Ask, Envelope, World
 from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness.dead_ends import Exemption
 from playground.protocol import Pid, Property, Role
@@ -25,7 +25,8 @@ class Plan:
     forgeries         returns the prepared forgeries for a set of traitors
     workload_goals    names of the goals that are expected only in runs without further inputs
     projections       the views of the state that the protocol declares
-    omen              for a change, whether a state is worth following up (see `omens`)
+    omens             for a change, whether a state violates each of its lemmas (see `omens`)
+    leads             if there are any, every run begins like one of these
     reboots           a node with stable fields may crash even if the model's bound is 0
     restarted         the nodes that restart just after an event, at one of `restart_rates`
     exemptions        for each goal, why any run from `start` may need further requests
@@ -39,7 +40,8 @@ class Plan:
     traitors: Mapping[Pid, Sequence[type[Role]]]
     forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
     projections: tuple[Projection, ...] = ()
-    omen: Projection | None = None
+    omens: tuple[Projection, ...] = ()
+    leads: tuple[tuple[Action, ...], ...] = ()
     reboots: bool = True
     restarted: frozenset[Pid] = frozenset()
     workload_goals: frozenset[str] = frozenset()

@@ -57,6 +57,7 @@ class Tally:
     reach: Reach | None = None
     settled: bool = False  # no later batch is needed, although the failure is not one of safety
     suspects: list[Suspect] = field(default_factory=list)
+    lemmas: dict[str, tuple[Action, ...]] = field(default_factory=dict)  # runs that violate them
 
     def note(self, failure: Failure | None) -> None:
         """Keep this failure if it is more serious than the one that is known."""
@@ -78,6 +79,7 @@ class Tally:
         total = Tally(self.effort + later.effort, self.failure, reach or self.reach or later.reach)
         total.note(later.failure)
         total.suspect(*self.suspects, *later.suspects)
+        total.lemmas = later.lemmas | self.lemmas
         return total
 
     def has_found(self, kind: Kind) -> bool:
