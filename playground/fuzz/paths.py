@@ -9,6 +9,7 @@ from playground.fuzz.runs.fuzzer import Fuzzer, count_batch_steps
 from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.shrinker import Shrinker
 from playground.model_checker.errors import SearchError, Stopped
+from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.result import Result, Violation
 from playground.model_checker.walks.campaign import Budget, Campaign, Poll, Status
 from playground.model_checker.walks.tally import Failure, Tally
@@ -18,11 +19,19 @@ SHRINK_STEPS = 60_000
 """The step budget for shrinking. A search with the bounds of the run usually replaces it."""
 
 
-def fuzz_path(plan: Plan, seed: int, budget: Budget, progress: Callable[[Status], None]) -> Result:
+def fuzz_path(
+    plan: Plan,
+    seed: int,
+    budget: Budget,
+    progress: Callable[[Status], None],
+    inspect: Callable[[Behaviour], None],
+) -> Result:
     """Make random runs until one violates the plan's only property. The result counts events as
     states, like that of random walks. Raises the errors of a search.
+
+    inspect  gets the nodes' states after each batch of runs
     """
-    campaign = Campaign(_PathSampler(plan, seed), budget, progress)
+    campaign = Campaign(_PathSampler(plan, seed, inspect), budget, progress)
     with pause_gc():
         campaign.sample()
         reached = campaign.conclude()
@@ -44,8 +53,9 @@ def fuzz_path(plan: Plan, seed: int, budget: Budget, progress: Callable[[Status]
 class _PathSampler:
     """A `campaign.Sampler` whose only failures are the path and an exception in a handler."""
 
-    def __init__(self, plan: Plan, seed: int) -> None:
+    def __init__(self, plan: Plan, seed: int, inspect: Callable[[Behaviour], None]) -> None:
         self._seed = seed
+        self._inspect = inspect
         self._fuzzer = Fuzzer(plan, lambda _: None)
 
     def count_steps(self, number: int) -> float:
@@ -53,6 +63,7 @@ class _PathSampler:
 
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
         self._fuzzer.run_batch(self._seed, number, tally, poll)
+        self._inspect(self._fuzzer.runner.behaviour)
 
     def reduce(self, failure: Failure) -> _PathReduction:
         return _PathReduction(self._fuzzer, failure)

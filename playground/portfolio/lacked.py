@@ -28,6 +28,9 @@ from playground.nouns import add_article
 from playground.protocol.detector import Oracle
 from playground.search.options import SearchOptions
 
+OTHER_INPUT = "a different input"
+"""What a run has if it keeps to all bounds, but its inputs have other nodes or values."""
+
 
 class _Bound(NamedTuple):
     """The most actions of a kind that a search had. None stands for any number."""
@@ -44,7 +47,7 @@ def list_lacked(start: World, options: SearchOptions, run: Sequence[Action]) -> 
     lacked = [*_compare_inputs(options, asks), *_compare_faults(start, options, run)]
     planned = Counter((ask.pid, each) for ask in options.asks for each in (ask.input, *ask.then))
     if not lacked and not Counter((ask.pid, ask.input) for ask in asks) <= planned:
-        return ["a different input"]
+        return [OTHER_INPUT]
     return lacked
 
 

@@ -95,10 +95,7 @@ class RisingBounds:
         self.options = options
         self.progress = progress
         self.watch = watch
-        # Goals affect the ladders only if the user names one, or the protocol has nothing else.
-        kinds = {session.protocol.property(name).kind for name in options.properties}
-        if not kinds and all(p.kind == "eventually" for p in session.properties):
-            kinds = {p.kind for p in session.properties}
+        kinds = self._list_checked_kinds()
         ladders = self._list_ladders("eventually" in kinds)
         self.has_only_goals = kinds == {"eventually"}
         if self.has_only_goals:  # a search for dead ends fires timers without limit
@@ -120,6 +117,14 @@ class RisingBounds:
         self.stopped: Bound | None = None
         self.excused: dict[str, Violation] = {}
         self.exercise: Exercise | None = None
+
+    def _list_checked_kinds(self) -> set[str]:
+        """Goals affect the ladders only if the user names one, or the protocol has nothing else."""
+        session = self.session
+        kinds: set[str] = {session.protocol.property(name).kind for name in self.options.properties}
+        if not kinds and all(p.kind == "eventually" for p in session.properties):
+            return {p.kind for p in session.properties}
+        return kinds
 
     def _list_ladders(self, goals: bool) -> list[Ladder]:
         return list_ladders(self.session.world, self.options, goals)

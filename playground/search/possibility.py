@@ -176,7 +176,7 @@ class Possibility:
         if self.beyond is None:
             return ""
         if self.beyond.path:
-            return join_words(self.beyond.path.needs)
+            return self._name_needs(self.beyond.path)
         highest = self.beyond.highest
         parts = [] if "asks" in highest else [_count_inputs(self.beyond.asks)]
         if raised := sorted(highest.items(), key=lambda item: item[1] is None):
@@ -188,6 +188,11 @@ class Possibility:
         if world.cuts:
             parts.append("no healing")
         return "; ".join(parts)
+
+    def _name_needs(self, path: RaisedPath) -> str:
+        needs = join_words(path.needs)
+        leaves_model = not set(path.found.outside) <= set(path.found.session.outside())
+        return f"{needs}, outside the model" if needs and leaves_model else needs
 
     def _describe_dependence(self) -> Iterator[Sentence]:
         if self.dependence is None:
@@ -206,6 +211,8 @@ class Possibility:
         if self._path is None:
             return
         yield self._describe_plain()
+        if self._path.bounds.asks and self.plain.options.asks:  # as many others may be enough
+            yield Sentence(f"That search had {sentences.name_inputs(self.plain)}.")
         options = _spell_options(self._path.bounds, syntax)
         if options and self._path.is_repeated:
             yield Sentence(f"To repeat the search that found it, add: {options}")

@@ -57,7 +57,7 @@ def workload(nodes): return []
 def little_work(monkeypatch):
     monkeypatch.setattr(answer, "SERIES_STATES", 3_000)
     monkeypatch.setattr(answer, "RANDOM_STEPS", 1_500)
-    monkeypatch.setattr(answer, "INVENTED_STEPS", 500)
+    monkeypatch.setattr(answer, "FURTHER_STEPS", 500)
     monkeypatch.setattr(filled_in, "ALTERNATIVE_STEPS", 200)
 
 
@@ -162,6 +162,41 @@ def test_a_number_that_is_still_being_approached_is_not_impossible(ticker):
     assert ask(ticker(), "t.is_odd == true").answer == "impossible"
     way = ask(ticker(), "t.count == 100000")
     assert way.answer == "unknown" and "still grows" in tell(way)[1]
+
+
+def test_a_protocol_with_only_goals_gets_more_timeouts(tmp_path):
+    goal = "@eventually()\ndef ticked(system): return all(t.count for t in system.all(Ticker))\n"
+    (file := tmp_path / "goals.py").write_text(TICKER.format(fails=False) + goal)
+    assert ask(start(str(file)), "t.count == 3").report()["raised"]["bounds"] == {"timers": 3}
+
+
+@pytest.mark.parametrize(
+    ("protocol", "condition"),
+    [
+        ("paxos", "a1.promised >= (90, p1)"),
+        ("cbcast", "p1.vt == [90, 0, 0]"),
+        ("ricart_agrawala", "p1.clock >= 90"),
+    ],
+)
+def test_a_number_that_grows_with_the_requests_is_never_impossible(protocol, condition):
+    way = ask(start(protocol), condition)
+    assert way.answer == "unknown" and "still grows" in tell(way)[1]
+
+
+def test_requests_may_carry_the_same_value_if_the_condition_needs_that():
+    way = ask(start("paxos"), "p1.phase == prepare and p2.phase == prepare and p2.value == A")
+    assert way.answer == "possible" and "p2 Propose value=A" in way.report()["raised"]["asks"]
+
+
+def test_a_request_is_fitted_to_a_letter_in_an_output_and_named_in_the_first_line():
+    first, *_ = tell(ask(start("paxos"), "p1 decided Q"))
+    assert first == 'Possible with the input "p1 Propose value=Q": p1 decided Q.'
+
+
+@pytest.mark.parametrize("condition", ["a1 down and a2 down", "not a1 up and not a2 up"])
+def test_crashes_that_a_condition_wants_are_said_to_be_outside_the_model(condition):
+    first, *_ = tell(ask(start("paxos"), condition))
+    assert first == f"Possible with two crashes, outside the model: {condition}."
 
 
 def test_an_exception_under_raised_bounds_leaves_the_answer_unknown(ticker):

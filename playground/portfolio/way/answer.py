@@ -7,8 +7,8 @@ Each has a fixed amount of work, which only a typed time limit cuts.
 
 "Impossible" is then earned if all of this holds, and otherwise the answer is unknown:
 
-- For each bound, a complete search has had it higher than the plain one, and has had as many
-  crashes as the condition names.
+- For each bound on faults and time, a complete search has had it higher than the plain one, and
+  has had as many crashes as the condition names.
 - The random runs came to their end, and the model has no fault that neither method makes.
 - No number in the condition is still being approached as the bounds rise.
 - No run reaches the condition with more faulty nodes than the model allows.
@@ -25,6 +25,7 @@ from playground.core.crash_bounds import reliable_nodes, total_crashes
 from playground.model_checker.result import Progress, is_final
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
+from playground.portfolio.way.counters import Counters
 from playground.portfolio.way.filled_in import find_dependence
 from playground.portfolio.way.needs import find_needs
 from playground.portfolio.way.question import Question
@@ -43,8 +44,8 @@ SERIES_STATES = 15_000
 """The states after which the series begins no search of its own choice."""
 
 RANDOM_STEPS = 20_000
-INVENTED_STEPS = 8_000
-"""The events of random runs: with the workload's kinds of request, and then with all kinds."""
+FURTHER_STEPS = 8_000
+"""The events of random runs: with the usual requests, and then with each further set of them."""
 
 
 def find_way(
@@ -80,8 +81,9 @@ def find_way(
 
 def _list_known_inputs(question: Question, may_rise: bool) -> list[Ask]:
     """Return the inputs whose words are no misspellings in the condition."""
-    has_workload = may_rise and not question.is_scripted
-    return [*question.options.asks, *(question.variety.workload if has_workload else ())]
+    if not may_rise or question.is_scripted:
+        return [*question.options.asks]
+    return [*question.options.asks, *question.variety.workload, *question.list_letter_inputs()]
 
 
 def _refuse_unfit(options: SearchOptions) -> None:
@@ -132,11 +134,12 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
         found = fitted.search(replace(fitted.options, crashes=crashes, recoveries=0), SEARCH_STATES)
         if is_final(found.result):
             return _accept(question, found)
-    series = PathSeries(fitted, first)
+    counters = Counters(question, first.result.behaviour)
+    series = PathSeries(fitted, first, counters)
     series.run(Turn(states=question.scale(SERIES_STATES)))
     if series.is_final:
         return _accept(question, series.violation)
-    runs = _make_random_runs(fitted)
+    runs = _make_random_runs(fitted, counters)
     random = runs[-1]
     unusual = _list_unusual_inputs(fitted, random)
     if is_final(random.result) and not (unusual or _leaves_model(random)):
@@ -152,7 +155,7 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
         completed=series.list_completed(),
         steps=sum(each.result.transitions for each in runs),
         unusual=unusual,
-        doubt=_find_doubt(question, series, random),
+        doubt=_find_doubt(question, series, random, counters),
         stopped="seconds" if "seconds" in stops or not question.watch.remaining else None,
     )
 
@@ -168,12 +171,12 @@ def _search_fitted(question: Question, plain: SearchOutcome) -> tuple[Question, 
     return fitted, fitted.search(fitted.options, SEARCH_STATES)
 
 
-def _make_random_runs(question: Question) -> list[SearchOutcome]:
-    """Fuzz with the usual requests and, if that finds no path, with all."""
-    runs = [question.fuzz(RANDOM_STEPS)]
-    has_more_inputs = question.variety.others or (question.is_scripted and question.variety.repeats)
-    if has_more_inputs and not is_final(runs[0].result):
-        runs.append(question.fuzz(INVENTED_STEPS, invents_inputs=True))
+def _make_random_runs(question: Question, counters: Counters) -> list[SearchOutcome]:
+    """Fuzz with the usual requests and, while that finds no path, with further ones."""
+    runs = [question.fuzz(question.usual_inputs, RANDOM_STEPS, counters.record)]
+    for inputs in question.list_further_inputs():
+        if not is_final(runs[-1].result):
+            runs.append(question.fuzz(inputs, FURTHER_STEPS))
     return runs
 
 
@@ -206,7 +209,9 @@ def _list_unusual_inputs(question: Question, found: SearchOutcome) -> tuple[Ask,
     return tuple(a for a in asks if type(a.input) in kinds and (a.pid, a.input) not in planned)
 
 
-def _find_doubt(question: Question, series: PathSeries, random: SearchOutcome) -> str:
+def _find_doubt(
+    question: Question, series: PathSeries, random: SearchOutcome, counters: Counters
+) -> str:
     """Return why the searches do not earn "impossible", as a clause, or ""."""
     if series.excluded or _leaves_model(random):
         return "a run reaches it, but with more faulty nodes at once than the model allows"
@@ -216,9 +221,8 @@ def _find_doubt(question: Question, series: PathSeries, random: SearchOutcome) -
         return f"a search with {which} is too large to complete"
     if not series.plain.result.transitions:
         return "nothing can happen without an input or a fault, so the question was hardly tested"
-    if counter := series.find_rising_counter():
-        highest = series.counters[counter]
-        return f"the variable {counter} still grows with the bounds, and has reached {highest}"
+    if rising := counters.describe_rising():
+        return rising
     if unraised := series.list_unraised():
         return f"a search with more {BOUND_NOUNS[unraised[0]][1]} is too large to complete"
     world = question.session.world

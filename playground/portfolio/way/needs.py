@@ -26,7 +26,7 @@ from playground.core import (
 )
 from playground.core.crash_bounds import total_crashes
 from playground.model_checker.caveats import do_losses_matter
-from playground.portfolio.lacked import list_lacked
+from playground.portfolio.lacked import OTHER_INPUT, list_lacked
 from playground.portfolio.way.question import Question
 from playground.protocol import Choice
 from playground.protocol.detector import Oracle
@@ -34,6 +34,7 @@ from playground.search.auto_report import AutoAttempt
 from playground.search.counterexample import spell_input
 from playground.search.outcome import SearchOutcome
 from playground.search.possibility import RaisedPath
+from playground.text.english import join_words
 
 REPEAT_STATES = 40_000
 """The most states of the search that confirms the bounds."""
@@ -71,7 +72,11 @@ def _describe_path(
     world = question.session.world
     needs = [noun for part in parts for noun in list_lacked(world, question.options, part)]
     bounds = dict(_count_bounds(question, found, are_reports_inputs))
-    asks = tuple(map(spell_input, bounds.pop("asks", ())))
+    requests = bounds.pop("asks", ())
+    other = [f'"{spell_input(ask)}"' for ask in requests if ask not in question.options.asks]
+    if other and needs[:1] == [OTHER_INPUT]:  # its value may be all that the question is about
+        needs[0] = f"the {'input' if len(other) == 1 else 'inputs'} {join_words(other)}"
+    asks = tuple(map(spell_input, requests))
     result = found.result
     attempt = AutoAttempt(
         bounds, len(asks or found.options.asks), result.states, result.depth, asks

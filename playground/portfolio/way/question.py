@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
@@ -16,6 +16,7 @@ from playground.fuzz.report import relay_progress
 from playground.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
 from playground.fuzz.workload import vary_workload
 from playground.model_checker.driver import Finding
+from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.result import Progress
 from playground.model_checker.walks.campaign import Budget
 from playground.portfolio.stopwatch import Stopwatch
@@ -67,9 +68,7 @@ class Question:
     @cached_property
     def casualties(self) -> frozenset[Pid]:
         """The running nodes that the condition wants down."""
-        world = self.session.world
-        named = re.findall(r"(?<!not )\b(\w+)\s+down\b", self.condition)
-        return frozenset(world.rules.pids).intersection(named) - world.down
+        return self.parsed.down - self.session.world.down
 
     def count_by_role(self, pids: Iterable[Pid]) -> Map[str, int]:
         """Return the bound on crashes that lets these nodes crash, whatever the model allows."""
@@ -100,24 +99,41 @@ class Question:
         timed = limited.deduct_time(self.watch.elapsed)
         return replace(find_path(self.session, self.goal, timed, self.progress), options=limited)
 
-    def fuzz(self, steps: int, invents_inputs: bool = False) -> SearchOutcome:
-        """Make random runs with the faults of the model. Raises BadInput and FailingRun.
-
-        invents_inputs  they have every kind of request, whatever the workload and the script have
-        """
-        session = self.session
+    @cached_property
+    def usual_inputs(self) -> Inputs:
+        """The requests of the plain search and, unless the script has made any, more like them."""
         asks = tuple(self.options.asks)
+        if self.is_scripted:
+            return Inputs(asks)
+        return Inputs(asks or self.variety.workload, self.variety.repeats)
+
+    def list_further_inputs(self) -> Iterator[Inputs]:
+        """Yield requests with the values that the condition names, and then those of every kind.
+
+        The usual ones each have a value of their own, but the condition may need one twice.
+        """
         variety = self.variety
-        workload = asks if asks or self.is_scripted else variety.workload
-        inputs = Inputs(workload, () if self.is_scripted else variety.repeats)
-        if invents_inputs:
-            inputs = replace(variety, workload=workload)
-        scope = Scope(asks=workload, vary=False, reboots=False)
+        usual = self.usual_inputs
+        carried = {value for ask in usual.workload for value in _list_values(ask)}
+        named = [word for word in dict.fromkeys(self.words) if word in carried]
+        repeats = tuple(_put_values(each, named) for each in usual.repeats if named)
+        if repeats and repeats != usual.repeats:
+            yield Inputs((), repeats)
+        if variety.others or variety.repeats != usual.repeats:
+            yield replace(variety, workload=usual.workload)
+
+    def fuzz(
+        self, inputs: Inputs, steps: int, inspect: Callable[[Behaviour], None] = lambda _: None
+    ) -> SearchOutcome:
+        """Make random runs with the faults of the model. Raises BadInput and FailingRun."""
+        session = self.session
+        scope = Scope(asks=inputs.workload, vary=False, reboots=False)
         budget = Budget(self.watch.remaining, self.scale(steps))
         with convert_errors(session, ()):
             plan = make_path_plan(session, scope, deny_goal(self.goal), self.may_recover)
             plan = replace(plan, inputs=inputs)
-            result = fuzz_path(plan, self.options.seed, budget, relay_progress(self.progress))
+            progress = relay_progress(self.progress)
+            result = fuzz_path(plan, self.options.seed, budget, progress, inspect)
         return build_outcome(session, self.options, Finding(result))
 
     @property
@@ -167,10 +183,15 @@ class Question:
                 asks.append(min(carriers, key=lambda ask: ask.pid in busy))
         return tuple(asks)
 
+    def list_letter_inputs(self) -> list[Ask]:
+        """Return a request for each new value of one letter, which is a name and no misspelling."""
+        letters = (value for value in self._payloads if len(value) == 1 and value.isalpha())
+        return [ask for letter in letters for ask in self._list_carriers(letter)[:1]]
+
     def _list_carriers(self, value: str) -> list[Ask]:
         """Return requests like the workload's, at running nodes, that have this value."""
         usable = [each for each in self.variety.repeats if each.pid not in self.session.world.down]
-        changed = [_put_value(each, value) for each in usable]
+        changed = [_put_values(each, [value]) for each in usable]
         return [each.make_example() for each in changed if each not in usable]
 
     @cached_property
@@ -193,11 +214,14 @@ def _is_alike(one: Ask, other: Ask) -> bool:
     return one.pid == other.pid and type(one.input) is type(other.input)
 
 
-def _put_value(request: AskTemplate, value: str) -> AskTemplate:
-    """Let the first input of a request carry this value, if it takes any text."""
-    first, *rest = request.templates
-    fields = dict(first.fields)
-    for name, options in first.fields.items():
-        if any(isinstance(each, FreshValue) and type(each.values[0]) is str for each in options):
-            fields[name] = [value]
-    return AskTemplate(request.pid, (Template(first.kind, fields), *rest))
+def _put_values(request: AskTemplate, values: list[str]) -> AskTemplate:
+    """Let a request carry one of these values wherever it takes any text."""
+
+    def put(template: Template) -> Template:
+        fields = dict(template.fields)
+        for name, options in template.fields.items():
+            if any(isinstance(one, FreshValue) and type(one.values[0]) is str for one in options):
+                fields[name] = values
+        return Template(template.kind, fields)
+
+    return AskTemplate(request.pid, tuple(map(put, request.templates)))

@@ -8,12 +8,11 @@ from typing import Any
 
 from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
 from playground.model_checker.caveats import sets_timers
-from playground.model_checker.result import Result
 from playground.portfolio.ladders import Ladder, list_ladders
 from playground.portfolio.rising_bounds import Point, RisingBounds
 from playground.portfolio.turns import Turn
+from playground.portfolio.way.counters import Counters
 from playground.portfolio.way.question import Question
-from playground.protocol.roles import variables
 from playground.search.auto_report import AutoAttempt
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
@@ -26,15 +25,12 @@ _PREREQUISITES = {"forgeries": "corrupt", "reports": "crashes"}
 
 
 class PathSeries(RisingBounds):
-    """The series that goes on from a `plain` search without a path.
+    """The series that goes on from a `plain` search without a path. It informs `counters`."""
 
-    counters  the highest value so far of each number that the condition names
-    """
-
-    def __init__(self, question: Question, plain: SearchOutcome) -> None:
+    def __init__(self, question: Question, plain: SearchOutcome, counters: Counters) -> None:
         self.question = question
         self.plain = plain
-        self.counters = _find_counters(question, plain.result)
+        self._counters = counters
         self._has_timers = sets_timers(plain.result)
         options = question.options.limit_states(question.scale(SEARCH_STATES))
         if question.may_recover:
@@ -42,6 +38,9 @@ class PathSeries(RisingBounds):
         else:
             options = replace(options, recoveries=0, given=options.given | {"recoveries"})
         super().__init__(question.session, options, question.progress, question.watch)
+
+    def _list_checked_kinds(self) -> set[str]:
+        return {"always"}  # the claim that the condition never holds
 
     def _list_ladders(self, goals: bool) -> list[Ladder]:
         """Begin each ladder at the plain search. Without a place on it, that has no such bound."""
@@ -82,8 +81,7 @@ class PathSeries(RisingBounds):
             return self.plain
         found = self.question.search(options)
         self._has_timers |= sets_timers(found.result)
-        for name, value in _find_counters(self.question, found.result).items():
-            self.counters[name] = max(value, self.counters.get(name, value))
+        self._counters.record(found.result.behaviour)
         return found
 
     def raise_each(self) -> None:
@@ -141,25 +139,3 @@ class PathSeries(RisingBounds):
         """Return the largest complete searches that include the plain one."""
         full = [self.completed[point] for point in self._list_full()]
         return tuple(each for each in self._list_largest_completed() if each in full)
-
-    def find_rising_counter(self) -> str:
-        """Return a variable that grows with the bounds, and has not yet passed a number in the
-        condition, as a term does with each timeout. Return "" if there is none.
-        """
-        numbers = [int(word) for word in self.question.words if word.isdecimal()]
-        before = _find_counters(self.question, self.plain.result)
-        for name, highest in self.counters.items():
-            if numbers and before.get(name, highest) < highest <= max(numbers):
-                return name
-        return ""
-
-
-def _find_counters(question: Question, result: Result) -> dict[str, int]:
-    """Return the highest value in a search of each integer variable that the condition names."""
-    highest: dict[str, int] = {}
-    for bodies in result.behaviour.bodies if result.behaviour else ():
-        for body in bodies:
-            for name, value, _ in variables(body.role):
-                if type(value) is int and name.rpartition(".")[2] in question.words:
-                    highest[name] = max(value, highest.get(name, value))
-    return highest

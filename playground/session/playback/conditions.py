@@ -143,7 +143,9 @@ def _node_condition(session: Session, words: str, pid: Pid, status: str) -> Cond
         is_up = pid in {node.pid for node in system.up(kind)}
         return is_up == wants_up
 
-    return Condition(words, holds, in_search)
+    if wants_up:
+        return Condition(words, holds, in_search, up=frozenset({pid}))
+    return Condition(words, holds, in_search, down=frozenset({pid}))
 
 
 def _read_property_condition(session: Session, words: str, name: str, status: str) -> Condition:

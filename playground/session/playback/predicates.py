@@ -32,6 +32,7 @@ class Condition(NamedTuple):
     plain      the condition as a sentence
     explain    says what is different in a state where it does not hold
     doubts     its parts that may be misspelt
+    down       the nodes that some part wants down, and `up` those that one wants up
     """
 
     words: str
@@ -42,6 +43,8 @@ class Condition(NamedTuple):
     plain: str = ""
     explain: Callable[[State], str] = lambda _: ""
     doubts: tuple[Doubt, ...] = ()
+    down: frozenset[Pid] = frozenset()
+    up: frozenset[Pid] = frozenset()
 
     def goal(self) -> Property:
         """Return the condition as a property. Raises BadInput if a search can't evaluate it."""
@@ -83,6 +86,8 @@ def negate(condition: Condition, plain: str = "") -> Condition:
         plain=plain or f"it is false that {condition.plain}",
         explain=condition.explain if plain else lambda _: condition.plain,
         doubts=negate_doubts(condition.doubts),
+        down=condition.up,
+        up=condition.down,
     )
 
 
@@ -111,6 +116,8 @@ def join(words: str, parts: list[Condition], conjunction: Literal["and", "or"]) 
         plain=f" {conjunction} ".join(part.plain for part in parts),
         explain=explain,
         doubts=tuple(doubt for part in parts for doubt in part.doubts),
+        down=frozenset(pid for part in parts for pid in part.down),
+        up=frozenset(pid for part in parts for pid in part.up),
     )
 
 
