@@ -138,7 +138,7 @@ def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
         unhurried = replace(options, bounds=Bounds(options.bounds.states))
         return search_once(session, unhurried, progress)
 
-    def fuzz_in_vain(session, options, progress, watch, end, is_small):
+    def fuzz_in_vain(session, options, progress, watch, end, *_):
         now[0] = end
 
     monkeypatch.setattr(rising_bounds, "find_violation", note)

@@ -178,14 +178,23 @@ def test_a_protocol_with_only_goals_gets_more_timeouts(tmp_path):
         ("ricart_agrawala", "p1.clock >= 90"),
     ],
 )
-def test_a_number_that_grows_with_the_requests_is_never_impossible(protocol, condition):
+def test_a_number_that_grows_with_the_requests_is_never_impossible(
+    protocol, condition, monkeypatch
+):
+    monkeypatch.setattr(answer, "RANDOM_STEPS", 6_000)
     way = ask(start(protocol), condition)
     assert way.answer == "unknown" and "still grows" in tell(way)[1]
 
 
-def test_requests_may_carry_the_same_value_if_the_condition_needs_that():
-    way = ask(start("paxos"), "p1.phase == prepare and p2.phase == prepare and p2.value == A")
-    assert way.answer == "possible" and "p2 Propose value=A" in way.report()["raised"]["asks"]
+def test_a_value_of_the_workload_may_come_from_another_node():
+    way = ask(start("reliable_broadcast"), "p2 delivered m=a sender=p3")
+    assert way.answer == "possible" and way.report()["raised"]["asks"] == ["p3 Broadcast m=a"]
+
+
+def test_a_run_that_repeats_a_value_is_named_but_does_not_answer():
+    first, *rest = tell(ask(start("reliable_broadcast"), "p2 delivered a before a"))
+    assert "if there is no further broadcast" in first
+    assert any("Broadcast m=a" in each and "reaches it" in each for each in rest)
 
 
 def test_a_request_is_fitted_to_a_letter_in_an_output_and_named_in_the_first_line():

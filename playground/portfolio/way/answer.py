@@ -16,6 +16,7 @@ Each has a fixed amount of work, which only a typed time limit cuts.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
@@ -30,6 +31,7 @@ from playground.portfolio.way.filled_in import find_dependence
 from playground.portfolio.way.needs import find_needs
 from playground.portfolio.way.question import Question
 from playground.portfolio.way.series import SEARCH_STATES, PathSeries
+from playground.protocol import Input
 from playground.search.find import find_path
 from playground.search.options import RUN_BOUNDS, SearchOptions
 from playground.search.outcome import SearchOutcome
@@ -141,7 +143,7 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
         return _accept(question, series.violation)
     runs = _make_random_runs(fitted, counters)
     random = runs[-1]
-    unusual = _list_unusual_inputs(fitted, random)
+    unusual = _list_unusual_inputs(fitted, random) or _list_repeated_values(fitted, random)
     if is_final(random.result) and not (unusual or _leaves_model(random)):
         return _accept(question, random)
     if first.result.complete:
@@ -207,6 +209,22 @@ def _list_unusual_inputs(question: Question, found: SearchOutcome) -> tuple[Ask,
     planned = {(ask.pid, each) for ask in question.options.asks for each in (ask.input, *ask.then)}
     asks = (action for action in found.actions if isinstance(action, Ask))
     return tuple(a for a in asks if type(a.input) in kinds and (a.pid, a.input) not in planned)
+
+
+def _list_repeated_values(question: Question, found: SearchOutcome) -> tuple[Ask, ...]:
+    """Return the further requests of a path that repeat a value. Whether a message can be delivered
+    twice is no question about two broadcasts of it.
+    """
+    templates = (each for request in question.variety.repeats for each in request.templates)
+    kinds = {each.kind for each in templates if each.list_fresh_values()}
+    planned = Counter(each for ask in question.options.asks for each in (ask.input, *ask.then))
+    given: Counter[Input] = Counter()
+    repeated = []
+    for ask in (action for action in found.actions if isinstance(action, Ask)):
+        given[ask.input] += 1
+        if type(ask.input) in kinds and given[ask.input] > max(planned[ask.input], 1):
+            repeated.append(ask)
+    return tuple(repeated)
 
 
 def _find_doubt(

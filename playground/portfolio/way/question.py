@@ -184,9 +184,11 @@ class Question:
         return tuple(asks)
 
     def list_letter_inputs(self) -> list[Ask]:
-        """Return a request for each new value of one letter, which is a name and no misspelling."""
+        """Return a request for each new value of one letter, unless only its case is new."""
+        carried = {value for ask in self.variety.workload for value in _list_values(ask)}
         letters = (value for value in self._payloads if len(value) == 1 and value.isalpha())
-        return [ask for letter in letters for ask in self._list_carriers(letter)[:1]]
+        new = (letter for letter in letters if letter.swapcase() not in carried)
+        return [ask for letter in new for ask in self._list_carriers(letter)[:1]]
 
     def _list_carriers(self, value: str) -> list[Ask]:
         """Return requests like the workload's, at running nodes, that have this value."""
