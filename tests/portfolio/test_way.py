@@ -208,6 +208,11 @@ def test_crashes_that_a_condition_wants_are_said_to_be_outside_the_model(conditi
     assert first == f"Possible with two crashes, outside the model: {condition}."
 
 
+def test_what_no_alternative_reaches_either_stays_impossible():
+    way = ask(start("raft", LOGS), "p1.log == empty", has_workload=False)
+    assert way.answer == "impossible" and way.dependence is None
+
+
 def test_an_exception_under_raised_bounds_leaves_the_answer_unknown(ticker):
     way = ask(ticker(fails=True), "t.is_odd == true")
     assert way.answer == "unknown" and "AssertionError" in tell(way)[1]

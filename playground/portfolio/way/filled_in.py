@@ -70,7 +70,7 @@ def _rules_out(other: Question, found: SearchOutcome) -> bool:
 def _find_run(other: Question, may_rise: bool) -> tuple[str, ...] | None:
     found = other.search(other.options, ALTERNATIVE_STATES)
     if may_rise and not found.result.violation:
-        found = other.fuzz(ALTERNATIVE_STEPS)
+        found = other.fuzz(other.usual_inputs, ALTERNATIVE_STEPS)
     if found.result.stopped == "interrupt":
         raise KeyboardInterrupt
     return found.trace if found.result.violation else None
