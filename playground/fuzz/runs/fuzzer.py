@@ -174,12 +174,13 @@ class Fuzzer:
         except (Violated, Raised) as error:
             self._note_failure(error, adversary, tally)
         else:
-            self._follow_omen(adversary, guide, tally)
+            self._follow_omen(adversary, tally)
 
-    def _follow_omen(self, ended: Adversary, guide: Guide, tally: Tally) -> None:
+    def _follow_omen(self, ended: Adversary, tally: Tally) -> None:
         """If a run has omens, try some sequels from where the least followed one first appears."""
         began = self.runner.steps
-        if self._omen_steps.total() > omens.OMEN_SHARE * began:
+        share = omens.LEAD_SHARE if self.plan.leads else omens.OMEN_SHARE
+        if self._omen_steps.total() > share * began:
             return
         found = omens.list_omens(ended)
         if not found:
@@ -189,12 +190,9 @@ class Fuzzer:
         try:
             omens.replay_to_omen(start, ended.run.log, omen)
             tally.lemmas.setdefault(omen.name, tuple(start.run.log))
-            for number in range(omens.SEQUELS):
+            for continue_run in omens.SEQUELS:
                 sequel = start.fork()
-                if number % 2:
-                    guide.follow(sequel, deep=False)
-                    phases.resume_run(sequel, guide, checks_liveness=False)
-                omens.deliver_rest(sequel)
+                continue_run(sequel)
         except (Violated, Raised) as error:
             self._note_failure(error, sequel, tally)
         self._omen_steps[omen.name] += self.runner.steps - began

@@ -18,11 +18,13 @@ from playground.fuzz.runs.policy import Policy
 from playground.fuzz.runs.strategies import BURST_STEPS
 from playground.protocol.projections import Projection
 
-SEQUELS = 6
-"""How many sequels are tried after an omen. Every other one only delivers what is in flight."""
-
 OMEN_SHARE = 0.2
-"""The most of all steps that these take. With other quorums, every run may have an omen."""
+LEAD_SHARE = 0.7
+"""The most of all steps that sequels take, in general and if the runs begin with leads. With other
+quorums, every run may have an omen."""
+
+RELEASE_RATE = 0.5
+"""The share of the messages in flight that arrive before a further request."""
 
 
 def list_omens(adversary: Adversary) -> list[Projection]:
@@ -57,14 +59,34 @@ def _repeat(adversary: Adversary, action: Action) -> None:
 
 
 def deliver_rest(adversary: Adversary) -> None:
-    """Deliver the messages in flight and their replies. Each kind has a speed, so that in some runs
-    all votes arrive before any rejection.
+    """Take a sequel that delivers the messages in flight and their replies."""
+    _recover_all(adversary)
+    adversary.release(adversary.run.pids)
+    _deliver_fresh(adversary)
+
+
+def ask_again(adversary: Adversary) -> None:
+    """Take a sequel that delivers some of the messages in flight, and then makes a further request,
+    whose leader may come to another decision.
     """
     run = adversary.run
-    adversary.policy = Policy(adversary.random)
-    for pid in sorted(run.down):
+    _recover_all(adversary)
+    adversary.fresh = [each for each in run.network if adversary.random.random() < RELEASE_RATE]
+    _deliver_fresh(adversary)
+    if run.model.timing != "rounds":  # there, the inputs come before the first round
+        adversary.quota = adversary.serial + 1
+        adversary.ask(run.pids, requests=adversary.limits.plan.inputs.repeats)
+        _deliver_fresh(adversary)
+
+
+def _recover_all(adversary: Adversary) -> None:
+    for pid in sorted(adversary.run.down):
         adversary.recover(pid)
-    adversary.release(run.pids)
+
+
+def _deliver_fresh(adversary: Adversary) -> None:
+    """Each kind of message has a speed, so that in some runs all votes precede any rejection."""
+    adversary.policy = Policy(adversary.random)
     for _ in range(BURST_STEPS):
         if not adversary.fresh:
             break
@@ -73,4 +95,8 @@ def deliver_rest(adversary: Adversary) -> None:
         adversary.fresh.remove(fastest)
         if adversary.attempt(Deliver(fastest)):
             adversary.choose(fastest.dst)
-    run.check()
+    adversary.run.check()
+
+
+SEQUELS = (deliver_rest, ask_again, ask_again) * 3
+"""The sequels that are tried after an omen."""
