@@ -179,13 +179,10 @@ class Fuzzer:
     def _follow_omen(self, ended: Adversary, tally: Tally) -> None:
         """If a run has omens, try some sequels from where the least followed one first appears."""
         began = self.runner.steps
-        share = omens.LEAD_SHARE if self.plan.leads else omens.OMEN_SHARE
-        if self._omen_steps.total() > share * began:
+        due = omens.list_due(self.plan, self._omen_steps, began)
+        omen = next((each for each in due if omens.has_omen(ended, each)), None)
+        if omen is None:
             return
-        found = omens.list_omens(ended)
-        if not found:
-            return
-        omen = min(found, key=lambda each: self._omen_steps[each.name])
         sequel = start = Adversary(Run(self.runner, self._checker), self.limits, ended.random)
         try:
             omens.replay_to_omen(start, ended.run.log, omen)

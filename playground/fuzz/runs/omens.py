@@ -9,34 +9,44 @@ A *lead* is a run to an omen that a search has found.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 from playground.core import Action, Ask, Deliver
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.guidance.declared import project_state
+from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.policy import Policy
 from playground.fuzz.runs.strategies import BURST_STEPS
 from playground.protocol.projections import Projection
 
 OMEN_SHARE = 0.2
 LEAD_SHARE = 0.7
-"""The most of all steps that sequels take, in general and if the runs begin with leads. With other
-quorums, every run may have an omen."""
+"""The share of all steps that sequels may take, in general and if the runs begin with leads.
+With other quorums, every run may have an omen."""
 
 RELEASE_RATE = 0.5
 """The share of the messages in flight that arrive before a further request."""
 
 
-def list_omens(adversary: Adversary) -> list[Projection]:
-    """Return the omens in the run's present state."""
-    omens = () if adversary.twins else adversary.limits.plan.omens
-    return [omen for omen in omens if project_state(omen, adversary.run)]
+def has_omen(adversary: Adversary, omen: Projection) -> bool:
+    return not adversary.twins and project_state(omen, adversary.run) is True
+
+
+def list_due(plan: Plan, spent: Counter[str], steps: int) -> list[Projection]:
+    """Return the omens that may get sequels after a batch has taken these steps, those that have
+    `spent` the fewest first. Each keeps an equal part, lest a common one crowd out a rare one.
+    """
+    allowed = steps * (LEAD_SHARE if plan.leads else OMEN_SHARE)
+    has_room = spent.total() <= allowed
+    due = (each for each in plan.omens if has_room or spent[each.name] <= allowed / len(plan.omens))
+    return sorted(due, key=lambda each: spent[each.name])
 
 
 def replay_to_omen(adversary: Adversary, actions: Sequence[Action], omen: Projection) -> None:
     """Take a new run through these actions, until this omen appears."""
     for action in actions:
-        if project_state(omen, adversary.run):
+        if has_omen(adversary, omen):
             return
         _repeat(adversary, action)
 
