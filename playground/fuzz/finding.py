@@ -32,13 +32,8 @@ from playground.model_checker.timekeeping import is_overdue
 from playground.model_checker.traces.causality import reorder
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Clash, Property
-from playground.protocol.properties import Excuse
-from playground.search import verdicts
-from playground.search.counterexample import (
-    hint_at_recovery,
-    narrate_steps,
-    replay_actions,
-)
+from playground.search import advice, verdicts
+from playground.search.counterexample import narrate_steps, replay_actions
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.session.session import Session
 from playground.session.verdicts import FAILURES, Blame, blame, is_guaranteed
@@ -74,7 +69,6 @@ class Finding:
     timeline   the faults and operations of the timed run that it comes from
     sequel     the commands that confirmed a dead end, if the run is in it without them
     actions    a protocol's run as core actions, up to the end of the faults
-    advice     a further hint
     waited     for how many events after the faults a stall has missed its goal
     """
 
@@ -92,7 +86,6 @@ class Finding:
     timeline: tuple[str, ...] = ()
     sequel: tuple[str, ...] = ()
     actions: tuple[Action, ...] = ()
-    advice: str = ""
     waited: int = 0
 
     @cached_property
@@ -157,35 +150,25 @@ class Finding:
             hints.append(self.describe_doubt())
         elif not self.replayable:
             hints.append("The program runs in real time, so a replay may turn out differently.")
-        if self.varied:
-            hints.append("The run has inputs beyond the workload; --ask restricts the inputs.")
-        if self.blame.bug and not is_program(self.session.protocol.name):
-            steps = self.session.past(range(self.first + 1, self.session.state.step + 1))
-            hints += hint_at_recovery(self.session.world, (each.done for each in steps))
         if self.kind != "safety":
-            hints += self._list_goal_hints()
-        if self.advice:
-            hints.append(self.advice)
+            hints += self._name_violations()
+        if self.varied:
+            hints.append(advice.FURTHER_INPUTS)
+        if self.blame.bug and not is_program(self.session.protocol.name):
+            hints += advice.advise_on_recovery(self.session.world, self.actions)
+            if self.kind != "safety":
+                hints += advice.advise_on_waiting(self.session, self.property)
         return hints
 
     def describe_doubt(self) -> str:
         return f"A replay has not confirmed this. {self.doubt}"
 
-    def _list_goal_hints(self) -> Iterator[str]:
-        """Name what may explain a missed goal: a safety violation, or nodes that stay down."""
+    def _name_violations(self) -> Iterator[str]:
+        """Name the safety violations of the run, which may explain a missed goal."""
         titles = full_titles(self.session.properties)
         broken = (titles[b.property] for b in self.session.state.broken if b.step > self.first)
         if violated := list(dict.fromkeys(broken)):
             yield f"The run also violates {join_words(violated)}."
-        if down := sorted(self.session.world.down):
-            declaration = declare_excuse(self.property, "permanent crash")
-            yield f"If the goal is not promised without {join_words(down)}, declare {declaration}."
-
-
-def declare_excuse(goal: Property, excuse: Excuse) -> str:
-    """Return the line that adds an excuse to a goal. It repeats those that `unless` replaces."""
-    excuses = ", ".join(f'"{each}"' for each in sorted({*goal.excuses, excuse}))
-    return f"{goal.name} = {goal.name}.unless({excuses})"
 
 
 def confirm_stall(session: Session, stall: Stall) -> StallKind | None:

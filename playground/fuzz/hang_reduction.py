@@ -10,15 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from itertools import chain
 
-from playground.core import Action, Drop
-from playground.fuzz.finding import (
-    DEAD_END,
-    PROOF_COST,
-    SHRINK_STEPS,
-    Finding,
-    add_complaint,
-    declare_excuse,
-)
+from playground.core import Action
+from playground.fuzz.finding import DEAD_END, PROOF_COST, SHRINK_STEPS, Finding, add_complaint
 from playground.fuzz.runs.convergence import Hang
 from playground.fuzz.runs.fuzzer import Fuzzer
 from playground.fuzz.runs.hangs import find_acquittal, has_other_inputs, judge_hang
@@ -111,10 +104,6 @@ def _build_finding(
     first = session.state.step
     replay_actions(session, trace)
     breaches = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
-    advice = ""
-    if any(isinstance(action, Drop) for action in trace):
-        declaration = declare_excuse(goal, "loss")
-        advice = f"If clients have to ask again after a loss, declare {declaration}."
     return Finding(
         kind="dead_end",
         property=goal,
@@ -124,5 +113,4 @@ def _build_finding(
         minimal=minimal,
         session=session,
         actions=trace,
-        advice=advice,
     )

@@ -89,7 +89,10 @@ Check = Callable[[System], Verdict]
 Kind = Literal["always", "between", "eventually"]
 Excuse = Literal["crash", "permanent crash", "loss", "suspicion", "traitor"]
 
-LOST_GOAL_HINT = "a bug only if this goal must stay true; otherwise declare it with lasting=False"
+LOST_GOAL_HINT = (
+    "a bug only if this goal must stay true; otherwise declare it with lasting=False, "
+    "which gives up that check"
+)
 
 
 @dataclass(frozen=True)

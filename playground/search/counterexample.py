@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from playground.catalog.changes import runs_change
 from playground.core import (
     Action,
     Ask,
@@ -15,13 +14,10 @@ from playground.core import (
     Duplicate,
     Edit,
     Envelope,
-    Recover,
     Replay,
-    World,
 )
 from playground.core import step as core_step
-from playground.protocol import Pid, Role
-from playground.protocol.roles import stack
+from playground.protocol import Pid
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.spelling import spell, spell_event
@@ -34,22 +30,6 @@ from playground.views.narration import narrate
 
 MESSAGE_VERBS: dict[type, Verb] = {Deliver: "deliver", Drop: "drop", Duplicate: "duplicate"}
 """The verb of the session action for each core action on a message in flight."""
-
-
-def hint_at_recovery(world: World, actions: Iterable[object]) -> Iterator[str]:
-    """Point out a recovery that the protocol has made no provision for. Models allow it by default,
-    so their authors may not have meant to.
-    """
-    if runs_change(world.nodes.values()):  # which may have made a stable field volatile
-        return
-    for pid in (action.pid for action in actions if isinstance(action, Recover)):
-        parts = [part for _, part in stack(world.nodes[pid])]
-        if not any(p.stable_fields or type(p).recover is not Role.recover for p in parts):
-            yield (
-                f"{pid} recovers with no stable field; if crashed nodes stay down, declare "
-                "recovery=False in the model."
-            )
-            return
 
 
 def replay_actions(session: Session, actions: Iterable[Action]) -> range:

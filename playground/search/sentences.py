@@ -28,8 +28,9 @@ from playground.model_checker.result import (
 )
 from playground.model_checker.scope import ScopeBound
 from playground.protocol import Instant, Property
+from playground.search.advice import advise_on_recovery
 from playground.search.auto_report import AutoAttempt, AutoReport
-from playground.search.counterexample import hint_at_recovery, spell_input
+from playground.search.counterexample import spell_input
 from playground.search.idle_options import list_idle_options
 from playground.search.lemmas import describe_lemma
 from playground.search.outcome import SearchOutcome
@@ -338,7 +339,7 @@ def _describe_violation(
     if found.is_only_lemma:
         yield Sentence(describe_lemma(found.session, p, syntax), "warn")
     if found.bug:
-        yield from map(Sentence, hint_at_recovery(broken.world, found.actions))
+        yield from map(Sentence, advise_on_recovery(broken.world, found.actions))
     if p.kind == "eventually" and broken.verdict != LOST_GOAL_VERDICT:
         yield from _describe_ignored_inputs(found, broken.world)
 

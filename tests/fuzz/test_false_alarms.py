@@ -85,14 +85,6 @@ def test_a_step_property_skips_the_steps_of_other_roles(tmp_path):
     assert fuzz(store(tmp_path, grows), 300).violation is None
 
 
-def test_a_goal_that_waits_for_a_crashed_node_gets_a_hint(tmp_path):
-    model = "Model(crashes=1, recovery=False, among=Server)"
-    goal = "@eventually(lasting=False)\ndef stored(s): return bool(log(s))\n"
-    declaration = 'stored = stored.unless("permanent crash")'
-    assert declaration in str(fuzz(store(tmp_path, goal, model), 1_000))
-    assert fuzz(store(tmp_path, goal + declaration, model), 1_000).violation is None
-
-
 def test_the_workload_waits_for_a_client_that_is_busy_with_another_request():
     plan = make_plan(session("causal_store"), Scope())
     runner = Runner(Behaviour(plan.start, trusting=True))

@@ -99,17 +99,11 @@ def test_a_hang_that_the_runs_did_not_judge_still_fails(tmp_path, monkeypatch):
     assert result.violation.kind == "dead_end" and result.goal_notes == ()
 
 
-def test_a_hang_after_a_loss_says_how_to_allow_it(tmp_path):
+def test_a_hang_after_a_loss_fails_unless_the_goal_excuses_it(tmp_path):
     lossy = Gathering("none", network="lossy")
-    declaration = 'released = released.unless("loss")'
-    assert declaration in str(fuzz(lossy.load(tmp_path), 2_000))
-    assert fuzz(lossy.load(tmp_path, declaration), 2_000).check().goal_notes == ()
-
-
-def test_the_advice_keeps_the_excuses_that_a_goal_has(tmp_path):
-    lossy = Gathering("none", network="lossy")
-    protocol = lossy.load(tmp_path, 'released = released.unless("traitor")')
-    assert 'released.unless("loss", "traitor")' in str(fuzz(protocol, 2_000))
+    assert fuzz(lossy.load(tmp_path), 2_000).violation.hints() == []
+    excused = lossy.load(tmp_path, 'released = released.unless("loss")')
+    assert fuzz(excused, 2_000).check().goal_notes == ()
 
 
 def test_a_fault_before_the_campaign_excuses_a_goal_which_is_then_not_checked(tmp_path):
