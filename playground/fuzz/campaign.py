@@ -135,6 +135,9 @@ def _fuzz_protocol(
     notes = tuple(replace(note, first=session.state.step) for note in review.notes)
     fuzzer = sampler.fuzzer
     reach = campaign.tally.reach
+    planned = fuzzer.plan.properties
+    goals = tuple(p.name for p in planned if p.kind == "eventually")
+    untested = () if found or campaign.tally.effort.liveness_checks else goals
     return FuzzResult(
         session=session.fork(),
         violation=found,
@@ -145,13 +148,14 @@ def _fuzz_protocol(
         workers=campaign.workers,
         busy_workers=campaign.busy,
         faults=tuple(list_fault_kinds(fuzzer.limits)),
-        checked=tuple(dict.fromkeys(p.name for p in fuzzer.plan.properties)),
+        checked=tuple(dict.fromkeys(p.name for p in planned if p.name not in untested)),
         workload_goals=tuple(sorted(fuzzer.plan.workload_goals)),
         reached=None if found or reach is None else summarize_reach(start, fuzzer, reach),
         cluster_problems=problems,
         goal_notes=notes,
         unexamined=review.skipped,
         lemmas={name: (*healing, *run) for name, run in campaign.tally.lemmas.items()},
+        untested=untested,
     )
 
 

@@ -58,6 +58,8 @@ def _describe_runs(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
         return
     if result.change and not result.change.is_exercised:
         yield from result.change.describe()
+    elif result.untested:
+        yield Sentence(result.headline(), "warn")
     else:
         yield Sentence(f"{result.headline()} Random runs do not prove that there is none.", "warn")
     if session.changes:

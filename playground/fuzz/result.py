@@ -72,6 +72,7 @@ class FuzzResult:
     goal_notes        the goals that some run reached only after further requests, without a bug
     unexamined        the goals with such a run, for which the time limit left no time
     lemmas            for a change, the lemmas that some run has violated, each with such a run
+    untested          the goals that were to be checked, if no run completed a liveness check
     cluster_problems  the workers that were lost or refused, and why the cluster failed
 
     Only for programs:
@@ -109,6 +110,7 @@ class FuzzResult:
     goal_notes: tuple[GoalNote, ...] = ()
     unexamined: tuple[str, ...] = ()
     lemmas: Mapping[str, tuple[Action, ...]] = field(default_factory=dict)
+    untested: tuple[str, ...] = ()
 
     def describe_goals(self) -> list[Sentence]:
         """Describe the runs that reached a goal only after further requests."""
@@ -146,6 +148,9 @@ class FuzzResult:
             return Verdict("violated", ("Availability",))
         if self.change and not self.change.is_exercised:
             return self.change.verdict
+        if self.verdict == "bounded" and self.untested:
+            goals = join_words(self.untested)
+            return Verdict("unknown", detail=f"no run completed a check of {goals}")
         if self.verdict == "bounded":
             scope = "before the interrupt" if self.stopped == "interrupt" else ""
             return Verdict("not found", scope=scope)
@@ -156,14 +161,14 @@ class FuzzResult:
 
     def check(self) -> FuzzResult:
         """Raise AssertionError with the counterexample, or with why the runs are no pass. Warn if
-        the protocol has no properties, or the runs have left out lines of a change.
+        the protocol has no properties, or the runs have left out its goals or lines of a change.
         """
         __tracebackhide__ = True  # pytest shows the line that called it
         if self.verdict != "bounded":
             raise AssertionError(str(self))
         if not (self.session.properties or is_program(self.session.protocol.name)):
             warn(NO_PROPERTIES_WARNING, stacklevel=2)
-        if self.change and not self.change.is_exercised:
+        if self.untested or (self.change and not self.change.is_exercised):
             warn(self.headline(), stacklevel=2)
         return self
 

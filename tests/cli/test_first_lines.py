@@ -122,7 +122,7 @@ def test_a_report_opens_with_a_verdict_and_counts_events(cli, command: str, open
         (SearchRequest("way", "p1.state == prepared", {}), "Possible in 2 events: "),
         (SearchRequest("way", "p1.state == aborted", {"timers": 0, "crashes": 0}), "Impossible "),
         (SearchRequest("way", "p1.state == committed", {"states": 3}), "Unknown: "),
-        (SearchRequest("fuzz", "", {"time": 0}), "No violation found. "),
+        (SearchRequest("fuzz", "", {"time": 0}), "Unknown: no run completed a check"),
     ],
 )
 def test_so_does_a_report_on_the_screen(asked: SearchRequest, opening: str) -> None:

@@ -144,3 +144,10 @@ def answered(s): return False
     )
     found = fuzz(load(str(path)), 200, properties=["answered"]).violation
     assert found.kind == "dead_end" and "The run also violates idle." in found.hints()
+
+
+def test_runs_that_end_before_any_check_of_a_goal_do_not_read_as_a_pass():
+    result = fuzz(load("raft"), 1)
+    assert result.effort.liveness_checks == 0 and "committed" in result.unchecked
+    with pytest.warns(UserWarning, match="^Unknown: no run completed a check of .*committed"):
+        result.check()

@@ -108,11 +108,16 @@ class Hang(NamedTuple):
 
 
 class Convergence(NamedTuple):
-    """What became of a run's goals. `requests` are the rounds of inputs that followed the hangs."""
+    """What became of a run's goals.
+
+    requests    the rounds of inputs that followed the hangs
+    is_checked  the run owed some goal
+    """
 
     hangs: tuple[Hang, ...] = ()
     stall: Stall | None = None
     requests: tuple[tuple[Ask, ...], ...] = ()
+    is_checked: bool = True
 
     def find_hang(self, name: str) -> Hang | None:
         return next((hang for hang in self.hangs if hang.goal.name == name), None)
@@ -126,12 +131,12 @@ def stall(run: Run, limits: Limits) -> Stall | None:
 def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
     """Stop the faults, and continue `run` in place. Without `retry`, make no further requests."""
     if any(run.body(pid).crash_point is not None for pid in run.pids):
-        return Convergence()
+        return Convergence(is_checked=False)
     adversary = Adversary(run, limits, Random(0))
     _stop_faults(adversary)
     owed = _list_owed_goals(run, limits)
     if not (owed and _expects_progress(adversary)):
-        return Convergence()
+        return Convergence(is_checked=False)
     faulty = tuple(run.log)
     for report in _list_accurate_reports(run, limits):
         adversary.handle_event(report)

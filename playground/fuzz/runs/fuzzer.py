@@ -238,12 +238,13 @@ class Fuzzer:
         """Stop the faults after a last few, and see whether the run reaches its goals."""
         run = adversary.run
         self._inject_last_faults(adversary)
-        tally.effort.liveness_checks += 1
         actions = tuple(run.log)
         found = converge(run, self.limits)
         run.check()
         if not self._has_missed_goal:  # a batch reports only its first, as confirming is slow
             self._judge_goals(found, actions, tally)
+        if found.is_checked:  # only now, since the budget may end in the middle of a check
+            tally.effort.liveness_checks += 1
 
     def _inject_last_faults(self, adversary: Adversary) -> None:
         """Lose some of the delayed messages, and perhaps let the traitors fall silent."""
