@@ -240,7 +240,7 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
     For example, a model with 1 crash and 1 Byzantine node tolerates 2 crashes, but not 2 crashes
     and a traitor.
     """
-    traitors = world.corrupt | world.rules.traitors
+    traitors = world.corrupt
     if not (traitors or world.down or rebooted):
         return None
     if breach := _check_reliable_groups(world, traitors):

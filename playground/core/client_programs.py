@@ -15,6 +15,7 @@ from playground.core.world import ClientProgram, World
 from playground.protocol import Decision, Input, Output, Pid, Role
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
+from playground.protocol.execution import can_handle
 from playground.protocol.observations import NodeStep
 from playground.protocol.replies import (
     declared_reply,
@@ -74,6 +75,12 @@ def owed_input(node: Role) -> Input | None:
     A role declares it with `__owes__`.
     """
     return node.__owes__() if hasattr(node, "__owes__") else None
+
+
+def takes_input(world: World, ask: Ask) -> bool:
+    """Return whether a node is up and, if it is a traitor, still runs code for this input."""
+    has_code = ask.pid not in world.corrupt or can_handle(world.nodes[ask.pid], type(ask.input))
+    return has_code and ask.pid not in world.down
 
 
 def required_inputs(world: World) -> list[Ask]:

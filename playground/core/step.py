@@ -81,12 +81,14 @@ def start_nodes(nodes: Sequence[Role], model: Model, observed: Iterable[Observat
     if unknown := model.offsets.keys() - set(pids):
         raise NotEnabled(f"unknown node {min(unknown)!r} in offsets; choose from {', '.join(pids)}")
     memory = frozenset(node.pid for node in nodes if isinstance(node, Memory))
-    rules = Rules(model, pids, tuple(dict.fromkeys(observed)), memory, find_traitors(nodes))
+    traitors = find_traitors(nodes)
+    rules = Rules(model, pids, tuple(dict.fromkeys(observed)), memory, traitors)
     world = World(
         rules=rules,
         nodes=Map((node.pid, node) for node in nodes),
         network=Fifo() if model.fifo else Bag(),
         ghosts=tuple(o.none for o in rules.observed),  # each observation's empty value
+        corrupt=traitors,
         time=start_clocks(pids, model.offsets) if model.timing == "timed" else None,
     )
     node_steps: list[NodeStep] = []

@@ -39,7 +39,7 @@ class Rules(Record, cache_hash=True):
     pids: tuple[Pid, ...]  # in the order of setup
     observed: tuple[Observation[Any], ...]
     memory: frozenset[Pid] = frozenset()  # the shared memory nodes
-    traitors: frozenset[Pid] = frozenset()  # the nodes whose code models a Byzantine node
+    traitors: frozenset[Pid] = frozenset()  # the nodes that are `corrupt` from the start
     grouped: bool = False  # whether the model's `groups` decide how many nodes may be down
     groups: tuple[FixedGroup, ...] = ()  # if the model's `groups` are a mapping
     given: bool = False  # the run starts from a given state, which may be unreachable
@@ -81,7 +81,7 @@ class World(SystemView, Record, cache_hash=True):
     cuts: frozenset[Link] = frozenset()  # the directed links that a partition blocks
     crash_points: Map[Pid, int] = Map()  # effects of a node's next step before it crashes
     ghosts: tuple[Any, ...] = ()  # the value of each observation in rules.observed
-    corrupt: frozenset[Pid] = frozenset()  # the Byzantine nodes
+    corrupt: frozenset[Pid] = frozenset()  # all traitors, however they became one
     time: Time | None = None  # in timed worlds only
     spoken: frozenset[Signed] = frozenset()  # the signatures and MACs that were ever sent
     choosing: frozenset[Pid] = frozenset()  # nodes with a pending choice

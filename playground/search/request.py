@@ -26,7 +26,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Literal, get_args
 
 from playground.core import Action, Ask, step
-from playground.core.client_programs import start_client
+from playground.core.client_programs import start_client, takes_input
 from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
 from playground.core.perfect_detector import has_detector
 from playground.model_checker.result import Progress
@@ -198,7 +198,7 @@ def _search_with_inputs_first(
 
 def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
     """Return the inputs that have an effect when they follow `options.first` one by one, except
-    those for Byzantine or crashed nodes.
+    those for silent or crashed nodes.
     """
     world = session.world
     effective = []
@@ -206,7 +206,7 @@ def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
         for action in options.first:
             world = step(world, action)
         for ask in options.asks:
-            if ask.pid not in world.corrupt | world.down:
+            if takes_input(world, ask):
                 before = world
                 world = step(world, ask)
                 if world != before:

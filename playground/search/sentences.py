@@ -166,7 +166,8 @@ def describe_bounds(found: SearchOutcome) -> str:
 def _has_past(found: SearchOutcome) -> bool:
     """Check whether the search began after some inputs or faults, which its bounds do not count."""
     state = found.session.state
-    return bool(state.step or state.asks or state.world.down or state.world.corrupt)
+    corrupted = state.world.corrupt - state.world.rules.traitors
+    return bool(state.step or state.asks or state.world.down or corrupted)
 
 
 def describe_cluster(problems: Sequence[str]) -> list[Sentence]:

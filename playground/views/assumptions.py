@@ -33,7 +33,7 @@ def _describe_crashes(world: World, failed: frozenset[Pid]) -> str:
     allowed = group.crashes
     count_as_byzantine = world.rules.model.byzantine and down > allowed and not group.never_fails
     if count_as_byzantine:
-        faulty = len((failed | find_traitors(world)).intersection(counted_nodes(world)))
+        faulty = len((failed | world.corrupt).intersection(counted_nodes(world)))
         return f"faulty {faulty}/{allowed + tolerated_traitors(world)}"
     if groups := world.rules.groups:
         counts = (f"{g.name or 'others'} {len(g.members & failed)}/{g.crashes}" for g in groups)
@@ -41,15 +41,10 @@ def _describe_crashes(world: World, failed: frozenset[Pid]) -> str:
     return f"crashes {down}/{allowed}"
 
 
-def find_traitors(world: World) -> frozenset[Pid]:
-    """Return the nodes that were corrupted, and those whose variant models a traitor."""
-    return world.corrupt | world.rules.traitors
-
-
 def status_texts(world: World) -> list[str]:
     """Return status texts for the Byzantine nodes ("byzantine 1/1") and the elapsed time."""
     model = world.rules.model
-    traitors = len(find_traitors(world).intersection(counted_nodes(world)))
+    traitors = len(world.corrupt.intersection(counted_nodes(world)))
     parts = []
     if model.byzantine or traitors:
         bound = _describe_resilience(model, world, traitors)

@@ -16,7 +16,6 @@ from playground.session.state import State
 from playground.text.notation import to_snake_case
 from playground.text.styled_text import format_short
 from playground.values import Record
-from playground.views.assumptions import find_traitors
 from playground.views.event_text import event_text
 from playground.views.node_rows import (
     VariableRow,
@@ -129,7 +128,7 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
         refused=refused,
         since=since,
         crash_after=world.crash_points.get(pid),
-        corrupt=pid in find_traitors(world),
+        corrupt=pid in world.corrupt,
         clock=_format_clock(world.time, pid) if world.time else "",
         cut=partition.labels.get(pid, ""),
         cut_off=pid in partition.cut_off,

@@ -169,7 +169,7 @@ def _judge_replies(
 ) -> RequestOutcome:
     """Describe an answered request. It counts as a success only while no property is violated."""
     rule = reply_rule(first)
-    traitors = state.world.corrupt | state.world.rules.traitors
+    traitors = state.world.corrupt
     if rule and rule.final and (split := _describe_split(request, traitors)):
         return RequestOutcome("failed", f"split: {split}")
     replies = _format_replies(request, traitors)

@@ -233,7 +233,7 @@ class StepLog:
                 world.down,
                 cause,
                 world.cuts,
-                world.corrupt | world.rules.traitors,
+                world.corrupt,
                 result.state.ticks,
                 _find_payload(event, flight, before.world),
                 flight,

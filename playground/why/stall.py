@@ -13,6 +13,7 @@ from collections.abc import Sequence
 
 from playground import protocol
 from playground.core import Ask
+from playground.core.client_programs import takes_input
 from playground.core.perfect_detector import oracle_corrections
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
@@ -80,7 +81,7 @@ def _find_missing_inputs(
         for pid, first, *then in workload
         if type(first) not in submitted_kinds and not isinstance(first, Oracle)
     ]
-    asks = [ask for ask in asks if ask.pid not in world.down | world.corrupt]
+    asks = [ask for ask in asks if takes_input(world, ask)]
 
     def suffices(indices: list[int]) -> Slices[bool]:
         end = yield from continue_after(replayer, stalled.last, [asks[index] for index in indices])

@@ -222,7 +222,7 @@ def _describe_faults(found: Explanation) -> Iterator[Row]:
     # A run without faults goes unremarked if a decisive step or a stale answer explains it.
     # `needed` is None if the faults were not examined, and [] if the failure needs none.
     if not total and not found.decisive and not found.stale:
-        traitors = name_nodes(found.run.first.world.rules.traitors)
+        traitors = name_nodes(found.run.first.world.corrupt)
         besides = f" besides the Byzantine {traitors}" if traitors else ""
         yield make_heading(f"This run has no faults{besides}.")
     elif total and needed == [] and not found.awaited:

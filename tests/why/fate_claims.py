@@ -393,7 +393,7 @@ class _Check:
 
     def check_same_outputs(self, finding):
         world = self.state.world
-        traitors = world.corrupt | world.rules.traitors
+        traitors = world.corrupt
 
         def collect(run):
             outputs = defaultdict(list)

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from playground.core import Action, Ask, Crash, World, perform, step
-from playground.core.client_programs import sequence_inputs
+from playground.core.client_programs import sequence_inputs, takes_input
 from playground.core.crash_bounds import crashable_nodes
 from playground.model_checker.faults import Faults
 from playground.protocol import Pid
@@ -24,7 +24,7 @@ class InitialState(NamedTuple):
 
 def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
     """Yield the world after all inputs, first without faults and then with a crash at each point
-    inside an input's step that `faults` allows. Inputs to corrupted or crashed nodes are skipped,
+    inside an input's step that `faults` allows. Inputs to silent or crashed nodes are skipped,
     as are those that change nothing.
     """
     # `extra` has the inputs and forgeries that a search may each use once.
@@ -35,7 +35,7 @@ def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
         return
     for n, ask in enumerate(asks):
         before = _apply_inputs(InitialState(start), asks[:n])
-        if ask.pid not in crashable - before.world.down - before.world.corrupt:
+        if ask.pid not in crashable or not takes_input(before.world, ask):
             continue
         # A crash point is the number of effects, such as sends and writes, that precede the crash.
         effects = sum(len(list(h.effects)) for h in perform(before.world, ask).node_steps)
@@ -51,7 +51,7 @@ def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
 def _apply_inputs(begun: InitialState, asks: Iterable[Ask]) -> InitialState:
     world, actions, crashed, node_steps = begun
     for ask in asks:
-        if ask.pid in world.down | world.corrupt:
+        if not takes_input(world, ask):
             continue
         done = perform(world, ask)
         if done.world != world:

@@ -107,7 +107,7 @@ def _replay_as_formerly(
     history: History, rules: Rules, apply: Callable[[World, Action], Step]
 ) -> list[Breach]:
     """Return the breaches of the run under other rules, with no memory of Byzantine crashes."""
-    world = replace(history.at(0).world, rules=rules)
+    world = replace(history.at(0).world, rules=rules, corrupt=rules.traitors)
     found: list[Breach] = []
     # The world and the number of breaches before the last step, which a crash may take back.
     before = world

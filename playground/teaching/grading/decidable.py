@@ -83,7 +83,7 @@ def _find_model_gaps(start: Session, challenge: Challenge) -> Iterator[str]:
             "a student may heal the partition; end the first step with heal, "
             "or crash the nodes that must not take part"
         )
-    if world.corrupt:
+    if world.corrupt - world.rules.traitors:
         yield "a search does not follow a traitor's strategy; remove corrupt from the script"
 
 

@@ -125,7 +125,7 @@ def find_blind_nodes(first: Snapshot, second: Snapshot) -> list[Pid]:
 
 def _is_correct(run: Snapshot, pid: Pid) -> bool:
     world = run.state.world
-    return pid in world.nodes and pid not in {*world.down, *world.corrupt, *world.rules.traitors}
+    return pid in world.nodes and pid not in world.down | world.corrupt
 
 
 def _list_local_history(run: Snapshot, pid: Pid) -> list[object]:

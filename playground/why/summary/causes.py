@@ -148,7 +148,7 @@ def _describe_innocence(found: Explanation) -> Iterator[Point]:
 def _has_unlisted_fault(found: Explanation) -> bool:
     """Check for a fault that is no step of the run: a faulty start, a stale answer or a bug."""
     start = found.run.first.world
-    return bool(start.rules.traitors or start.down or start.cuts or found.stale or found.bug)
+    return bool(start.corrupt or start.down or start.cuts or found.stale or found.bug)
 
 
 def _describe_waits(found: Explanation) -> Point:

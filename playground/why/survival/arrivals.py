@@ -111,7 +111,7 @@ def check_absorption(evidence: Evidence, replayer: Replayer, fate: Fate) -> Slic
     reaction = fate.findings[0]
     assert isinstance(reaction, Reaction)
     moves = evidence.moves[fault.position :]
-    traitors = evidence.world.corrupt | evidence.world.rules.traitors
+    traitors = evidence.world.corrupt
     example = _choose_output(moves, reaction, traitors)
     if example is None:
         return fate
