@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from playground.core import Ask, World, step
 from playground.protocol import Pid, Role
 from playground.protocol.detector import Accuse, Appoint, Clear, Detector, Oracle
+from playground.protocol.execution import can_handle
+from playground.protocol.membership import NewView
 from playground.protocol.roles import stack
 
 
@@ -56,6 +58,13 @@ def oracle_reports(world: World) -> Iterator[Ask]:
             if leader is None:  # the first running node that accepts such a report becomes it
                 leader = pid
             yield Ask(pid, Appoint(leader))
+
+
+def list_view_changes(world: World, down: frozenset[Pid]) -> list[Ask]:
+    """Return the input that removes these nodes from the group, if the protocol has views."""
+    up = (pid for pid in world.rules.pids if pid not in down)
+    members = tuple(pid for pid in up if can_handle(world.nodes[pid], NewView))
+    return [Ask(members[0], NewView(members))] if members and down else []
 
 
 def _find_followed_leader(world: World, up: list[Pid]) -> Pid | None:

@@ -9,12 +9,9 @@ from collections import Counter
 from collections.abc import Iterable
 
 from playground.core import Ask
-from playground.core.excuses import list_excuses
-from playground.model_checker.liveness.dead_ends import NODE_FAULTS, Exemption
+from playground.core.past import list_excuses
 from playground.protocol import Property
-from playground.protocol.replies import reply_rule
 from playground.search.inputs import parse_inputs
-from playground.session.requests import ClientRequest
 from playground.session.session import Session
 from playground.session.state import State
 
@@ -25,28 +22,6 @@ def is_excused_for_good(state: State, goal: Property) -> bool:
     """
     faults = state.faults | list_excuses((), began_down=(), down=(), corrupt=state.world.corrupt)
     return bool(faults & goal.excuses)
-
-
-def find_past_exemptions(state: State, properties: Iterable[Property]) -> dict[str, Exemption]:
-    """Return the goals that may need a further request because of the run so far, each with the
-    reason: a fault that excuses the goal, a node that has failed, or a request that was refused.
-    """
-    world = state.world
-    faults = state.faults | list_excuses((), world.down, world.down, world.corrupt)
-    exemptions: dict[str, Exemption] = {}
-    for goal in (p for p in properties if p.kind == "eventually"):
-        if faults & goal.excuses:
-            exemptions[goal.name] = "not_promised"
-        elif faults & NODE_FAULTS:
-            exemptions[goal.name] = "failed_node"
-        elif any(map(_is_refused, state.requests)):
-            exemptions[goal.name] = "refused_request"
-    return exemptions
-
-
-def _is_refused(request: ClientRequest) -> bool:
-    rule = None if request.reply is None else reply_rule(request.reply)
-    return request.ignored is not None or bool(rule and rule.refusal)
 
 
 def lacks_requests(session: Session, coming: Iterable[Ask]) -> bool:

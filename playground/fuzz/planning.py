@@ -12,7 +12,7 @@ from playground.catalog.changes import runs_change
 from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
-from playground.fuzz.past import find_past_exemptions, is_excused_for_good, lacks_requests
+from playground.fuzz.past import is_excused_for_good, lacks_requests
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Acquittal, Plan
@@ -86,7 +86,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         reboots=scope.reboots,
         restarted=frozenset(changed if world.rules.model.recovery else ()),
         restart_rates=RESTART_RATES[scope.restarts],
-        past_requests=session.state.list_asks(),
+        past=session.state.summarise_past(),
     )
     plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
     return with_workload_goals(plan) if scope.vary and not scope.properties else plan
@@ -153,15 +153,9 @@ def _prepare_start(
 
 
 def _find_exemptions(session: Session, scope: Scope, plan: Plan) -> dict[str, Acquittal]:
-    """Return the goals that may rightly wait for further requests, each with the reason.
-
-    That is a fault or a refusal in the session's past or, for all other goals, "other_inputs": the
-    inputs leave out a part of the protocol's workload.
-    """
-    past = find_past_exemptions(session.state, plan.properties)
-    if scope.vary and lacks_requests(session, plan.inputs.workload):
-        return {p.name: past.get(p.name, "other_inputs") for p in plan.properties}
-    return {**past}
+    """Return the goals that may rightly wait, since the inputs leave out a part of the workload."""
+    is_partial = scope.vary and lacks_requests(session, plan.inputs.workload)
+    return {p.name: "other_inputs" for p in plan.properties} if is_partial else {}
 
 
 def _observe_also(start: World, whole: World, wanted: Sequence[Observation[Any]]) -> World:

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from playground.core import Action, Envelope
 from playground.core.crash_bounds import Crashes
+from playground.core.past import Past
 from playground.protocol import Instant
 
 TIME_HORIZON = Instant(30)
@@ -34,6 +35,7 @@ class Faults:
     grain         in timed models, an additional step size; by default time jumps to the next
                   deadline
     past          the requests from before the search, which clients may repeat to end a dead end
+    history       what a session did before the search, which may excuse a dead end
     """
 
     drops: int = 0
@@ -50,6 +52,7 @@ class Faults:
     grain: Instant | None = None
     reports: int | None = 0
     past: tuple[Action, ...] = ()
+    history: Past = Past()
 
     @property
     def requests(self) -> tuple[Action, ...]:

@@ -6,7 +6,7 @@ A `Driver` runs a search within its bounds, from one `Start` for each choice of 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import cache, partial
@@ -19,13 +19,13 @@ from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError, Stopped
 from playground.model_checker.exhaustive.coverage import find_unforged_kinds
 from playground.model_checker.faults import Faults
-from playground.model_checker.liveness.dead_ends import is_owed
+from playground.model_checker.liveness.ruling import judge_run
 from playground.model_checker.result import Bounds, Minimality, Progress, Result, Violation
 from playground.model_checker.timekeeping import read_clock
 from playground.model_checker.traces.minimise import shrink_trace
 from playground.model_checker.traces.simplify import cost_of
 from playground.model_checker.valency import Valence, find_valence
-from playground.protocol import Pid, Property
+from playground.protocol import Property
 from playground.protocol.observations import NodeStep
 from playground.search.cluster import connect_cluster, search_on
 from playground.search.counterexample import narrate_steps, replay_actions, trace_lines
@@ -108,21 +108,13 @@ def _shrink_traitors(start: World, found: Finding) -> Finding:
     return Finding(replace(result, violation=shrunk, start=start), ())
 
 
-def _list_past_asks(session: Session, byzantine: Collection[Pid]) -> tuple[Ask, ...]:
-    """Return the earlier requests that may be repeated. A traitor is not a client that failed."""
-    return tuple(ask for ask in session.state.list_asks() if ask.pid not in byzantine)
-
-
 def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
     """Return whether a goal is unreachable although its assumptions hold, which is a bug."""
     if not missed.is_dead_end:
         return False
-    violated = {each.breach.assumption for each in found.session.state.outside}
-    start = found.result.start
-    asks = (*_list_past_asks(found.session, start.corrupt), *found.options.asks)
-    goal = missed.property
-    is_excused_by_past = violated & goal.needs or found.session.state.faults & goal.excuses
-    return not is_excused_by_past and is_owed(start, missed, asks)
+    past = found.session.state.summarise_past()
+    run = found.result.start, missed.trace, missed.property
+    return judge_run(*run, past, found.options.asks, is_stuck=True).is_owed
 
 
 def find_path(
@@ -334,7 +326,7 @@ def _build_faults(
         drifts=options.drifts,
         until=until,
         grain=options.grain,
-        past=_list_past_asks(session, byzantine),
+        history=session.state.summarise_past(),
     )
 
 

@@ -19,12 +19,13 @@ from typing import Literal, NamedTuple
 from playground.core import CannotStep, Deliver, World
 from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
+from playground.core.repairs import Release, Reports
+from playground.core.requests import ClientRequest
 from playground.protocol import Map, Pid, Property
 from playground.session.budget import LOOKAHEAD_WORK, Budget
 from playground.session.history import History
 from playground.session.live import SettlingSchedule
-from playground.session.release import Release, Reports, Trials
-from playground.session.requests import ClientRequest
+from playground.session.release import Trials
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
 from playground.session.verdicts import (

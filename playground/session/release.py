@@ -11,12 +11,18 @@ are tried, and the first that reaches the goal loses each repair that it does no
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import NamedTuple
 
-from playground.core import Ask, CannotStep, Heal, Recover, World
+from playground.core import CannotStep, Heal
 from playground.core.monitor import Monitor
-from playground.core.network import find_reachable
-from playground.protocol import Input, Pid, Property
+from playground.core.repairs import (
+    Release,
+    Repair,
+    Reports,
+    list_fault_ends,
+    list_omissions,
+    list_repeats,
+)
+from playground.protocol import Property
 from playground.session.budget import Budget
 from playground.session.live import LiveSchedule
 from playground.session.state import State
@@ -28,61 +34,9 @@ from playground.session.verdicts import (
     look_ahead_with_owed_inputs,
     run_schedule,
 )
-from playground.values import Record, naturally
 
 TRIAL_SHARE = 0.5
 """The part of the remaining budget that one trial may spend, so that an endless one leaves some."""
-
-
-class Reports(Record):
-    """The failure detector reports the crashes and partitions that remain, as in a live run."""
-
-
-class Repeat(Record):
-    """The unanswered requests of a node are submitted again."""
-
-    owner: Pid
-    inputs: tuple[Input, ...]
-
-
-Repair = Heal | Recover | Reports | Repeat
-
-
-class Release(NamedTuple):
-    """Repairs of the state `world`, in the order in which they are made."""
-
-    world: World
-    repairs: tuple[Repair, ...] = ()
-
-    @property
-    def heals(self) -> bool:
-        return Heal() in self.repairs
-
-    @property
-    def recovers(self) -> list[Pid]:
-        return [each.pid for each in self.repairs if isinstance(each, Recover)]
-
-    @property
-    def reports(self) -> bool:
-        return Reports() in self.repairs
-
-    @property
-    def repeats(self) -> list[Repeat]:
-        return [each for each in self.repairs if isinstance(each, Repeat)]
-
-    def find_repeater(self, owner: Pid) -> Pid | None:
-        """Return the node at which a node's requests are repeated: itself or, if it stays down, the
-        running node of its role that reaches the most others. Return None if there is none.
-        """
-        world = self.world
-        down = world.down.difference(self.recovers)
-        if owner not in down:
-            return owner
-        pids = world.rules.pids
-        cuts = frozenset() if self.heals else world.cuts
-        role = type(world.nodes[owner])
-        peers = [pid for pid in pids if type(world.nodes[pid]) is role and pid not in down]
-        return max(peers, key=lambda pid: len(find_reachable(pid, pids, cuts) - down), default=None)
 
 
 class Trials:
@@ -112,12 +66,9 @@ class Trials:
     def _list_candidates(self) -> Iterator[tuple[Repair, ...]]:
         """Yield the sets of repairs to try: first those that leave the faults in place, then those
         that heal the network, and last those that also recover the nodes.
-
-        Paxos needs another proposer where two-phase commit needs its coordinator back. A recovery
-        releases both, and would hide that difference.
         """
         reports = self.due_reports.repairs
-        repeats = _list_repeats(self._state)
+        repeats = list_repeats(self._state.requests, self._state.world)
         yield from filter(None, [reports, (*reports, *repeats)])
         # The end of a fault may itself be news to the failure detector.
         later_reports = (Reports(),) if reports or self._state.reports else ()
@@ -131,7 +82,7 @@ class Trials:
         self, goal: str, repairs: tuple[Repair, ...]
     ) -> Computation[tuple[Repair, ...]]:
         """Leave out one repair at a time while the goal is still reached, recoveries first."""
-        for repair in sorted(repairs, key=lambda each: not isinstance(each, Recover)):
+        for repair in list_omissions(repairs):
             fewer = tuple(each for each in repairs if each != repair)
             if fewer and (yield from self.reaches(goal, fewer)):
                 repairs = fewer
@@ -157,7 +108,7 @@ class Trials:
                 )
                 continue
             try:
-                for action in _list_actions(repair, release):
+                for action in release.list_actions(repair):
                     state = advance(state, action, self._monitor).state
             except CannotStep:
                 return None
@@ -166,12 +117,6 @@ class Trials:
     def _continue(self, state: State) -> Computation[Continuation]:
         budget = self._budget.share(TRIAL_SHARE)
         return look_ahead_with_owed_inputs(state, self._goals, None, budget)
-
-
-def list_fault_ends(world: World) -> tuple[Heal | Recover, ...]:
-    """Return the repairs that end all outstanding faults."""
-    heal = (Heal(),) if world.cuts else ()
-    return (*heal, *map(Recover, naturally(world.down)))
 
 
 def give_reports(
@@ -186,19 +131,3 @@ class _Oracle(LiveSchedule):
 
     def next(self, state: State) -> SessionAction | None:
         return self.report(state)
-
-
-def _list_actions(repair: Heal | Recover | Repeat, release: Release) -> list[SessionAction]:
-    if not isinstance(repair, Repeat):
-        return [repair]
-    pid = release.find_repeater(repair.owner)
-    return [Ask(pid, asked) for asked in repair.inputs] if pid else []
-
-
-def _list_repeats(state: State) -> list[Repeat]:
-    """Return, for each node, its requests that are pending or that a crash has interrupted."""
-    inputs: dict[Pid, dict[Input, None]] = {}
-    for request in state.requests:
-        if request.pending or (request.crashed and request.reply is None):
-            inputs.setdefault(request.pid, {})[request.input] = None
-    return [Repeat(pid, tuple(inputs[pid])) for pid in naturally(inputs)]

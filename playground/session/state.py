@@ -11,12 +11,13 @@ from typing import Any, Literal
 
 from playground.core import Ask, Envelope, World
 from playground.core.assumptions import Breach
+from playground.core.past import Past
 from playground.core.persistent import PersistentMap
+from playground.core.requests import OutputRecord as OutputRecord
+from playground.core.requests import Requests
 from playground.protocol import Output, Pid, Timer
 from playground.protocol.properties import Excuse
 from playground.session.nominal import NominalClock, Reports
-from playground.session.requests import OutputRecord as OutputRecord
-from playground.session.requests import Requests
 from playground.values import Record
 
 Made = Literal["", "copy", "replay", "forged", "edited"]
@@ -145,6 +146,11 @@ class State(Record):
     def list_alarms(self) -> list[BrokenProperty]:
         """Return the violations that are shown as failures."""
         return [each for each in self.broken if not each.waived]
+
+    def summarise_past(self) -> Past:
+        """Return what a search from this state has to know of the run so far."""
+        breached = frozenset(each.breach.assumption for each in self.outside)
+        return Past(self.faults, breached, self.rebooted, self.requests)
 
     def list_asks(self) -> tuple[Ask, ...]:
         """Return the recent requests as actions, as their clients would repeat them."""

@@ -43,9 +43,16 @@ from playground.core import (
 )
 from playground.core.assumptions import find_breaches, find_excess_faults
 from playground.core.crash_bounds import note_reboot
-from playground.core.excuses import list_excuses
 from playground.core.monitor import Monitor
+from playground.core.past import list_excuses
 from playground.core.persistent import PersistentMap
+from playground.core.requests import (
+    make_request,
+    record_crash,
+    record_heal,
+    record_input,
+    record_output,
+)
 from playground.core.step import Step, perform
 from playground.core.world import World
 from playground.protocol import Choice, Decision, Message, Pid, Property, Verdict
@@ -54,13 +61,6 @@ from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
 from playground.session.assessment import assess_violations
 from playground.session.nominal import NominalClock, update_reports
-from playground.session.requests import (
-    make_request,
-    record_crash,
-    record_heal,
-    record_input,
-    record_output,
-)
 from playground.session.state import (
     BrokenProperty,
     Depth,

@@ -7,12 +7,12 @@ from typing import Literal, NamedTuple
 
 from playground.core import World
 from playground.core.client_programs import required_inputs
+from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Oracle
 from playground.protocol.replies import expects_reply
 from playground.protocol.roles import stack
 from playground.session.live import LiveSchedule
-from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.spelling import spell_event
 from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from playground.core.repairs import Release
 from playground.protocol import Pid
 from playground.session.outlook import Attempt, Stall
-from playground.session.release import Release
 from playground.text.english import join_words
 from playground.values import naturally
 from playground.views.partitions import node_list

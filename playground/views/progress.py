@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from playground.core.requests import ClientRequest
 from playground.protocol import Pid, Property
 from playground.protocol.replies import reply_rule
 from playground.session.outlook import Outlook
-from playground.session.requests import ClientRequest
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import quick_verdicts, run_to_end

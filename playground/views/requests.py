@@ -15,11 +15,11 @@ from itertools import islice
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Ask, World, perform
+from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Input, Output, Pid
 from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
 from playground.protocol.roles import variables
-from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.text.elision import elide, elide_line

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from playground.core import Ask, World
-from playground.session.requests import ClientRequest
+from playground.core.requests import ClientRequest
 from playground.values import text
 from playground.why.cycles import Preemption
 from playground.why.facts import Fact

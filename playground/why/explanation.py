@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from playground.core import Ask, Envelope
+from playground.core.repairs import Release
 from playground.protocol import Pid, Property
 from playground.protocol.detector import Oracle
 from playground.session.outlook import Stall
-from playground.session.release import Release
 from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
 from playground.views.property_rows import PropertyRow

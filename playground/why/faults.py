@@ -44,11 +44,12 @@ from playground.core import (
     SetClock,
     Tick,
 )
+from playground.core.repairs import Release
 from playground.protocol import Message, Pid, Property
 from playground.protocol.detector import Accuse
 from playground.protocol.membership import NewView
 from playground.session.long_run import Slices
-from playground.session.release import Release, give_reports
+from playground.session.release import give_reports
 from playground.session.state import State
 from playground.session.transitions import (
     CrashInStep,

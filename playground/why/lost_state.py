@@ -19,11 +19,11 @@ from typing import Any, NamedTuple
 
 from playground.core import CannotStep, Crash, Recover, World, step
 from playground.core.monitor import Monitor
+from playground.core.repairs import list_fault_ends
 from playground.protocol import Pid
 from playground.protocol.execution import reset_all
 from playground.session.long_run import Slices
 from playground.session.outlook import Stall
-from playground.session.release import list_fault_ends
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
 from playground.values import replace

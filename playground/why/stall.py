@@ -15,9 +15,9 @@ from playground import protocol
 from playground.core import Ask
 from playground.core.client_programs import takes_input
 from playground.core.perfect_detector import oracle_corrections
+from playground.core.repairs import Release
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
-from playground.session.release import Release
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault
 from playground.why.replay import Replayer, Rerun

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Input, Pid, System, eventually
 from playground.session.long_run import Slices
-from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.session import Session
 from playground.session.waiting import Unanswered, list_unanswered, summarize_unanswered
 from playground.views.event_text import event_text

@@ -206,7 +206,8 @@ def test_a_snapshot_knows_the_faults_before_it():
     for line in ("ask p1 Propose value=A", "crash p1", "recover p1"):
         session.say(line)
     restored, _ = SessionSnapshot.of(session).restore(session.protocol)
-    assert make_plan(restored, Scope(asks=())).exemptions["decided"] == "failed_node"
+    plan = make_plan(restored, Scope(asks=()))
+    assert find_acquittal(plan, session.protocol.property("decided"), ()) == "failed_node"
 
 
 def test_a_batch_reports_a_missed_goal_whatever_its_process_has_run_before(tmp_path):

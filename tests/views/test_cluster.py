@@ -3,9 +3,9 @@
 import pytest
 
 from playground.catalog import catalog
+from playground.core.requests import MAX_REQUESTS, ClientRequest, record_input, record_output
 from playground.protocol import Decision, Input
 from playground.protocol.replies import answers
-from playground.session.requests import MAX_REQUESTS, ClientRequest, record_input, record_output
 from playground.session.session import Session
 from playground.session.state import OutputRecord
 from playground.text.styled_text import line_width, plain_text

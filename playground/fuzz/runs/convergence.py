@@ -51,7 +51,7 @@ from typing import NamedTuple
 
 from playground.core import Action, Ask, Crash, Deliver
 from playground.core.client_programs import owed_input
-from playground.core.excuses import list_excuses
+from playground.core.past import list_excuses
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits

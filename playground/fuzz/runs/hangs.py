@@ -2,7 +2,7 @@
 
 It does if a search would say so: the run has had exactly the workload, the goal is *owed* at its
 end (no fault excuses it), and no order of messages and timers leads to it. The last two tests are
-the search's own (`playground.model_checker.liveness.dead_ends`). If a test fails, the result is an
+the search's own (`playground.model_checker.liveness.ruling`). If a test fails, the result is an
 *acquittal*, which names the reason why the hang is no bug.
 
 A *trial* judges one hang. It is slow and hangs are common, so `HangFilter` rations the trials.
@@ -19,12 +19,7 @@ from playground.core import Action, Ask, CannotStep, Corrupt, Crash, FaultAction
 from playground.fuzz.runs.convergence import Hang
 from playground.fuzz.runs.plan import Acquittal, Plan
 from playground.model_checker.errors import SearchError
-from playground.model_checker.liveness.dead_ends import (
-    find_exemption,
-    find_prospect,
-    has_refusal,
-    list_ignored,
-)
+from playground.model_checker.liveness.ruling import judge_run
 from playground.protocol import Property
 from playground.protocol.detector import Oracle
 
@@ -53,13 +48,10 @@ def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acqui
         end = reduce(step, trace, plan.start)
         if _has_rest_of_workload(plan, trace, end):
             return "other_inputs"
-        requests = (*plan.past_requests, *plan.inputs.workload)
-        if exemption := find_exemption(plan.start, trace, end, goal, requests):
-            return exemption
-        if has_refusal(plan.start, trace) or list_ignored(plan.start, trace, plan.inputs.workload):
-            return "refused_request"  # another request may succeed where the same one fails
-        prospect = find_prospect(end, goal)
-        return None if prospect == "dead_end" else prospect
+        ruling = judge_run(plan.start, trace, goal, plan.past, plan.inputs.workload)
+        if ruling.outcome == "turned_down":
+            return "refused_request"  # another request has succeeded where the same one fails
+        return None if ruling.outcome == "dead_end" else ruling.outcome
     except (SearchError, CannotStep):  # the random runs report a handler that raises
         return "unproved"
 

@@ -6,9 +6,10 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
-from playground.core import Action, Ask, Envelope, World
+from playground.core import Action, Envelope, World
+from playground.core.past import Past
 from playground.fuzz.runs.inputs import Inputs
-from playground.model_checker.liveness.dead_ends import Exemption
+from playground.model_checker.liveness.ruling import Exemption
 from playground.protocol import Pid, Property, Role
 from playground.protocol.projections import Projection
 
@@ -30,7 +31,7 @@ class Plan:
     reboots           a node with stable fields may crash even if the model's bound is 0
     restarted         the nodes that restart just after an event, at one of `restart_rates`
     exemptions        for each goal, why any run from `start` may need further requests
-    past_requests     the requests before `start`
+    past              the run before `start`
     """
 
     start: World
@@ -47,4 +48,4 @@ class Plan:
     workload_goals: frozenset[str] = frozenset()
     restart_rates: Sequence[float] = (0,)
     exemptions: Mapping[str, Acquittal] = field(default_factory=dict)
-    past_requests: tuple[Ask, ...] = ()
+    past: Past = Past()

@@ -29,10 +29,11 @@ from playground.core import Recover
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.faults import Faults
-from playground.model_checker.liveness.dead_ends import is_dead_end, is_owed
+from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.goal_space import GoalSpace
 from playground.model_checker.liveness.initial_states import InitialState, initial_states
 from playground.model_checker.liveness.rank_shifts import ShiftDetector
+from playground.model_checker.liveness.ruling import judge_dead_end
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Move, Overflow, Widths
 from playground.model_checker.properties.checks import PackedViolation
@@ -190,7 +191,9 @@ class _Search(Search):
             found = self._build_violation(broken)
             if self.skipped and not self._confirm(found):
                 self.stopped = self.stopped or "states"  # so the goal may or may not be reachable
-            elif only_owed and not is_owed(self.space.start, found, self.query.faults.requests):
+            elif (
+                only_owed and not judge_dead_end(self.space.start, found, self.query.faults).is_owed
+            ):
                 self.excused = self.excused or (found,)
             else:
                 return broken

@@ -28,9 +28,10 @@ from playground.model_checker.liveness.dead_end_search import (
     DeadEndQuery,
     search_dead_end,
 )
-from playground.model_checker.liveness.dead_ends import is_dead_end, is_owed
+from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.initial_states import initial_states
 from playground.model_checker.liveness.livelock import find_livelock
+from playground.model_checker.liveness.ruling import judge_dead_end
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.result import (
     Bounds,
@@ -205,6 +206,6 @@ def _find_excused_dead_end(query: DeadEndQuery) -> tuple[Violation, ...]:
     bounds = replace(query.bounds, states=SHALLOW_STATES)
     shallow = replace(query, bounds=bounds, clock=read_clock(), only_owed=False)
     found = search_dead_end(shallow, most_down=len(start.nodes)).violation
-    if found is None or is_owed(start, found, query.faults.requests):
+    if found is None or judge_dead_end(start, found, query.faults).is_owed:
         return ()
     return (found,)

@@ -17,11 +17,11 @@ from random import Random
 from typing import NamedTuple
 
 from playground.catalog.program_names import is_program
-from playground.core import Ask, CannotStep
+from playground.core import CannotStep
 from playground.model_checker.errors import SearchError
-from playground.model_checker.liveness.dead_ends import find_exemption, is_dead_end
+from playground.model_checker.liveness.dead_ends import is_dead_end
+from playground.model_checker.liveness.ruling import judge_run
 from playground.protocol import Message, Property, Timer
-from playground.search.counterexample import list_actions
 from playground.search.regression.follow import Follower, Variation
 from playground.search.regression.script import Script
 from playground.session.session import Session
@@ -168,10 +168,7 @@ def is_owed(session: Session, goal: Property) -> bool:
     """Check whether the protocol has to reach a goal after this session's run."""
     if is_program(session.protocol.name):  # its workload has already made the final requests
         return True
-    actions = list_actions(session, range(1, session.state.step + 1))
-    inputs = [action for action in dict.fromkeys(actions) if isinstance(action, Ask)]
-    start = session.history.at(0).world
-    return find_exemption(start, actions, session.world, goal, inputs) is None
+    return judge_run(session.world, (), goal, session.state.summarise_past(), is_stuck=True).is_owed
 
 
 def _list_breached(session: Session) -> set[str]:

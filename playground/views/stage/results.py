@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
-from playground.session.requests import ClientRequest
 from playground.session.state import State
 from playground.text.elision import elide
 from playground.text.styled_text import Line, clip, line, width

@@ -13,8 +13,8 @@ from functools import cached_property
 from typing import NamedTuple
 
 from playground.core import Fire
+from playground.core.requests import ClientRequest
 from playground.protocol import Pid
-from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage
 from playground.text.styled_text import Line, line
 from playground.views.grouping import group_by

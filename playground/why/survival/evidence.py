@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from playground.core import Fire, Tick, World
+from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid, Role
 from playground.protocol.display import pane_of
 from playground.session.events import has_changed_timers
-from playground.session.requests import ClientRequest
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.transitions import is_choice

@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Envelope
+from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid
-from playground.session.requests import ClientRequest
 from playground.session.state import Made
 from playground.values import Record
 from playground.why.faults import Fault

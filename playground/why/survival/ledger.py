@@ -16,11 +16,11 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from playground.core import Ask, Envelope, Heal, Recover
+from playground.core.requests import ClientRequest
 from playground.protocol import Message, Output, Pid
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Path
 from playground.session.long_run import Slices
-from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage, Made
 from playground.session.transitions import EditInFlight, MessageAction
 from playground.why.run import START, Move, RecordedRun, ReplayedStep, Route, route_of, trace_causes

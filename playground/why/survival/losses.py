@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from playground.core import CannotStep, Deliver, Envelope
+from playground.core.requests import ClientRequest
 from playground.core.step import perform
 from playground.protocol import Decision, Map, Output, Pid
 from playground.protocol.events import Emit, Send
-from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage
 from playground.values import replace
 from playground.why.faults import Fault

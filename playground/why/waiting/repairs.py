@@ -20,10 +20,10 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from playground.core import CannotStep, Crash, Cut, Envelope, Heal, Recover, World
+from playground.core.repairs import Release, list_fault_ends
 from playground.protocol import Pid
 from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.long_run import Slices
-from playground.session.release import Release, list_fault_ends
 from playground.session.state import State
 from playground.session.transitions import SessionAction, advance
 from playground.why.continuation import continue_fairly

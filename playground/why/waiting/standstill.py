@@ -16,10 +16,10 @@ from typing import NamedTuple
 
 from playground.core import Deliver, Envelope, FaultAction, Step, World
 from playground.core.client_programs import is_answered
+from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid, Property
 from playground.protocol.events import Emit
 from playground.session.long_run import Slices
-from playground.session.requests import ClientRequest
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
 from playground.session.verdicts import FairRun, run_schedule

@@ -33,10 +33,10 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from playground.core import CannotStep, Deliver, Envelope, Step, World
 from playground.core.network import find_reachable
+from playground.core.requests import OutputRecord, record_output
 from playground.core.step import perform
 from playground.protocol import Pid, Role
 from playground.session.long_run import Slices
-from playground.session.requests import OutputRecord, record_output
 from playground.values import replace
 from playground.why.replay import Replayer
 from playground.why.run import route_of

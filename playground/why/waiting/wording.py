@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 
 from playground.core import Ask, Envelope
 from playground.core.client_programs import is_answered
+from playground.core.requests import can_be_answered
 from playground.protocol.labels import SEPARATOR
-from playground.session.requests import can_be_answered
 from playground.session.state import State
 from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from playground.catalog import catalog
-from playground.session.requests import MAX_REQUESTS
+from playground.core.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
 from playground.tui.forms.message_forms import ask_form

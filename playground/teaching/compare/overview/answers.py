@@ -24,6 +24,7 @@ from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
+from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Event, Input, Output, Pid
 from playground.protocol.consistency.history import History, Operation
 from playground.protocol.labels import SEPARATOR
@@ -34,7 +35,6 @@ from playground.protocol.replies import (
     reply_rule,
 )
 from playground.protocol.services import Executed
-from playground.session.requests import ClientRequest, can_be_answered
 from playground.teaching.compare.overview.operations import (
     describe_call,
     describe_result,

@@ -1,7 +1,7 @@
 """The recent client requests of a run and their replies.
 
-The list is part of each State, so it follows undo and branches, and its length is bounded, so a
-step costs the same in a long run.
+The list is part of each state of a session, so it follows undo and branches, and its length is
+bounded, so a step costs the same in a long run.
 
 An output carries no id of its request, so the two are matched by the output's `ReplyRule`: which
 inputs it fits, whether any node may give it, and whether it is final. A final output, such as a
@@ -19,10 +19,12 @@ import sys
 from collections.abc import Collection, Iterable
 from functools import lru_cache
 
-from playground.core import Ask, Step, World
+from playground.core import Action, Ask, Heal, Step, World
 from playground.core.network import find_reachable
 from playground.core.persistent import PersistentMap
 from playground.protocol import Decision, Input, Output, Pid
+from playground.protocol.detector import Oracle
+from playground.protocol.events import Emit
 from playground.protocol.replies import (
     ReplyRule,
     declared_reply,
@@ -88,8 +90,29 @@ class ClientRequest(Record):
         is_open = self.reply is None and self.ignored is None and self.decided is None
         return is_open and not self.abandoned and expects_reply(self.input)
 
+    @property
+    def is_turned_down(self) -> bool:
+        """Whether it was refused, or ignored as by a node that no longer leads."""
+        if self.reply is None:
+            return self.ignored is not None
+        rule = reply_rule(self.reply)
+        return rule is not None and rule.refusal
+
 
 Requests = tuple[ClientRequest, ...]
+
+
+def record_step(requests: Requests, world: World, action: Action, step: Step) -> Requests:
+    """Record a step from `world`, without the step numbers and costs that only a session has."""
+    if isinstance(action, Ask) and not isinstance(action.input, Oracle):
+        requests = record_input(requests, make_request(action, world, step, ()))
+    elif isinstance(action, Heal):
+        requests = record_heal(requests, step.world)
+    for node_step in step.node_steps:
+        for output in (each.output for each in node_step.effects if type(each) is Emit):
+            requests = record_output(requests, node_step.pid, OutputRecord(output, 0, 0, 0))
+    crashed = step.world.down - world.down
+    return record_crash(requests, crashed) if crashed else requests
 
 
 def make_request(
