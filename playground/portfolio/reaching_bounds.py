@@ -16,26 +16,17 @@ from typing import Any
 
 from playground.core import (
     Action,
-    Corrupt,
     Crash,
-    Drop,
-    Duplicate,
-    Elapse,
-    Fire,
-    Forge,
-    Recover,
-    SetClock,
     World,
 )
-from playground.core.crash_bounds import Crashes
 from playground.fuzz.probe import Probe
-from playground.model_checker.caveats import do_losses_matter
 from playground.model_checker.result import Progress
 from playground.portfolio.known_bounds import Hint, HintedSearches, select_safety
 from playground.portfolio.random_runs import choose_scope
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
-from playground.protocol import Choice, Instant, Map
+from playground.portfolio.used_bounds import count_by_role, count_used, list_crashed
+from playground.protocol import Instant
 from playground.search.auto_report import AutoAttempt
 from playground.search.exercise import Exercise, Target
 from playground.search.find import convert_errors
@@ -127,7 +118,7 @@ class ReachingBounds(HintedSearches):
                 return
         self.needs_restarts |= Crash in map(type, run) and probe.limits.model.recovery
         asks, has_reports = probe.split_inputs(run)
-        bounds = _count_faults(self._session.world, run)
+        bounds = _choose_bounds(self._session.world, run)
         if has_reports:
             bounds["reports"] = None
         options = replace(self._plain, **bounds)
@@ -177,30 +168,14 @@ def _extends(larger: AutoAttempt, smaller: AutoAttempt) -> bool:
     return has_more and larger.bounds == smaller.bounds
 
 
-def _count_faults(start: World, run: Sequence[Action]) -> dict[str, Any]:
-    """Return the least bounds that allow a run, by their names in `SearchOptions`."""
-    used = Counter(type(action) for action in run)
-    bounds: dict[str, Any] = {}
-    if start.time is None:
-        fired = [action.timer.bare for action in run if isinstance(action, Fire)]
-        bounds["timers"] = sum(1 for timer in fired if not isinstance(timer, Choice))
-    else:
-        duration = sum(action.by for action in run if isinstance(action, Elapse))
-        bounds["horizon"] = Instant(max(1, ceil(duration)))
-    faults = {
-        "crashes": _count_crashes(start, run),
-        "recoveries": used[Recover] if used[Recover] > used[Crash] else 0,
-        "duplicates": used[Duplicate],
-        "drops": used[Drop] if do_losses_matter(start, liveness=False) else 0,
-        "drifts": used[SetClock],
-        "corrupt": tuple(dict.fromkeys(a.pid for a in run if isinstance(a, Corrupt))),
-        "forgeries": used[Forge],
-    }
-    return bounds | {name: most for name, most in faults.items() if most}
-
-
-def _count_crashes(start: World, run: Sequence[Action]) -> Crashes:
-    """Count the crashes by role if the nodes have several, which keeps the search small."""
-    roles = {pid: type(node).__name__.lower() for pid, node in start.nodes.items()}
-    crashed = Counter(roles[action.pid] for action in run if isinstance(action, Crash))
-    return Map(crashed) if crashed and len(set(roles.values())) > 1 else crashed.total()
+def _choose_bounds(start: World, run: Sequence[Action]) -> dict[str, Any]:
+    """Return the bounds of a small search that allows a run, by their names in `SearchOptions`."""
+    used = count_used(start, run)
+    bounds = {name: most for name, most in used.items() if most or name == "timers"}
+    if "horizon" in used:
+        bounds["horizon"] = Instant(max(1, ceil(used["horizon"])))
+    if used["recoveries"] <= used["crashes"]:  # by default, each crash allows a recovery
+        bounds.pop("recoveries", None)
+    if used["crashes"] and len({type(node) for node in start.nodes.values()}) > 1:
+        bounds["crashes"] = count_by_role(start, list_crashed(run))
+    return bounds

@@ -26,6 +26,7 @@ from playground.core.crash_bounds import reliable_nodes, total_crashes
 from playground.model_checker.result import Progress, is_final
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
+from playground.portfolio.used_bounds import count_by_role
 from playground.portfolio.way.counters import Counters
 from playground.portfolio.way.filled_in import find_dependence
 from playground.portfolio.way.needs import find_needs
@@ -132,7 +133,7 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
     if is_final(first.result):
         return _accept(question, first)
     if question.casualties:  # these crashes are the user's choice, even if the model has none
-        crashes = question.count_by_role(question.casualties)
+        crashes = count_by_role(question.session.world, question.casualties)
         found = fitted.search(replace(fitted.options, crashes=crashes, recoveries=0), SEARCH_STATES)
         if is_final(found.result):
             return _accept(question, found)

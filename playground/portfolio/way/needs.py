@@ -14,21 +14,11 @@ from typing import Any
 from playground.core import (
     Action,
     Ask,
-    Corrupt,
-    Crash,
-    Drop,
-    Duplicate,
-    Elapse,
-    Fire,
-    Forge,
-    Recover,
-    SetClock,
 )
 from playground.core.crash_bounds import total_crashes
-from playground.model_checker.caveats import do_losses_matter
 from playground.portfolio.lacked import OTHER_INPUT, list_lacked
+from playground.portfolio.used_bounds import count_by_role, count_used, is_choice, list_crashed
 from playground.portfolio.way.question import Question
-from playground.protocol import Choice
 from playground.protocol.detector import Oracle
 from playground.search.auto_report import AutoAttempt
 from playground.search.counterexample import spell_input
@@ -38,16 +28,6 @@ from playground.text.english import join_words
 
 REPEAT_STATES = 40_000
 """The most states of the search that confirms the bounds."""
-
-_KINDS: dict[str, type[Action]] = {
-    "timers": Fire,
-    "crashes": Crash,
-    "drops": Drop,
-    "duplicates": Duplicate,
-    "forgeries": Forge,
-    "drifts": SetClock,
-}
-"""The bounds that count one kind of action."""
 
 
 def find_needs(question: Question, found: SearchOutcome) -> RaisedPath:
@@ -66,7 +46,7 @@ def find_needs(question: Question, found: SearchOutcome) -> RaisedPath:
 def _describe_path(
     question: Question, found: SearchOutcome, are_reports_inputs: bool, is_repeated: bool
 ) -> RaisedPath:
-    run = _list_counted(found)
+    run = [action for action in found.actions if not is_choice(action)]
     # Each part is compared by itself, or a fault would hide that the inputs differ.
     parts = [a for a in run if isinstance(a, Ask)], [a for a in run if not isinstance(a, Ask)]
     world = question.session.world
@@ -82,12 +62,6 @@ def _describe_path(
         bounds, len(asks or found.options.asks), result.states, result.depth, asks
     )
     return RaisedPath(found, tuple(needs), attempt, is_repeated)
-
-
-def _list_counted(found: SearchOutcome) -> list[Action]:
-    """Leave out the choices, which fire like timers but are no timeouts."""
-    actions = found.actions
-    return [a for a in actions if not (isinstance(a, Fire) and isinstance(a.timer.bare, Choice))]
 
 
 def _list_reports(question: Question, found: SearchOutcome) -> list[Ask]:
@@ -113,24 +87,17 @@ def _count_bounds(
 
 
 def _count_faults(question: Question, found: SearchOutcome) -> Iterator[tuple[str, Any]]:
-    options = question.options
     world = question.session.world
-    run = _list_counted(found)
-    used = Counter(map(type, run))
-    unbounded = {"timers": world.time is not None, "drops": not do_losses_matter(world, False)}
-    for name, kind in _KINDS.items():
-        most = getattr(options, name)
-        if most is not None and used[kind] > total_crashes(most) and not unbounded.get(name):
-            yield name, used[kind]
-    if used[Crash] and found.outside and world.rules.groups:  # a total keeps to the groups' bounds
-        yield "crashes", question.count_by_role(a.pid for a in run if isinstance(a, Crash))
-    if options.recoveries is not None and used[Recover] > options.recoveries:
-        yield "recoveries", used[Recover]
-    if traitors := tuple(dict.fromkeys(a.pid for a in run if isinstance(a, Corrupt))):
+    used = count_used(world, found.actions)
+    traitors = used.pop("corrupt")
+    for name, count in used.items():
+        most = getattr(question.options, name)
+        if most is not None and count > (total_crashes(most) if name == "crashes" else most):
+            yield name, count
+    if used["crashes"] and found.outside and world.rules.groups:  # a total keeps to their bounds
+        yield "crashes", count_by_role(world, list_crashed(found.actions))
+    if traitors:
         yield "corrupt", traitors
-    duration = sum(action.by for action in run if isinstance(action, Elapse))
-    if options.horizon is not None and duration > options.horizon:
-        yield "horizon", duration
 
 
 def _list_requests(run: Sequence[Action]) -> Iterator[Ask]:

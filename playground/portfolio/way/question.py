@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
@@ -21,7 +20,7 @@ from playground.model_checker.result import Progress
 from playground.model_checker.walks.campaign import Budget
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
-from playground.protocol import Map, Pid, Property, Role, System
+from playground.protocol import Pid, Property, Role, System
 from playground.protocol.detector import Oracle
 from playground.search.find import build_outcome, convert_errors, deny_goal, find_path
 from playground.search.inputs import parse_inputs
@@ -69,11 +68,6 @@ class Question:
     def casualties(self) -> frozenset[Pid]:
         """The running nodes that the condition wants down."""
         return self.parsed.down - self.session.world.down
-
-    def count_by_role(self, pids: Iterable[Pid]) -> Map[str, int]:
-        """Return the bound on crashes that lets these nodes crash, whatever the model allows."""
-        nodes = self.session.world.nodes
-        return Map(Counter(type(nodes[pid]).__name__.lower() for pid in sorted(pids)))
 
     @cached_property
     def goal(self) -> Property:

@@ -278,6 +278,10 @@ class _Reader:
         pairs = [split_pair(part) for part in parts]
         if all(pair and pair[0] in names for pair in pairs):
             return dict(filter(None, pairs))
+        named = [pair[0] for pair in pairs if pair]
+        unknown = [name for name in named if name not in names]
+        if unknown and unknown != named:  # a value such as x=1 alone may belong to any field
+            raise BadInput(f"{what}: {describe_unknown('field', unknown[0], names)}")
         if len(parts) == len(names):
             return dict(zip(names, parts, strict=True))
         fitting = [name for name in names if self._fits(values.strip(), fields_of(kind)[name])]

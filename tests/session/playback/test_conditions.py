@@ -63,6 +63,7 @@ REFUSED = {
         "not p2 delivered b": "'b' is in no input",
         "p2 delivered X, Y": "unknown node 'Y'",
         "p2 delivered Y after X": "takes m=... sender=...",
+        "p2 delivered m=X origin=p3": "unknown field 'origin'; choose from m, sender",
         "p9 delivered X": "unknown node 'p9'",
     },
     "raft": {
