@@ -31,6 +31,11 @@ class Past(Record):
     rebooted: frozenset[Pid] = frozenset()
     requests: Requests = ()
 
+    @property
+    def has_failed_node(self) -> bool:
+        """Whether a node has crashed or turned traitor, and so may have lost a request."""
+        return not self.faults.isdisjoint({"crash", "traitor"})
+
     def follow(self, world: World, trace: Iterable[Action]) -> tuple[World, Past]:
         """Take these actions from the run's last world. Return the world and the past then."""
         excess = find_excess_faults(world, self.rebooted)

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from os import PathLike
-from typing import Literal, NamedTuple, assert_never
+from typing import TYPE_CHECKING, Literal, NamedTuple, assert_never
 from warnings import warn
 
 from playground.core import (
@@ -39,6 +39,9 @@ from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.traces.causality import reorder
 from playground.protocol import Clash, Pid, Property, Verdict
 from playground.protocol.properties import LOST_GOAL_HINT
+
+if TYPE_CHECKING:
+    from playground.model_checker.liveness.ruling import Ruling
 
 DETERMINISM_CHECKS = 20
 """The number of times a property is evaluated on a counterexample to detect nondeterminism."""
@@ -102,6 +105,7 @@ class Violation:
     minimal   "shortest": no trace has fewer steps; "1-minimal": no event can be removed; "circle":
               its last steps form a cycle; "long": minimisation was interrupted
     cycle     the length of that cycle, in which ballot numbers rise if `raises_ballots`
+    ruling    whether a dead end is a bug, if that has been judged
     """
 
     property: Property
@@ -113,6 +117,7 @@ class Violation:
     is_dead_end: bool = False
     cycle: int = 0
     raises_ballots: bool = False
+    ruling: Ruling | None = field(default=None, compare=False, repr=False)
 
     @classmethod
     def of(

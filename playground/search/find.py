@@ -39,6 +39,7 @@ from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, is_guaranteed
 from playground.text.errors import BadInput
 from playground.values import replace as replace_record
+from playground.views.causes import describe_ruling
 
 VALENCE_BOUNDS = Bounds(states=200_000)
 """The bounds of a valence search: about half a second for Paxos with two leaders."""
@@ -82,8 +83,8 @@ def find_violation(
         found = _shrink_traitors(session.world, found)
     outcome = build_outcome(session, options, found)
     behaviour = found.result.behaviour
-    if (missed := found.result.violation) and _is_owed_dead_end(outcome, missed):
-        outcome = replace(outcome, blame=Blame(bug=True, given=session.world.rules.given))
+    if (missed := found.result.violation) and missed.is_dead_end:
+        outcome = _judge_dead_end(outcome, missed)
     unforged = find_unforged_kinds(behaviour) if outcome.forging and behaviour else ()
     return replace(outcome, unforged=unforged)
 
@@ -108,13 +109,22 @@ def _shrink_traitors(start: World, found: Finding) -> Finding:
     return Finding(replace(result, violation=shrunk, start=start), ())
 
 
-def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
-    """Return whether a goal is unreachable although its assumptions hold, which is a bug."""
-    if not missed.is_dead_end:
-        return False
+def _judge_dead_end(found: SearchOutcome, missed: Violation) -> SearchOutcome:
+    """Add the ruling on a dead end, and the blame that follows from it."""
+    start = found.result.start
     past = found.session.state.summarise_past()
-    run = found.result.start, missed.trace, missed.property
-    return judge_run(*run, past, found.options.asks, is_stuck=True).is_owed
+    asks = [ask for ask in found.options.asks if ask.pid not in start.corrupt]
+    ruling = judge_run(start, missed.trace, missed.property, past, asks, is_stuck=True)
+    cause = Blame(
+        ruling.is_owed,
+        given=start.rules.given,
+        unproved=ruling.outcome == "unproved",
+        ruling=describe_ruling(ruling),
+    )
+    if ruling.waiver and ruling.waiver.kind == "needs":  # the breaches say more than their names
+        cause = found.blame
+    result = replace(found.result, violation=replace(missed, ruling=ruling))
+    return replace(found, result=result, blame=cause)
 
 
 def find_path(

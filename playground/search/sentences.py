@@ -41,10 +41,11 @@ from playground.search.verdicts import (
     judge_clean_search,
     judge_violation,
 )
-from playground.session.blame import EXEMPT_DEAD_END, Blame
+from playground.session.blame import Blame
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import full_titles, name_in_sentence
 from playground.text.verdict import NO_PROPERTIES, Verdict
+from playground.views.causes import describe_ruling
 
 MAX_UNEXECUTED_LINES = 12
 MAX_COMPLETED_BOUNDS = 4
@@ -332,9 +333,9 @@ def _describe_violation(
 ) -> Iterator[Sentence]:
     p = broken.property
     verdict = judge_violation(broken, found.replay() if p.kind == "eventually" else None)
-    # A dead end inside the model may be by design, as in two-phase commit, so it gets no blame.
+    # A livelock inside the model may be by design, as in Paxos, so it gets no blame.
     # `blame.left` are the actions by which the run has left the model.
-    is_blamed = found.bug or found.blame.left or p.kind != "eventually"
+    is_blamed = broken.ruling or found.bug or found.blame.left or p.kind != "eventually"
     blame = found.blame if is_blamed else None
     yield from describe_failure(p, verdict, blame, syntax)
     if found.is_only_lemma:
@@ -386,7 +387,8 @@ def _describe_excused_failure(broken: Violation) -> Sentence:
         nameable = (a for a in broken.trace if not isinstance(a, Forge | SetClock))
         faults = [format_action(a) for a in nameable if isinstance(a, FaultAction)]
         run = f"{events} with {join_words(faults)}" if faults else events
-        return Sentence(f"{name} is blocked after {run}. {EXEMPT_DEAD_END}")
+        reason = f" {capitalise(describe_ruling(broken.ruling))}." if broken.ruling else ""
+        return Sentence(f"{name} is blocked after {run}.{reason}")
     return Sentence(
         f"{name} is not guaranteed here, and is violated after {events}: {broken.why()}."
     )

@@ -8,12 +8,13 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Literal
 
+from playground.core.repairs import Release
 from playground.model_checker.errors import Stopped
 from playground.model_checker.result import LOST_GOAL_VERDICT, Result, Violation
 from playground.model_checker.scope import list_scope
 from playground.model_checker.timekeeping import run_until_deadline
 from playground.protocol import Clash, Property
-from playground.session.outlook import foresee_from
+from playground.session.outlook import Stall, foresee_from
 from playground.session.session import Session
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import distinct_label, name_in_sentence
@@ -33,7 +34,8 @@ def judge_violation(broken: Violation, end: Session | None) -> Verdict:
     if end is not None:
         with suppress(Stopped):
             shown = _judge_cycle(broken, tries_repairs=True) if broken.cycle else DEAD_END
-            return add_clash(name_cause(shown, p, end), p(broken.world))
+            release = broken.ruling.release if broken.ruling else None
+            return add_clash(name_cause(shown, p, end, release), p(broken.world))
     shown = _judge_cycle(broken, tries_repairs=False) if broken.cycle else DEAD_END
     return add_clash(shown, p(broken.world))
 
@@ -47,15 +49,22 @@ def _judge_cycle(broken: Violation, tries_repairs: bool) -> Verdict:
     return Verdict("blocked" if may_need_repair else "livelock", detail=detail)
 
 
-def name_cause(shown: Verdict, goal: Property, end: Session) -> Verdict:
+def name_cause(
+    shown: Verdict, goal: Property, end: Session, release: Release | None = None
+) -> Verdict:
     """Give a missed goal the word and the cause that `play` and `why` give it after the same run.
 
     They try one fair order of events, which may reach the goal from a cycle, or be too long to
-    decide. Then what the search or the fuzzer has `shown` stands. Raises Stopped at the deadline.
+    decide. Then what the search or the fuzzer has `shown` stands. So does a `release` that it has
+    found, if that order misses the goal after all repairs. Raises Stopped at the deadline.
     """
     # A session judges no goal before its first event, but a dead end may begin there.
     foreseeing = end.foresee() if end.state.step else foresee_from(end.state, end.properties)
-    rows = list_rows(end, end.state, run_until_deadline(foreseeing))
+    outlook = run_until_deadline(foreseeing)
+    stall = outlook.stalls.get(goal.name)
+    if release and stall and not stall.until:
+        outlook = outlook._replace(stalls={goal.name: Stall("blocked", until=release)})
+    rows = list_rows(end, end.state, outlook)
     played = next((row.verdict for row in rows if row.name == goal.name), None)
     if played is None or played.word not in STUCK:
         return shown

@@ -40,9 +40,6 @@ ACQUITTALS = {
 }
 """Why a goal that needed further requests fails no random run, the most suspicious reason first."""
 
-EXEMPT_DEAD_END = (
-    f"{NOT_A_BUG}: its assumptions exclude that run, or a recovery or a new request unblocks it."
-)
 UNDECLARED_CRASH = (
     f"{NOT_A_BUG}: the model declares no crash. If nodes may crash, add crashes=1 to it."
 )
@@ -60,6 +57,7 @@ class Blame(NamedTuple):
     given    the run starts from a given state, which may be at fault instead
     lemma_of_original  the property is a lemma of a protocol that the user has changed
     unproved       the property is a goal that a long run misses, without a proven dead end
+    ruling   the decision on a goal's dead end, as a clause, if the other fields do not tell it
     """
 
     bug: bool
@@ -71,6 +69,7 @@ class Blame(NamedTuple):
     given: bool = False
     lemma_of_original: bool = False
     unproved: bool = False
+    ruling: str = ""
 
     @classmethod
     def of(cls, guaranteed: bool, breaches: Sequence[Breach], given: bool = False) -> Blame:
@@ -80,6 +79,8 @@ class Blame(NamedTuple):
 
     def clause(self) -> str:
         """Say whether the violation is a bug, and why. Every report uses these words."""
+        if self.ruling:
+            return self.ruling
         if self.bug and self.lost:
             return LOST_GOAL_HINT
         if self.bug and self.unproved:

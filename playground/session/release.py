@@ -18,6 +18,7 @@ from playground.core.repairs import (
     Release,
     Repair,
     Reports,
+    is_allowed,
     list_fault_ends,
     list_omissions,
     list_repeats,
@@ -60,7 +61,9 @@ class Trials:
         for repairs in self._list_candidates():
             if (yield from self.reaches(goal, repairs)):
                 needed = yield from self._keep_needed(goal, repairs)
-                return Release(self._state.world, needed)
+                world = self._state.world
+                past = self._state.summarise_past()
+                return Release(world, needed, all(is_allowed(each, world, past) for each in needed))
         return None
 
     def _list_candidates(self) -> Iterator[tuple[Repair, ...]]:

@@ -150,7 +150,8 @@ class State(Record):
     def summarise_past(self) -> Past:
         """Return what a search from this state has to know of the run so far."""
         breached = frozenset(each.breach.assumption for each in self.outside)
-        return Past(self.faults, breached, self.rebooted, self.requests)
+        _, past = Past(self.faults, breached, self.rebooted, self.requests).follow(self.world, ())
+        return past
 
     def list_asks(self) -> tuple[Ask, ...]:
         """Return the recent requests as actions, as their clients would repeat them."""

@@ -1,10 +1,13 @@
-"""Puts the cause of a stuck goal into words: the scope that follows "blocked" or "livelock"."""
+"""Puts the cause of a stuck goal into words: the scope that follows "blocked" or "livelock", and
+the reason why its dead end is no bug.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
 from playground.core.repairs import Release
+from playground.model_checker.liveness.ruling import Ruling, Waiver
 from playground.protocol import Pid
 from playground.session.outlook import Attempt, Stall
 from playground.text.english import join_words
@@ -26,12 +29,39 @@ def describe_cause(stall: Stall) -> str:
     return _describe_attempts(stall.attempts)
 
 
+def describe_ruling(ruling: Ruling) -> str:
+    """Return a clause that says why a dead end is, or may be, no bug; "" if nothing excuses it."""
+    if ruling.waiver:
+        return f"not a bug: {_describe_waiver(ruling.waiver)}"
+    if ruling.release:
+        return f"not a bug: it can be reached once {join_words(_list_clauses(ruling.release))}"
+    if ruling.outcome == "turned_down":
+        return "this is a bug unless it is right to refuse or ignore a request for good"
+    return ""
+
+
+def _describe_waiver(waiver: Waiver) -> str:
+    names = waiver.names
+    match waiver.kind:
+        case "needs":
+            noun = "assumption" if len(names) == 1 else "assumptions"
+            return f"the run breaks its {noun} {join_words(map(repr, names))}"
+        case "unless":
+            return f"it is not promised in a run with {join_words(f'a {each}' for each in names)}"
+        case "gives_up":
+            return "this model does not promise it"
+        case "no_clients":
+            return f"no client is left, as {_state_that(names, 'has', 'have')} failed for good"
+
+
 def _describe_release(release: Release) -> str:
-    down = release.recovers
-    is_only_recovery = len(down) == len(release.repairs)
-    if is_only_recovery and not release.world.rules.model.recovery:  # "until" would promise one
-        return f"while {_state_that(down, 'is', 'are')} down"
-    return f"until {join_words(_list_clauses(release))}"
+    """Say "until" only of repairs that the model allows, since the word promises them."""
+    clauses = join_words(_list_clauses(release))
+    if release.is_allowed:
+        return f"until {clauses}"
+    if len(release.recovers) == len(release.repairs):
+        return f"while {_state_that(release.recovers, 'is', 'are')} down"
+    return f"unless {clauses}"
 
 
 def _list_clauses(release: Release) -> Iterator[str]:

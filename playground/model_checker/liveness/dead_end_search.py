@@ -191,12 +191,13 @@ class _Search(Search):
             found = self._build_violation(broken)
             if self.skipped and not self._confirm(found):
                 self.stopped = self.stopped or "states"  # so the goal may or may not be reachable
-            elif (
-                only_owed and not judge_dead_end(self.space.start, found, self.query.faults).is_owed
-            ):
-                self.excused = self.excused or (found,)
-            else:
+                continue
+            ruling = (
+                judge_dead_end(self.space.start, found, self.query.faults) if only_owed else None
+            )
+            if ruling is None or ruling.is_owed:
                 return broken
+            self.excused = self.excused or (replace(found, ruling=ruling),)
         return None
 
     def _confirm(self, suspect: Violation) -> bool:

@@ -206,6 +206,6 @@ def _find_excused_dead_end(query: DeadEndQuery) -> tuple[Violation, ...]:
     bounds = replace(query.bounds, states=SHALLOW_STATES)
     shallow = replace(query, bounds=bounds, clock=read_clock(), only_owed=False)
     found = search_dead_end(shallow, most_down=len(start.nodes)).violation
-    if found is None or judge_dead_end(start, found, query.faults).is_owed:
+    if found is None or (ruling := judge_dead_end(start, found, query.faults)).is_owed:
         return ()
-    return (found,)
+    return (replace(found, ruling=ruling),)

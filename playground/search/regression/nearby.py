@@ -19,8 +19,7 @@ from typing import NamedTuple
 from playground.catalog.program_names import is_program
 from playground.core import CannotStep
 from playground.model_checker.errors import SearchError
-from playground.model_checker.liveness.dead_ends import is_dead_end
-from playground.model_checker.liveness.ruling import judge_run
+from playground.model_checker.liveness.ruling import Ruling, judge_run
 from playground.protocol import Message, Property, Timer
 from playground.search.regression.follow import Follower, Variation
 from playground.search.regression.script import Script
@@ -161,14 +160,18 @@ class NearbySearch:
             return False
         self._work += GOAL_WORK
         is_stuck = session.verdicts()[goal.name] in FAILURES
-        return is_stuck and is_dead_end(session.world, goal) and is_owed(session, goal)
+        return is_stuck and _judge(session, goal).is_bug
 
 
 def is_owed(session: Session, goal: Property) -> bool:
     """Check whether the protocol has to reach a goal after this session's run."""
     if is_program(session.protocol.name):  # its workload has already made the final requests
         return True
-    return judge_run(session.world, (), goal, session.state.summarise_past(), is_stuck=True).is_owed
+    return not _judge(session, goal).is_excused
+
+
+def _judge(session: Session, goal: Property) -> Ruling:
+    return judge_run(session.world, (), goal, session.state.summarise_past())
 
 
 def _list_breached(session: Session) -> set[str]:
