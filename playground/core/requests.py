@@ -60,6 +60,7 @@ class ClientRequest(Record):
     sequel     its node's next output, if neither declares its replies, so that it may be the answer
     replies    the answer of each node that has given one, with its step
     crashed    its node crashed while it was pending
+    cut_short  its node crashed in the step that took it
     abandoned  its client no longer waits for it
     discarded  its handler failed in a tampered run
     ignored    the world in which it changed nothing; None if it had an effect
@@ -84,6 +85,7 @@ class ClientRequest(Record):
     displaced: tuple[Input, ...] = ()
     step: int = 0
     sequel: Output | None = None
+    cut_short: bool = False
 
     @property
     def pending(self) -> bool:
@@ -127,6 +129,7 @@ def make_request(
         pid,
         asked,
         ignored=None if step.has_effect(world, pid) else world,
+        cut_short=pid in step.world.down,
         decided=_find_earlier_decision(ask, dict(decisions)),
         apart=_find_unreachable(world, pid),
         displaced=world.programs[pid].inputs if ask.then and pid in world.programs else (),
