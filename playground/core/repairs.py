@@ -1,0 +1,133 @@
+"""The repairs that may end a hang: the network heals, nodes recover, the oracles report the truth,
+and clients repeat their requests. No other input is a repair.
+
+Both the cause of a stuck goal (`session/release.py`) and the decision whether it is a bug
+(`model_checker/liveness/ruling.py`) are found by trying these.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core import Ask, Heal, Recover, World
+from playground.core.network import find_reachable
+from playground.core.past import Past
+from playground.core.requests import ClientRequest, Requests, can_be_answered
+from playground.protocol import Input, Pid
+from playground.protocol.replies import declared_reply
+from playground.values import Record, naturally
+
+
+class Reports(Record):
+    """The oracles report the crashes and partitions that remain."""
+
+
+class Repeat(Record):
+    """Requests of a node are submitted again."""
+
+    owner: Pid
+    inputs: tuple[Input, ...]
+
+
+Repair = Heal | Recover | Reports | Repeat
+
+
+class Release(NamedTuple):
+    """Repairs of the state `world`, in the order in which they are made.
+
+    is_allowed  the model allows each of them, so the hang that they end is no bug
+    """
+
+    world: World
+    repairs: tuple[Repair, ...] = ()
+    is_allowed: bool = True
+
+    @property
+    def heals(self) -> bool:
+        return Heal() in self.repairs
+
+    @property
+    def recovers(self) -> list[Pid]:
+        return [each.pid for each in self.repairs if isinstance(each, Recover)]
+
+    @property
+    def reports(self) -> bool:
+        return Reports() in self.repairs
+
+    @property
+    def repeats(self) -> list[Repeat]:
+        return [each for each in self.repairs if isinstance(each, Repeat)]
+
+    def find_repeater(self, owner: Pid) -> Pid | None:
+        """Return the node at which a node's requests are repeated: itself or, if it stays down, the
+        running node of its role that reaches the most others. Return None if there is none.
+        """
+        world = self.world
+        down = world.down.difference(self.recovers)
+        if owner not in down:
+            return owner
+        pids = world.rules.pids
+        cuts = frozenset() if self.heals else world.cuts
+        role = type(world.nodes[owner])
+        peers = [pid for pid in pids if type(world.nodes[pid]) is role and pid not in down]
+        return max(peers, key=lambda pid: len(find_reachable(pid, pids, cuts) - down), default=None)
+
+    def list_actions(self, repair: Heal | Recover | Repeat) -> list[Heal | Recover | Ask]:
+        """Return the actions that make one of the repairs."""
+        if not isinstance(repair, Repeat):
+            return [repair]
+        pid = self.find_repeater(repair.owner)
+        return [Ask(pid, asked) for asked in repair.inputs] if pid else []
+
+
+def list_fault_ends(world: World) -> tuple[Heal | Recover, ...]:
+    """Return the repairs that end all outstanding faults."""
+    heal = (Heal(),) if world.cuts else ()
+    return (*heal, *map(Recover, naturally(world.down)))
+
+
+def is_allowed(repair: Repair, world: World, past: Past) -> bool:
+    """Check that the model has a recovery, and that a client has a reason for a repetition."""
+    if isinstance(repair, Repeat):
+        return repair in list_repeats(past.requests, world, past.has_failed_node)
+    return world.rules.model.recovery or not isinstance(repair, Recover)
+
+
+def list_repeats(requests: Requests, world: World, after_failure: bool = True) -> list[Repeat]:
+    """Return, for each node, the requests that were refused or ignored and, `after_failure`, those
+    that a node may have lost. To repeat any other would be a new operation.
+    """
+    latest = {(request.pid, request.input): request for request in requests}
+    inputs: dict[Pid, list[Input]] = {}
+    for request in latest.values():
+        is_due = request.is_turned_down or (
+            after_failure and _may_be_lost(request, requests, world)
+        )
+        if is_due and request.pid not in world.corrupt:
+            inputs.setdefault(request.pid, []).append(request.input)
+    return [Repeat(pid, tuple(inputs[pid])) for pid in naturally(inputs)]
+
+
+def _may_be_lost(request: ClientRequest, requests: Requests, world: World) -> bool:
+    """Check that a request is not known to be done.
+
+    Only a declared reply of its own shows that. An undeclared one is matched by a guess, and a
+    final one, such as the decision of consensus, makes a repetition harmless. An input without such
+    a reply is also done if it only completes an answered request, as an Unlock does a Lock.
+    """
+    if declared_reply(request.input) == "each":
+        return request.reply is None
+    if request.cut_short or (request.pending and can_be_answered(request, world)):
+        return True
+    earlier = (each for each in requests[: requests.index(request)] if each.pid == request.pid)
+    answered = {type(each.input) for each in earlier if each.reply is not None}
+    return answered <= {type(request.input)}
+
+
+def list_omissions(repairs: tuple[Repair, ...]) -> list[Repair]:
+    """Return the repairs in the order in which to try without them: recoveries first.
+
+    Paxos needs another proposer where two-phase commit needs its coordinator back. A recovery
+    releases both, and would hide that difference.
+    """
+    return sorted(repairs, key=lambda each: not isinstance(each, Recover))
