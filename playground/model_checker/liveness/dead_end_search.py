@@ -176,10 +176,17 @@ class _Search(Search):
     def _select_first_on_path(self, dead_ends: list[int]) -> list[int]:
         """Return the dead ends in which a run has just lost the goal: the parent is no dead end.
 
-        The trace to any other dead end only continues that to one of these.
+        The trace to any other dead end only continues that to one of these. A crash or a recovery
+        on the way may undo an excuse, though, so a few of the worlds just after one follow.
         """
         is_dead = set(dead_ends)
-        return [world for world in dead_ends if self.seen[world] not in is_dead]
+        first = [world for world in dead_ends if self.seen[world] not in is_dead]
+        if not self.query.only_owed:
+            return first
+        count_down = self.space.count_down
+        steps = ((self.seen[world], world) for world in dead_ends)
+        later = [b for a, b in steps if a in is_dead and count_down(a) != count_down(b)]
+        return first + self._select_suspects(later)
 
     def _choose_dead_end(self, candidates: list[int]) -> PackedViolation | None:
         """Return the first dead end that is certain and, if that is asked for, owed."""

@@ -57,8 +57,11 @@ class GoalSpace(DetectorSpace):
         """Return whether more nodes are down than `most_down`, so that the goal is not required."""
         if self._most_down >= len(self._counted):
             return False
-        down = sum(1 for i in self._counted if self._detector_state(i, world).is_down)
-        return down > self._most_down
+        return self.count_down(world) > self._most_down
+
+    def count_down(self, world: int) -> int:
+        """Count the crashed nodes among those to which the crash bound applies."""
+        return sum(1 for i in self._counted if self._detector_state(i, world).is_down)
 
     def fault_free_table(self) -> Table:
         """Return the transition table without crashes, losses, duplicates, forgeries and drift."""
