@@ -48,6 +48,7 @@ class Scope:
     properties  names; by default all that the model promises
     reboots     see `Plan`
     leads       see `Plan`
+    only_proven see `Plan`
     restarts    whether a change needs restarts of its nodes; None if that is not known
     """
 
@@ -58,6 +59,7 @@ class Scope:
     reboots: bool = True
     leads: tuple[tuple[Action, ...], ...] = ()
     restarts: bool | None = None
+    only_proven: bool = False
 
 
 def make_plan(session: Session, scope: Scope) -> Plan:
@@ -65,7 +67,8 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     properties = _select_properties(session, scope.properties)
     properties = tuple(p for p in properties if not is_excused_for_good(session.state, p))
     lasting_goals = [p for p in properties if p.kind == "eventually" and p.lasting]
-    properties += tuple(map(_stability_property, lasting_goals))
+    if not scope.only_proven:
+        properties += tuple(map(_stability_property, lasting_goals))
     declared = vars(session.protocol.module).values()
     projections = tuple(each for each in declared if isinstance(each, Projection))
     omens = _list_omens(session)
@@ -83,13 +86,15 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         projections=projections,
         omens=omens,
         leads=scope.leads,
+        only_proven=scope.only_proven,
         reboots=scope.reboots,
         restarted=frozenset(changed if world.rules.model.recovery else ()),
         restart_rates=RESTART_RATES[scope.restarts],
         past=session.state.summarise_past(),
     )
     plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
-    return with_workload_goals(plan) if scope.vary and not scope.properties else plan
+    are_goals_named = scope.properties and not scope.only_proven
+    return with_workload_goals(plan) if scope.vary and not are_goals_named else plan
 
 
 def make_path_plan(session: Session, scope: Scope, never: Property, may_recover: bool) -> Plan:

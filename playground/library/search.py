@@ -53,6 +53,7 @@ from playground.search.verdicts import (
 from playground.session.given import add_past, read_given
 from playground.session.session import Session
 from playground.session.verdicts import Blame, bugs, is_guaranteed
+from playground.text.english import format_total
 from playground.text.errors import BadInput
 from playground.text.verdict import Verdict
 
@@ -310,7 +311,7 @@ def _drive(
             found = search_in_two_passes(forging, driver, verify)
         result = driver.review(found.result)
     if result.stopped == "cluster":
-        covered = f"no violation in the {result.states:,} states until then"
+        covered = f"no violation in the {format_total(result.states, 'state')} until then"
         raise SearchError("; ".join((*result.cluster_problems, covered)))
     return result
 

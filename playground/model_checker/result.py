@@ -37,6 +37,7 @@ from playground.core.crash_bounds import note_reboot
 from playground.model_checker.errors import CoreMismatch, SearchError
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.traces.causality import reorder
+from playground.nouns import format_count
 from playground.protocol import Clash, Pid, Property, Verdict
 from playground.protocol.properties import LOST_GOAL_HINT
 
@@ -76,6 +77,7 @@ class SkippedCheck(StrEnum):
     PROPERTIES = "properties not checked"
     SAFETY = "safety not checked"
     LIVENESS = "liveness not checked"
+    DEAD_ENDS = "dead ends sought only in random runs"
     LIVELOCKS = "livelocks not checked"
 
     __repr__ = str.__repr__  # users print `untried` as a list of texts
@@ -305,7 +307,7 @@ class Result:
         broken = self.violation
         if broken is None:
             how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
-            yield f"{self.states} states, {how}; no violation"
+            yield f"{format_count(self.states, 'state')}, {how}; no violation"
             yield from self.caveats()
             return
         if broken.outside:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from playground.model_checker.result import Progress, mark_cut
+from playground.model_checker.result import Progress, Result, SkippedCheck, is_final, mark_cut
 from playground.portfolio import random_runs
 from playground.portfolio.auto import run_auto
 from playground.portfolio.changed_rules import check_change, choose_options
@@ -14,7 +14,14 @@ from playground.portfolio.stopwatch import Stopwatch
 from playground.search.exercise import measure_search
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
+from playground.search.outcome import is_large
 from playground.session.session import Session
+
+RESERVED_SHARE = 0.25
+MAX_RESERVED_SECONDS = 10.0
+"""The part of a given time limit that is kept for the random runs. Otherwise a search that cannot
+be completed would check less with a generous limit than with none.
+"""
 
 
 def check_protocol(
@@ -43,13 +50,32 @@ def check_protocol(
 def _run_plain(
     session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
 ) -> PortfolioOutcome:
-    found = find_violation(session, options, progress, watch.elapsed)
-    if not (found.result.complete and options.allows_random_runs):
+    looks = random_runs.plan_looks(session, options) if options.allows_random_runs else []
+    # In a large cluster, the runs could take many times as long as the limit that ends a search.
+    may_follow_stop = bool(looks) and not is_large(session)
+    reserved = _reserve_time(options) if may_follow_stop else 0.0
+    found = find_violation(session, options, progress, watch.elapsed + reserved)
+    has_ended = is_final(found.result) or found.result.stopped == "cluster"
+    if has_ended or not (looks and (found.result.complete or may_follow_stop)):
         return PortfolioOutcome(found)
-    runs = random_runs.fuzz_safety(session, options, progress, watch)
-    if runs and (stopped := runs.cut_by):
+    runs = random_runs.take_looks(session, looks, progress, watch)
+    result = found.result
+    if runs.has_checked_goals and not runs.finding:
+        result = _note_sampled_goals(result)
+    if stopped := runs.cut_by:
         steps = runs.result.effort.steps if runs.result else 0
-        due = random_runs.count_look_steps(session)
-        check = f"the random runs after {steps:,} of {due:,} events"
-        found = replace(found, result=mark_cut(found.result, check, stopped))
-    return PortfolioOutcome(found, runs)
+        due = sum(look.steps for look in looks)
+        result = mark_cut(result, f"the random runs after {steps:,} of {due:,} events", stopped)
+    return PortfolioOutcome(replace(found, result=result), runs)
+
+
+def _reserve_time(options: SearchOptions) -> float:
+    """Return the seconds that a search leaves to the random runs. The default limit spares them."""
+    return min(RESERVED_SHARE * (options.given_seconds or 0.0), MAX_RESERVED_SECONDS)
+
+
+def _note_sampled_goals(result: Result) -> Result:
+    if SkippedCheck.LIVENESS not in result.untried:  # the search has checked them too
+        return result
+    others = (gap for gap in result.untried if gap != SkippedCheck.LIVENESS)
+    return replace(result, untried=(*others, SkippedCheck.DEAD_ENDS, SkippedCheck.LIVELOCKS))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from playground.core import (
@@ -22,11 +23,16 @@ from playground.core import (
     World,
 )
 from playground.core.crash_bounds import total_crashes
+from playground.fuzz.finding import Finding
 from playground.model_checker.caveats import do_losses_matter
+from playground.model_checker.result import SkippedCheck
 from playground.model_checker.scope import name_input, spell_count
 from playground.nouns import add_article
 from playground.protocol.detector import Oracle
 from playground.search.options import SearchOptions
+from playground.search.outcome import SearchOutcome
+
+GOAL_CHECK = "a check of the goals"
 
 OTHER_INPUT = "a different input"
 """What a run has if it keeps to all bounds, but its inputs have other nodes or values."""
@@ -41,14 +47,21 @@ class _Bound(NamedTuple):
     plural: str = ""
 
 
-def list_lacked(start: World, options: SearchOptions, run: Sequence[Action]) -> list[str]:
-    """Return a noun phrase for each bound of the search that this run exceeds."""
-    asks = [action for action in run if isinstance(action, Ask)]
-    lacked = [*_compare_inputs(options, asks), *_compare_faults(start, options, run)]
+def list_lacked(search: SearchOutcome, found: Finding) -> list[str]:
+    """Return a noun phrase for each check or bound of the search that this run goes beyond."""
+    options = search.options
+    is_goal = found.kind == "dead_end"
+    asks = [action for action in found.actions if isinstance(action, Ask)]
+    if is_goal:  # a search for a goal has any number of timeouts and reports
+        options = replace(options, timers=None)
+        asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]
+    faults = _compare_faults(search.session.world, options, found.actions, is_goal)
+    lacked = [*_compare_inputs(options, asks), *faults]
     planned = Counter((ask.pid, each) for ask in options.asks for each in (ask.input, *ask.then))
     if not lacked and not Counter((ask.pid, ask.input) for ask in asks) <= planned:
-        return [OTHER_INPUT]
-    return lacked
+        lacked = [OTHER_INPUT]
+    is_unchecked = is_goal and SkippedCheck.LIVENESS in search.result.untried
+    return [GOAL_CHECK, *lacked] if is_unchecked else lacked
 
 
 def _compare_inputs(options: SearchOptions, asks: Sequence[Ask]) -> Iterator[str]:
@@ -62,9 +75,11 @@ def _compare_inputs(options: SearchOptions, asks: Sequence[Ask]) -> Iterator[str
         yield "a report of the failure detector"
 
 
-def _compare_faults(start: World, options: SearchOptions, run: Sequence[Action]) -> Iterator[str]:
+def _compare_faults(
+    start: World, options: SearchOptions, run: Sequence[Action], is_goal: bool
+) -> Iterator[str]:
     used = Counter(type(action) for action in run)
-    for bound in _list_bounds(start, options, used):
+    for bound in _list_bounds(start, options, used, is_goal):
         if bound.most is not None and used[bound.kind] > bound.most:
             yield _name_excess(used[bound.kind], bound.most, bound.singular, bound.plural)
     if used[SetClock] > options.drifts:
@@ -77,7 +92,7 @@ def _compare_faults(start: World, options: SearchOptions, run: Sequence[Action])
 
 
 def _list_bounds(
-    start: World, options: SearchOptions, used: Counter[type[Action]]
+    start: World, options: SearchOptions, used: Counter[type[Action]], is_goal: bool
 ) -> Iterator[_Bound]:
     """Yield the bounds to compare. Forgeries go without saying once a traitor has been named, and
     so do recoveries after too many crashes.
@@ -91,7 +106,7 @@ def _list_bounds(
         yield _Bound(Recover, options.recoveries or 0, "recovery", "recoveries")
     if start.time is None:  # with clocks, the horizon bounds the timeouts
         yield _Bound(Fire, options.timers, "timeout")
-    if do_losses_matter(start, liveness=False):
+    if do_losses_matter(start, liveness=is_goal):
         yield _Bound(Drop, options.drops, "lost message")
     yield _Bound(Duplicate, options.duplicates, "duplicate")
 

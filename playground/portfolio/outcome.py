@@ -80,10 +80,10 @@ class PortfolioOutcome:
         return in_search or any(each and each.is_interrupted for each in later)
 
     def list_lacked(self) -> list[str]:
-        """Name what the random run has that the one complete search did not."""
+        """Name what the random run has that the one search did not."""
         if self.finding is None or self.search.auto:
             return []
-        return list_lacked(self.search.session.world, self.search.options, self.actions)
+        return list_lacked(self.search, self.finding)
 
     def save(self, path: Path) -> None:
         """Save the counterexample as a test (.py) or else as a scenario. Raises BadInput."""

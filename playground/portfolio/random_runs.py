@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from math import inf
+from typing import NamedTuple
 
-from playground.core import Ask
 from playground.fuzz.campaign import Budget, OutOfTime, fuzz
 from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope
@@ -28,6 +28,9 @@ LOOK_STEPS = 20_000
 """The steps after a search without bounds: a few seconds' worth. Unlike a number of seconds,
 they give the same verdict on every machine.
 """
+
+GOAL_SHARE = 0.5
+"""The further steps for the goals, as a share of those. Most dead ends show in the first runs."""
 
 LOOK_NODES = 64
 """The size beyond which those steps are reduced in proportion, because each takes longer."""
@@ -64,6 +67,17 @@ class RandomRuns:
             return "interrupt"
         return "seconds" if self.is_late else None
 
+    @property
+    def has_checked_goals(self) -> bool:
+        return bool(self.result and self.result.effort.liveness_checks)
+
+    def extend(self, later: RandomRuns) -> RandomRuns:
+        """Return the outcome of later runs, which check at least as much, with the whole effort."""
+        if not (self.result and later.result):
+            return replace(later, result=later.result or self.result)
+        effort = self.result.effort + later.result.effort
+        return replace(later, result=replace(later.result, effort=effort))
+
     def list_broken_lemmas(self) -> list[Violation]:
         """Return the violations of lemmas by a change, in runs that stay inside the model."""
         if self.result is None or self.finding:
@@ -76,34 +90,51 @@ class RandomRuns:
         return [each for each in broken if not each.outside]
 
 
-def count_look_steps(session: Session) -> int:
-    """Return the fixed number of steps after a search of this session."""
-    return LOOK_STEPS * LOOK_NODES // max(len(session.nodes), LOOK_NODES)
+class Look(NamedTuple):
+    """A fixed amount of random runs after a plain search."""
+
+    scope: Scope
+    steps: int
 
 
-def fuzz_safety(
-    session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
-) -> RandomRuns | None:
-    """Fuzz the safety properties inside the model for a fixed number of steps. Return None if no
-    property is left to check. An error only qualifies the verdict of the search, because the run
-    may have inputs that the protocol does not expect. No input excuses an accident, though.
+def plan_looks(session: Session, options: SearchOptions) -> list[Look]:
+    """Return the runs for the safety properties and then those for the goals, as far as any are
+    left to check. Each has steps of its own, so long runs that miss a goal cannot hide a violation.
     """
     is_named = bool(options.properties)
-    selected = options.select_properties(session)
-    names = [p.name for p in selected if _is_due(session, p, is_named)]
-    if not names:
-        return None
-    scope = Scope(
-        asks=_select_inputs(session, options),
-        properties=tuple(names),
-        seed=options.seed,
-        reboots=False,
-    )
+    due = [p for p in options.select_properties(session) if _is_due(session, p, is_named)]
+    safety = tuple(p.name for p in due if p.kind != "eventually")
+    scope = replace(choose_scope(session, options), reboots=False)
+    steps = LOOK_STEPS * LOOK_NODES // max(len(session.nodes), LOOK_NODES)
+    looks = [Look(replace(scope, properties=safety), steps)] if safety else []
+    if len(safety) < len(due):
+        with_goals = replace(scope, properties=tuple(p.name for p in due), only_proven=True)
+        looks.append(Look(with_goals, int(steps * GOAL_SHARE)))
+    return looks
+
+
+def take_looks(
+    session: Session, looks: Sequence[Look], progress: Callable[[Progress], None], watch: Stopwatch
+) -> RandomRuns:
+    """Make the runs of each look, until one finds a failure or does not come to its end."""
+    runs = RandomRuns()
+    for look in looks:
+        runs = runs.extend(_take_look(session, look, progress, watch))
+        if runs.finding or runs.obstacle or runs.cut_by:
+            break
+    return runs
+
+
+def _take_look(
+    session: Session, look: Look, progress: Callable[[Progress], None], watch: Stopwatch
+) -> RandomRuns:
+    """An error only qualifies the verdict of the search, because the run may have inputs that the
+    protocol does not expect. No input excuses an accident, though.
+    """
     seconds = limit_fixed_work(watch.remaining)
-    steps = count_look_steps(session)
-    budget = Budget(inf if seconds is None else seconds, steps, patience=watch.remaining)
+    budget = Budget(inf if seconds is None else seconds, look.steps, patience=watch.remaining)
     try:
-        runs = _run_fuzzer(session, scope, budget, progress)
+        runs = _run_fuzzer(session, look.scope, budget, progress)
     except BadInput as error:
         # An accident is a defect such as an endless loop or a random number in a handler.
         if is_accident(error):
@@ -161,9 +192,10 @@ def follow_leads(
 
 
 def choose_scope(session: Session, options: SearchOptions) -> Scope:
-    """Return the inputs and properties of the random runs in `--auto`."""
+    """Return the inputs and properties of the random runs beside a search."""
     return Scope(
-        asks=_select_inputs(session, options),
+        # None stands for the workload, if there have been no inputs so far.
+        asks=tuple(options.asks) if options.asks or session.state.asks else None,
         vary=GIVEN_INPUTS not in options.given,
         properties=tuple(options.properties),
         seed=options.seed,
@@ -171,20 +203,15 @@ def choose_scope(session: Session, options: SearchOptions) -> Scope:
 
 
 def _is_due(session: Session, p: Property, is_named: bool) -> bool:
-    """Check whether a safety property must hold from here on, in every run inside the model."""
+    """Check whether a property is promised from here on, in every run inside the model."""
     state = session.state
-    if p.kind == "eventually" or any(each.property == p.name for each in state.broken):
+    if any(each.property == p.name for each in state.broken):
         return False
-    # A property that the user names is checked even if the model does not promise it.
+    # A safety property that the user names is checked even if the model does not promise it.
     # `blame` is asked about an imagined violation: `bug` if all the property's assumptions hold,
     # and `left` has the steps so far that have broken one.
     if_violated = blame(state, p, BrokenProperty(state.step, p.name, ""))
-    return if_violated.bug or (is_named and not if_violated.left)
-
-
-def _select_inputs(session: Session, options: SearchOptions) -> tuple[Ask, ...] | None:
-    """Return the search's inputs, or None for the workload if there have been none so far."""
-    return tuple(options.asks) if options.asks or session.state.asks else None
+    return if_violated.bug or (is_named and p.kind != "eventually" and not if_violated.left)
 
 
 def _run_fuzzer(

@@ -34,7 +34,7 @@ from playground.search.request import SearchRequest, make_options, run_request
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN, Syntax
 from playground.session.session import Session
-from playground.text.english import join_words
+from playground.text.english import format_total, join_words
 
 
 def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
@@ -98,6 +98,8 @@ def _describe_origin(found: PortfolioOutcome, syntax: Syntax) -> str:
         return f"{syntax.auto} found it in a random run, after {series.seconds:.1f} s."
     if lacked := found.list_lacked():
         return f"A random run found it. The search lacked {join_words(lacked)}."
+    if not found.search.result.complete:
+        return "A random run found it. The search was incomplete."
     return f"A random run found it. The search, {sentences.describe_bounds(found.search)}, did not."
 
 
@@ -108,11 +110,10 @@ def _list_hints(finding: Finding) -> Iterator[Sentence]:
 def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
     if runs is None:
         return
-    if runs.result is None:
+    if runs.result is None or runs.obstacle:
         yield Sentence(f"Random runs beyond these bounds did not finish: {runs.obstacle}.", "warn")
         return
-    effort = runs.result.effort
-    work = f"random runs of {effort.steps:,} events in all"
+    work = f"random runs of {format_total(runs.result.effort.steps, 'event')} in all"
     early = ", until they were interrupted" if runs.is_interrupted else ""
     yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:

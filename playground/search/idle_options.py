@@ -35,7 +35,7 @@ def list_idle_options(session: Session, options: SearchOptions, result: Result) 
     if only_goals:
         reasons += _IDLE_FOR_GOALS.items()
     reasons += _list_idle_faults(session.world, options, result, searches_goals)
-    if not _has_random_runs(options, result):
+    if not (options.walks or options.allows_random_runs):
         reasons.append(("seed", "only random runs have a seed"))
     reasons.append(("fast", "it is only accepted for older scripts"))
     # In reverse, the first reason for an option replaces its later ones.
@@ -54,8 +54,3 @@ def _list_idle_faults(
     takes_losses = options.exact or options.walks or do_losses_matter(result.start, searches_goals)
     if options.drops and not takes_losses:
         yield "drops", "every search covers the runs in which a message never arrives"
-
-
-def _has_random_runs(options: SearchOptions, result: Result) -> bool:
-    is_fuzzed = options.allows_random_runs and (options.auto or result.complete)
-    return bool(options.walks) or is_fuzzed

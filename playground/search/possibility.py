@@ -30,7 +30,7 @@ from playground.search.syntax import Syntax
 from playground.search.verdicts import Answer, answer_path, judge_path
 from playground.session.blame import blame
 from playground.session.given import report_given
-from playground.text.english import capitalise, format_count, join_words
+from playground.text.english import capitalise, format_count, format_total, join_words
 from playground.text.property_names import name_in_sentence
 
 BOUND_NOUNS = {
@@ -224,7 +224,7 @@ class Possibility:
         bounds = sentences.describe_bounds(self.plain)
         if self.plain.result.complete:
             return Sentence(f"It is impossible {bounds}.")
-        states = f"{self.plain.result.states:,} states"
+        states = format_total(self.plain.result.states, "state")
         return Sentence(f"The search {bounds} found no run, but ended unfinished after {states}.")
 
     def _describe_beyond(self, beyond: Beyond, syntax: Syntax) -> Iterator[Sentence]:
@@ -243,7 +243,8 @@ class Possibility:
             further = _quote_inputs(beyond.unusual)
             yield Sentence(f"A random run that also has {further} reaches it.", "warn")
         elif beyond.steps:
-            runs = f"Random runs of {beyond.steps:,} events in all, with the model's faults"
+            events = format_total(beyond.steps, "event")
+            runs = f"Random runs of {events} in all, with the model's faults"
             yield Sentence(f"{runs}, found none inside the model.")
         if self.answer == "unknown" and not self.dependence:
             example = syntax.spell_option("crashes", 0)

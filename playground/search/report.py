@@ -24,7 +24,7 @@ from playground.search.verdicts import answer_path, judge_path
 from playground.session.branch import Branch
 from playground.session.given import NO_OLD_MESSAGES
 from playground.session.session import Session
-from playground.text.english import format_count, join_words
+from playground.text.english import format_count, format_total, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_title
 from playground.text.styled_text import format_short
@@ -225,8 +225,8 @@ def progress_text(p: Progress) -> str:
 def describe_progress_at_stop(p: Progress | None) -> str:
     """Continue the word "stopped" with how far a search had come."""
     if isinstance(p, FuzzingProgress):
-        return f" after {p.transitions:,} events"
-    return f": nothing found in {p.states:,} states, to depth {p.depth}" if p else ""
+        return f" after {format_total(p.transitions, 'event')}"
+    return f": nothing found in {format_total(p.states, 'state')}, to depth {p.depth}" if p else ""
 
 
 @dataclass(frozen=True)

@@ -20,6 +20,7 @@ from playground.model_checker.result import (
 )
 from playground.search.traitors import has_listed_forgeries, unlisted_forgeries
 from playground.session.session import Session
+from playground.text.english import format_total
 
 DEFAULT_MAX_STATES = 200_000
 """The default bound of the second pass.  Derived forgeries are often too many to exhaust."""
@@ -84,7 +85,8 @@ def _merge_clean_passes(first: Result, second: Result, is_random: bool) -> Resul
     if not (second.complete or is_random):
         limit = "time limit" if second.stopped == "seconds" else "state bound"
         advice = f"a higher {limit} explores more"
-        untried = (f"derived forgeries in only {second.states:,} states ({advice})", *untried)
+        states = format_total(second.states, "state")
+        untried = (f"derived forgeries in only {states} ({advice})", *untried)
     by_property = {each.property.name: each for each in both.not_promised}
     if second.stopped == "seconds":
         first = mark_cut(first, "the search with derived forgeries")

@@ -42,7 +42,7 @@ from playground.search.verdicts import (
     judge_violation,
 )
 from playground.session.blame import Blame
-from playground.text.english import capitalise, format_count, join_words
+from playground.text.english import capitalise, format_count, format_total, join_words
 from playground.text.property_names import full_titles, name_in_sentence
 from playground.text.verdict import NO_PROPERTIES, Verdict
 from playground.views.causes import describe_ruling
@@ -74,7 +74,7 @@ def describe_scope(found: SearchOutcome) -> str:
     parts += _format_crash_budgets(options.crashes)
     if found.session.world.rules.model.timing == "timed":
         parts.append(_format_horizon(options.horizon))
-    runs = f"{options.walks:,} random walks" if options.walks else "all runs"
+    runs = format_total(options.walks, "random walk") if options.walks else "all runs"
     return f"{runs} with {join_words(parts)}" if parts else runs
 
 
@@ -116,11 +116,12 @@ def _format_budget(name: str, most: int | None) -> str:
 
 def describe_effort(found: SearchOutcome) -> Iterator[Sentence]:
     result = found.result
-    unit = "events" if found.options.walks else "states"
+    unit = "event" if found.options.walks else "state"
+    size = f"{format_total(result.states, unit)}, {format_total(result.transitions, 'transition')}"
+    rate = format_total(round(result.rate), unit)
     workers = f", {format_count(result.workers, 'worker')}" if result.workers else ""
     yield Sentence(
-        f"{result.states:,} {unit}, {result.transitions:,} transitions, depth {result.depth}, "
-        f"{result.seconds:.2f} s ({result.rate:,.0f} {unit} a second{workers})."
+        f"{size}, depth {result.depth}, {result.seconds:.2f} s ({rate} a second{workers})."
     )
     if result.symmetry:
         yield Sentence(f"Symmetry: {result.symmetry}.")
@@ -258,7 +259,7 @@ class _Series(NamedTuple):
         return f"{searches} in {self.report.seconds:.1f} s"
 
     def _format_attempt(self, attempt: AutoAttempt) -> str:
-        effort = f"{_format_states(attempt.states)}, depth {attempt.depth}"
+        effort = f"{format_total(attempt.states, 'state')}, depth {attempt.depth}"
         return f"{self._format_bounds(attempt)} ({effort})"
 
     def _format_bounds(self, attempt: AutoAttempt) -> str:
@@ -272,10 +273,6 @@ class _Series(NamedTuple):
         if attempt.inputs < all_inputs:
             return f"{bounds}, with {attempt.inputs} of the {all_inputs} inputs"
         return bounds
-
-
-def _format_states(number: int) -> str:
-    return "1 state" if number == 1 else f"{number:,} states"
 
 
 def describe_caveats(found: SearchOutcome) -> Iterator[Sentence]:
@@ -423,20 +420,21 @@ def describe_unfinished(found: SearchOutcome, syntax: Syntax) -> str:
         return _format_stop_reason(result.stopped, found.options.bounds, syntax, result.cut)
     stop = describe_stop(found, syntax)
     frontier = result.frontier
-    return f"{stop}, with {_format_states(frontier)} unexplored" if frontier else stop
+    return f"{stop}, with {format_total(frontier, 'state')} unexplored" if frontier else stop
 
 
 def _describe_shortcuts(found: SearchOutcome) -> Iterator[Sentence]:
     """Say how a complete search has covered the states that it did not visit one by one."""
     result = found.result
     if result.proof:
-        sets = f"{result.proof:,} sets of states"
+        sets = f"{format_total(result.proof, 'set')} of states"
         yield Sentence(f"A proof by {sets} covers these runs, for {name_inputs(found)}.")
     if result.shifted:
-        states = f"{result.shifted:,} states"
-        yield Sentence(f"{states} were merged with others up to a shift of ballots.")
+        states = "1 state was" if result.shifted == 1 else f"{result.shifted:,} states were"
+        yield Sentence(f"{states} merged with others up to a shift of ballots.")
     if result.cycle:
-        cycle = f"A run can repeat {result.cycle} events forever without reaching the goal"
+        events = format_count(result.cycle, "event")
+        cycle = f"A run can repeat {events} forever without reaching the goal"
         yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
 
 

@@ -9,6 +9,11 @@ from playground.nouns import add_article as add_article  # defined where the cor
 from playground.nouns import format_count as format_count
 
 
+def format_total(number: int, noun: str) -> str:
+    """Format an amount of work, which may be large, as in "1 state" or "1,204 states"."""
+    return f"1 {noun}" if number == 1 else f"{number:,} {noun}s"
+
+
 def join_words(words: Iterable[str], conjunction: str = "and") -> str:
     """Join words as in "a, b and c"."""
     listed = [*words]

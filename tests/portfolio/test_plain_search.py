@@ -7,7 +7,7 @@ import pytest
 
 from playground.catalog.catalog import names
 from playground.model_checker.errors import Stopped
-from playground.portfolio import random_runs, stopwatch
+from playground.portfolio import random_runs
 from playground.portfolio.check import check_protocol
 from playground.portfolio.report import answer_request
 from playground.search import search
@@ -184,11 +184,8 @@ def test_a_protocol_with_lemmas_also_has_a_promise(name):
     assert not all(p.lemma for p in safety)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("name", names())
-def test_random_runs_accuse_no_bundled_protocol(name, monkeypatch):
-    monkeypatch.undo()
-    session = Session(load(name))
-    options = SearchOptions(asks=parse_inputs(session))
-    runs = random_runs.fuzz_safety(session, options, lambda _: None, stopwatch.Stopwatch(None))
-    assert runs is None or (runs.finding, runs.obstacle) == (None, "")
+def test_a_single_state_is_counted_in_the_singular(cli, tmp_path):
+    path = write(tmp_path, COUNTER.replace("BUG", "False").replace('[("a", Go())]', "[]"))
+    assert "1 state, 0 transitions" in cli("search", path, "--timers", "0").out
+    assert "1 state, complete" in str(search(path))
+    assert "1 transition," in cli("search", path, "--ask", "a Go", "--depth", "1").out

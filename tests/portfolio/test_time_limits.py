@@ -9,6 +9,7 @@ import pytest
 from playground.cli.run import run
 from playground.library.fuzz import fuzz
 from playground.model_checker import driver, timekeeping
+from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.liveness import goals
 from playground.model_checker.walks.campaign import Campaign
 from playground.portfolio import random_runs
@@ -16,6 +17,7 @@ from playground.portfolio.report import answer_request
 from playground.search import Bounds, find, search, second_pass
 from playground.search.folding import HURRIED
 from playground.search.inputs import parse_inputs
+from playground.search.options import SearchOptions
 from playground.search.request import read
 from playground.session.session import Session
 from playground.testing import load
@@ -81,19 +83,41 @@ def test_the_default_limit_ends_a_large_search_by_its_processor_time(plain, monk
     monkeypatch.setattr(timekeeping, "process_time", count().__next__)
     report = plain("raft", "--set", "n=7")
     assert (report["verdict"], report["stopped"]) == ("bounded", "seconds")
+    assert report["fuzz"]["stopped"] == "steps" and "committed" in report["fuzz"]["checked"]
+
+
+def test_no_random_runs_overrun_the_default_limit_in_a_large_cluster(plain, monkeypatch):
+    monkeypatch.setattr(timekeeping, "process_time", count().__next__)
+    report = plain("raft", "--set", "n=17")
+    assert "fuzz" not in report and "liveness not checked" in report["untried"]
+
+
+def test_a_given_limit_leaves_time_for_the_random_runs(cli, monkeypatch):
+    """The clock runs only while states are explored."""
+    seconds = [0.0]
+    check = Search.check
+
+    def take_a_second(search, *arguments):
+        seconds[0] += type(search) is Search
+        return check(search, *arguments)
+
+    monkeypatch.setattr(timekeeping, "monotonic", lambda: seconds[0])
+    monkeypatch.setattr(Search, "check", take_a_second)
+    report = cli("search", "raft", "--set", "n=5", "--time", "4", "--json").json
+    assert (report["stopped"], report["fuzz"]["stopped"]) == ("seconds", "steps")
 
 
 def test_the_default_limit_spares_the_random_runs(plain, tmp_path, monkeypatch):
     """They take all their steps even if the search has used up the processor time."""
     seconds = [0.0]
-    fuzz_safety = random_runs.fuzz_safety
+    take_looks = random_runs.take_looks
 
     def begin_late(*arguments):
         seconds[0] = 3600.0
-        return fuzz_safety(*arguments)
+        return take_looks(*arguments)
 
     monkeypatch.setattr(timekeeping, "process_time", lambda: seconds[0])
-    monkeypatch.setattr(random_runs, "fuzz_safety", begin_late)
+    monkeypatch.setattr(random_runs, "take_looks", begin_late)
     report = plain(counter(tmp_path, "False"))
     assert report["complete"] and report["fuzz"]["steps"] >= random_runs.LOOK_STEPS
 
@@ -125,7 +149,7 @@ def done(s): return any(n.done for n in s.all(Node))
 """
 
 FURTHER_CHECKS = [
-    ("", "", random_runs, "fuzz_safety", "the random runs after 0 of 3,000 events"),
+    ("", "", random_runs, "take_looks", "the random runs after 0 of 4,500 events"),
     ("", "", Campaign, "_run_here", "the random runs after"),
     ("", "", driver.Driver, "_check_lasting", "the search for a goal that is lost again"),
     ("", "--property done", goals, "find_livelock", "the search for livelocks"),
@@ -156,7 +180,7 @@ def test_a_second_pass_that_time_ends_is_no_complete_search(cli, leap_at):
 
 def test_the_screen_says_that_its_limit_has_cut_the_random_runs(tmp_path, leap_at):
     path = counter(tmp_path, "n.pings > 1")
-    leap_at(random_runs, "fuzz_safety")
+    leap_at(random_runs, "take_looks")
     assert ask_screen(path, "search").bug
     assert ask_screen(path, "search time=60").head.startswith(f"{CUT}: time=60 stopped the random")
 
@@ -220,4 +244,6 @@ def test_runs_that_the_deadline_leaves_unexamined_are_named(cli, leap_at):
 
 def test_a_very_large_set_up_gets_fewer_random_steps():
     sessions = (Session(load("central_mutex"), {"clients": n}) for n in (2, 63, 127))
-    assert [*map(random_runs.count_look_steps, sessions)] == [3_000, 3_000, 1_500]
+    looks = (random_runs.plan_looks(session, SearchOptions()) for session in sessions)
+    steps = [[look.steps for look in each] for each in looks]
+    assert steps == [[3_000, 1_500], [3_000, 1_500], [1_500, 750]]

@@ -91,7 +91,8 @@ class Fuzzer:
         self._empty_caches(0, lambda: None)
         goals = {goal.property.name for goal in self._checker.goals}
         # A protocol without properties counts too, since its runs may still raise exceptions.
-        self._has_safety = not goals or any(p.name not in goals for p in plan.properties)
+        has_safety = not goals or any(p.name not in goals for p in plan.properties)
+        self._has_safety = has_safety and not plan.only_proven
 
     def _empty_caches(self, steps: int, poll: Callable[[], None]) -> None:
         """Replace the runner with a new one, which counts on from `steps`."""
@@ -239,7 +240,7 @@ class Fuzzer:
         run = adversary.run
         self._inject_last_faults(adversary)
         actions = tuple(run.log)
-        found = converge(run, self.limits)
+        found = converge(run, self.limits, retry=not self.plan.only_proven)
         run.check()
         if not self._has_missed_goal:  # a batch reports only its first, as confirming is slow
             self._judge_goals(found, actions, tally)

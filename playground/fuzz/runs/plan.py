@@ -32,6 +32,7 @@ class Plan:
     restarted         the nodes that restart just after an event, at one of `restart_rates`
     exemptions        for each goal, why any run from `start` may need further requests
     past              the run before `start`
+    only_proven       the runs are for the goals, which fail only in a dead end that is a bug
     """
 
     start: World
@@ -49,3 +50,4 @@ class Plan:
     restart_rates: Sequence[float] = (0,)
     exemptions: Mapping[str, Acquittal] = field(default_factory=dict)
     past: Past = Past()
+    only_proven: bool = False

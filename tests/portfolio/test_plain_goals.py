@@ -1,0 +1,199 @@
+"""The random runs of a plain search fail a goal only in a proven dead end that is a bug."""
+
+import pytest
+
+from playground.catalog import scenario, scenarios
+from playground.catalog.catalog import names
+from playground.portfolio import random_runs
+from playground.portfolio.report import answer_request
+from playground.portfolio.stopwatch import Stopwatch
+from playground.search import search
+from playground.search.inputs import parse_inputs, remaining_inputs
+from playground.search.options import SearchOptions
+from playground.search.report import walk
+from playground.search.request import read
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.testing import load
+from tests.cli.fault_models import write
+
+NOTICE = '''"""Notice: a sender repeats a note until it is acknowledged."""
+from playground.protocol import *
+
+class Go(Input): pass
+class Note(Message): pass
+class Ack(Message): pass
+class Resend(Timer): pass
+
+class Sender(Role):
+    is_sent: bool = stable(False)
+    is_done: bool = stable(False)
+
+    @upon(Go)
+    def go(self):
+        if not self.is_sent:
+            self.is_sent = True
+            self.resend()
+
+    def recover(self): self.resend()
+
+    @upon(Resend)
+    def resend(self):
+        if self.is_sent and not self.is_done:
+            self.send(Note(), to="b")
+            self.set_timer(Resend())
+
+    @upon(Ack)
+    def finish(self, src): self.is_done = True
+
+class Receiver(Role):
+    has_note: bool = stable(False)
+    boots: int = stable(0)
+
+    def recover(self): self.boots += 1
+
+    @upon(Note)
+    def take(self, src):
+        if ACKNOWLEDGES:
+            self.send(Ack(), to=src)
+        self.has_note = True
+
+def setup(): return [Sender("a"), Receiver("b")]
+def model(nodes): return Model(links=("lossy",), MODEL)
+def workload(nodes): return [("a", Go())]
+
+@eventually()
+def done(s): return all(n.is_done for n in s.all(Sender))
+'''
+
+CALM = "\n@always()\ndef calm(s): return {}\n"
+ALWAYS_CALM = CALM.format("True")
+SAMPLED = "dead ends sought only in random runs"
+
+
+def notice(folder, model="", *, hangs=True, more=ALWAYS_CALM):
+    """If it `hangs`, a repeated note is not acknowledged, so one lost Ack blocks the sender."""
+    source = NOTICE.replace("ACKNOWLEDGES", "not self.has_note" if hangs else "True")
+    return write(folder, source + more, model)
+
+
+def test_a_dead_end_is_reported_with_what_the_search_lacked(cli, tmp_path):
+    path = notice(tmp_path)
+    ran = cli("search", path, "--save", tmp_path / "run.toml")
+    assert ran.status == 1 and "done may never be reached" in ran.out and "Complete" not in ran.out
+    assert "The search lacked a check of the goals and a lost message." in ran.out
+    assert cli("play", tmp_path / "run.toml").status == 0  # it ends as the file expects
+    report = cli("search", path, "--json").json
+    assert (report["verdict"], report["violation"]["kind"]) == ("violation", "dead_end")
+    assert report["violation"]["bug"] and report["fuzz"]["checked"] == ["done", "calm"]
+
+
+@pytest.mark.parametrize("options", [[], ["--property=done"]])
+def test_a_search_of_the_goal_lacks_only_the_fault(cli, tmp_path, options):
+    sends_once = NOTICE.replace("self.set_timer(Resend())", "pass").replace("ACKNOWLEDGES", "True")
+    report = cli("search", write(tmp_path, sends_once), *options, "--json").json
+    assert report["fuzz"]["lacked"] == ["a lost message"]
+
+
+def test_the_screen_finds_it_and_can_walk_the_run(tmp_path):
+    session = Session(load(notice(tmp_path)))
+    report = answer_request(session, read(session, "search"), parse_inputs(session))
+    assert report.bug and "may never be reached" in report.head
+    walk(session, report, session.history.branch, session.state.step)
+    assert session.verdicts()["done"] in ("blocked", "livelock")
+
+
+def test_clean_runs_do_not_make_the_goals_complete(cli, tmp_path):
+    path = notice(tmp_path, hangs=False)
+    assert f"Further limits: {SAMPLED}, livelocks not checked." in cli("search", path).out
+    report = cli("search", path, "--json").json
+    assert report["complete"] and "liveness not checked" not in report["untried"]
+
+
+def test_goals_stay_unchecked_without_random_runs(cli, tmp_path):
+    path = notice(tmp_path)
+    assert "liveness not checked" in cli("search", path, "--timers=1", "--json").json["untried"]
+    assert "liveness not checked" in search(path).check().untried
+
+
+def test_naming_a_safety_property_leaves_out_the_goals(cli, tmp_path):
+    report = cli("search", notice(tmp_path), "--property", "calm", "--json").json
+    assert report["complete"] and report["fuzz"]["checked"] == ["calm"]
+    assert SAMPLED not in report["untried"]
+
+
+def test_a_goal_that_the_model_gives_up_is_not_called_checked(cli, tmp_path):
+    report = cli("search", notice(tmp_path, "gives_up=('done',)"), "--json").json
+    assert report["complete"] and "liveness not checked" in report["untried"]
+
+
+def test_a_hang_that_does_not_count_leaves_the_runs_all_their_steps(cli, tmp_path):
+    excuse = ALWAYS_CALM + 'done = done.unless("loss")'
+    report = cli("search", notice(tmp_path, more=excuse), "--json").json
+    assert report["complete"] and report["fuzz"]["steps"] >= 4_500
+
+
+def test_waiting_for_a_recovery_is_no_failure(cli, tmp_path):
+    assert cli("search", notice(tmp_path, "crashes=1", hangs=False)).status == 0
+
+
+def test_a_violation_comes_before_a_dead_end(cli, tmp_path):
+    rebooted_twice = CALM.format("all(n.boots < 2 for n in s.all(Receiver))")
+    report = cli("search", notice(tmp_path, "crashes=1", more=rebooted_twice), "--json").json
+    assert report["violation"]["property"] == "calm"
+
+
+def take_looks(session, asks, steps=None):
+    """Make the random runs of a plain search, or only `steps` of those for the goals."""
+    looks = random_runs.plan_looks(session, SearchOptions(asks=asks))
+    if steps:
+        looks = [look._replace(steps=steps) for look in looks if look.scope.only_proven]
+    return random_runs.take_looks(session, looks, lambda _: None, Stopwatch(None))
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_no_goal_of_a_bundled_protocol_is_accused(name):
+    session = Session(load(name))
+    runs = take_looks(session, parse_inputs(session), steps=300)
+    assert (runs.finding, runs.obstacle) == (None, "")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", names())
+def test_all_random_runs_accuse_no_bundled_protocol(name, monkeypatch):
+    monkeypatch.undo()
+    session = Session(load(name))
+    runs = take_looks(session, parse_inputs(session))
+    assert (runs.finding, runs.obstacle) == (None, "")
+
+
+def list_accusations(lesson, steps):
+    """Return the dead ends that are found from the start, the middle and the end of a lesson."""
+    playback = Playback(scenario.load(scenarios.find(lesson)))
+    accusations = []
+    for until in sorted({0, playback.total // 2, playback.total}):
+        while playback.done < until:
+            playback.next()
+        found = take_looks(playback.session, remaining_inputs(playback), steps).finding
+        if found and found.kind == "dead_end":
+            accusations.append((until, found.property.name, found.trace))
+    return accusations
+
+
+CORRECT_LESSONS = [
+    name
+    for name, path in scenarios.files().items()
+    if "bug" not in scenario.load(path).scenario.setup
+]
+
+
+@pytest.mark.parametrize("lesson", ["tpc_block", "px_duel", "lease_drift"])
+def test_no_goal_is_accused_from_the_middle_of_a_core_lesson(lesson):
+    assert list_accusations(lesson, steps=200) == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lesson", CORRECT_LESSONS)
+def test_no_goal_is_accused_from_the_middle_of_a_lesson(lesson):
+    assert list_accusations(lesson, steps=500) == []
