@@ -14,7 +14,7 @@ from playground.core.network import find_reachable
 from playground.core.past import Past
 from playground.core.requests import ClientRequest, Requests, can_be_answered
 from playground.protocol import Input, Pid
-from playground.protocol.replies import declared_reply
+from playground.protocol.replies import declared_reply, expects_reply
 from playground.values import Record, naturally
 
 
@@ -72,12 +72,11 @@ class Release(NamedTuple):
         peers = [pid for pid in pids if type(world.nodes[pid]) is role and pid not in down]
         return max(peers, key=lambda pid: len(find_reachable(pid, pids, cuts) - down), default=None)
 
-    def list_actions(self, repair: Heal | Recover | Repeat) -> list[Heal | Recover | Ask]:
-        """Return the actions that make one of the repairs."""
-        if not isinstance(repair, Repeat):
-            return [repair]
-        pid = self.find_repeater(repair.owner)
-        return [Ask(pid, asked) for asked in repair.inputs] if pid else []
+    def list_asks(self, repeat: Repeat) -> list[Ask]:
+        """Return the inputs of a repetition. Only a missing answer takes a client elsewhere."""
+        pid = self.find_repeater(repeat.owner)
+        inputs = repeat.inputs if pid == repeat.owner else filter(expects_reply, repeat.inputs)
+        return [Ask(pid, asked) for asked in inputs] if pid else []
 
 
 def list_fault_ends(world: World) -> tuple[Heal | Recover, ...]:

@@ -17,6 +17,7 @@ from playground.core.monitor import Monitor
 from playground.core.repairs import (
     Release,
     Repair,
+    Repeat,
     Reports,
     is_allowed,
     list_fault_ends,
@@ -110,8 +111,9 @@ class Trials:
                     state, self._properties, self._monitor, self._budget
                 )
                 continue
+            actions = release.list_asks(repair) if isinstance(repair, Repeat) else [repair]
             try:
-                for action in release.list_actions(repair):
+                for action in actions:
                     state = advance(state, action, self._monitor).state
             except CannotStep:
                 return None

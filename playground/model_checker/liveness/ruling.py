@@ -36,6 +36,7 @@ from playground.core.perfect_detector import list_view_changes, oracle_reports
 from playground.core.repairs import (
     Release,
     Repair,
+    Repeat,
     Reports,
     list_fault_ends,
     list_omissions,
@@ -281,9 +282,10 @@ class _Hang:
         inputs = {each.owner: each.inputs for each in due}
         asks = []
         for repeat in release.repeats:
-            if pid := release.find_repeater(repeat.owner):
-                still_open = inputs.get(repeat.owner, ())
-                asks += [Ask(pid, each) for each in repeat.inputs if each in still_open]
+            still_due = tuple(
+                each for each in repeat.inputs if each in inputs.get(repeat.owner, ())
+            )
+            asks += release.list_asks(Repeat(repeat.owner, still_due))
         return asks
 
 

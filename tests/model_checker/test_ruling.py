@@ -1,0 +1,130 @@
+"""Whether a missed goal is a bug has one answer, wherever a search begins, and `play` shares it."""
+
+import pytest
+
+from playground.core import Crash, Recover
+from playground.model_checker.liveness import ruling as module
+from playground.model_checker.liveness.ruling import judge_run
+from playground.search.counterexample import list_actions
+from playground.search.find import find_violation
+from playground.search.inputs import parse_inputs
+from playground.search.options import SearchOptions
+from playground.session.schedule import Odds, RandomSchedule
+from playground.session.session import Session
+from playground.session.verdicts import run_to_end
+from playground.testing import load
+from playground.views.causes import describe_cause, describe_ruling
+from tests.fuzz.gathering import Gathering
+from tests.model_checker.locks import Locks
+
+HOLD = "ask c1 Lock; deliver Acquire c1>s; deliver Answer s>c1"
+WAIT = "ask c2 Lock; deliver Acquire c2>s"
+USE_ONCE = f"{WAIT}; deliver Answer s>c2; ask c2 Unlock; deliver Release c2>s"
+
+
+def play(protocol, script):
+    session = Session(protocol)
+    for line in script.split("; "):
+        session.say(line)
+    return session
+
+
+def judge(session, goal):
+    return judge_run(session.world, (), goal, session.state.summarise_past())
+
+
+@pytest.mark.parametrize(
+    ("locks", "script", "outcome", "reason"),
+    [
+        (Locks(), f"{HOLD}; {WAIT}", "reachable", ""),
+        (Locks(frees=False), f"{HOLD}; {WAIT}", "dead_end", ""),
+        (Locks(refuses=True), f"{HOLD}; {WAIT}", "refused_request", "c2 repeats its request"),
+        (Locks(refuses=True, frees=False), f"{HOLD}; {WAIT}", "turned_down", "right to refuse"),
+        (Locks("server"), f"{HOLD}; {WAIT}; crash s", "failed_node", "s recovers and c2 repeats"),
+        (Locks("server"), f"{HOLD}; crash s; ask c2 Lock", "failed_node", "once s recovers"),
+        (Locks(), f"{HOLD}; {WAIT}; crash s", "not_promised", "assumption 'crash bound'"),
+        # The holder's answered Lock would bring the lock back, and so would c2's earlier Unlock.
+        (Locks("client"), f"{HOLD}; {WAIT}; crash c1", "dead_end", ""),
+        (Locks("client", owes=False), f"{USE_ONCE}; {HOLD}; {WAIT}; crash c1", "dead_end", ""),
+        (Locks("client for good"), f"{USE_ONCE}; {HOLD}; {WAIT}; crash c1", "dead_end", ""),
+        (
+            Locks("client"),
+            f"{HOLD}; {WAIT}; ask c1 Unlock; crash c1 after=0",
+            "failed_node",
+            "c1 recovers and c1 repeats",
+        ),
+    ],
+)
+def test_only_a_repair_that_the_model_allows_excuses_a_hang(
+    tmp_path, locks, script, outcome, reason
+):
+    protocol = locks.load(tmp_path)
+    ruling = judge(play(protocol, script), protocol.property("served"))
+    assert ruling.outcome == outcome
+    assert reason in describe_ruling(ruling) if reason else describe_ruling(ruling) == ""
+
+
+def test_asking_twice_is_no_excuse_without_a_failure(tmp_path):
+    protocol = Gathering().load(tmp_path)
+    session = play(protocol, "ask p2 Join; deliver Report p2>hub; ask p1 Join")
+    assert judge(session, protocol.property("released")).is_bug
+    stall = run_to_end(session.foresee()).stalls["released"]
+    assert describe_cause(stall) == "unless p2 repeats its request"
+
+
+def test_a_repair_that_the_trials_miss_is_found_by_the_search(tmp_path, monkeypatch):
+    monkeypatch.setattr(module._Trial, "settle", lambda *_: False)
+    protocol = Locks("server").load(tmp_path)
+    session = play(protocol, f"{HOLD}; {WAIT}; crash s")
+    assert judge(session, protocol.property("served")).outcome == "failed_node"
+
+
+def test_a_needed_recovery_is_told_from_one_that_another_repair_replaces():
+    for name, crashed, needed in ("two_phase_commit", "c", ["c"]), ("paxos", "p1", []):
+        session = Session(load(name))
+        trace = (*parse_inputs(session)[:1], Crash(crashed))
+        ruling = judge_run(session.world, trace, session.protocol.property("decided"))
+        assert ruling.outcome == "failed_node" and ruling.release.recovers == needed
+
+
+def test_a_search_judges_a_dead_end_again_after_a_recovery(tmp_path):
+    excepted = 'served = served.unless("permanent crash")'
+    session = Session(Locks("client", regrants=False).load(tmp_path, excepted))
+    options = SearchOptions(["served"], asks=parse_inputs(session), crashes=1, only_owed=True)
+    found = find_violation(session, options)
+    assert found.bug and Recover in map(type, found.actions)
+
+
+@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize(
+    "subject",
+    [
+        Locks("server"),
+        Locks("client", owes=False),
+        Locks("client for good", refuses=True),
+        Gathering(crashes=True),
+        "two_phase_commit",
+        "central_mutex",
+    ],
+    ids=str,
+)
+def test_a_run_is_judged_alike_from_each_of_its_states_and_by_play(tmp_path, subject, seed):
+    protocol = load(subject) if isinstance(subject, str) else subject.load(tmp_path)
+    session = Session(protocol)
+    for ask in parse_inputs(session):
+        session.history.do(ask)
+    session.run(RandomSchedule(seed, Odds(loss=0.05, crashes=1)), 4 + 3 * seed)
+    trace = list_actions(session, range(1, session.state.step + 1))
+    stalls = run_to_end(session.foresee()).stalls
+    for goal in (p for p in session.properties if p.kind == "eventually"):
+        ruling = judge(session, goal)
+        for middle in (0, len(trace) // 2):
+            state = session.history.at(middle)
+            other = judge_run(state.world, trace[middle:], goal, state.summarise_past())
+            assert (other.outcome, other.waiver) == (ruling.outcome, ruling.waiver)
+        stall = stalls.get(goal.name)
+        if ruling.is_bug:
+            assert stall and not describe_cause(stall).startswith("until")
+        if ruling.release:  # `play` tries one order of events, and may name no cause
+            assert stall and not stall.despite
+            assert not stall.until or stall.until.recovers == ruling.release.recovers
