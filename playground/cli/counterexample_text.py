@@ -15,7 +15,6 @@ from playground.cli.styled_out import StyledPrinter
 from playground.cli.why_text import print_explanation
 from playground.search.folding import HURRIED, Counterexample, ScriptLine
 from playground.session.playback.save import script_lines
-from playground.text.english import format_count
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.event_trace import EventTrace, TraceRow
 from playground.views.hues import Hues
@@ -29,7 +28,7 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
     """Print a counterexample whose verdict has been printed already."""
     print_text()
     if found.script:
-        print_text(f"{heading}, {describe_length(found)}:", "bold")
+        print_text(f"{heading}, {found.describe_length()}:", "bold")
     else:
         print_text("The starting state already shows the violation.")
     print_trace(found, verbose)
@@ -39,13 +38,6 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
     if found.explanation and found.explanation.rows(verdict=False):
         print_text()
         print_explanation(found.explanation, verdict=False)
-
-
-def describe_length(found: Counterexample) -> str:
-    steps = len(found.steps)
-    commands = len(found.script)
-    folded = f" in {format_count(commands, 'command')}" if commands < steps else ""
-    return format_count(steps, "event") + folded
 
 
 def print_trace(found: Counterexample, verbose: bool) -> None:

@@ -77,7 +77,7 @@ def _run_commands(session: Session, commands: tuple[str, ...]) -> None:
 
 
 def _print_answer(way: Possibility, verbose: bool) -> None:
-    from playground.cli.counterexample_text import describe_length, print_trace
+    from playground.cli.counterexample_text import print_trace
     from playground.model_checker.result import HEADINGS
     from playground.search.sentences import describe_effort
     from playground.search.syntax import SHELL
@@ -89,5 +89,5 @@ def _print_answer(way: Possibility, verbose: bool) -> None:
     if reached and way.run.script:
         print_text()
         heading = HEADINGS[reached.minimal].format("run")
-        print_text(f"{heading}, {describe_length(way.run)}:", "bold")
+        print_text(f"{heading}, {way.run.describe_length()}:", "bold")
         print_trace(way.run, verbose)

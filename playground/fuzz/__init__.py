@@ -6,10 +6,9 @@ planning        derives the rest of the plan from the protocol, and from the ses
 batches         the fuzzer as a sampler for the loop in `model_checker.walks.campaign`
 workers         runs batches on other cores or on a cluster
 runs/           generates the runs: strategies, faults and traitors
-finding         shrinks a failure and confirms it in the session
-hang_reduction  does the same for a dead end that further requests would end
+finding         shrinks a violation and confirms it in the session
+hang_reduction  does the same for a missed goal
 goal_notes      reports goals that needed further requests, where that is no bug
-liveness        runs the live schedule after the faults
 coverage        what runs without a violation have reached
 result          what `fuzz()` returns, as text and as JSON
 report          the result for the screen

@@ -17,8 +17,8 @@ from time import monotonic
 
 from playground.catalog import catalog
 from playground.core import CannotStep
-from playground.fuzz.finding import ProtocolReduction, confirm_stall
-from playground.fuzz.hang_reduction import HangReduction
+from playground.fuzz.finding import ProtocolReduction
+from playground.fuzz.hang_reduction import HangReduction, confirm_stall
 from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs.fuzzer import Fuzzer, count_batch_steps
 from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
@@ -68,7 +68,7 @@ class ProtocolSampler:
             tally.reach = self.fuzzer.meter.read()
 
     def reduce(self, failure: Failure) -> ProtocolReduction | HangReduction:
-        if failure.kind == "hang":
+        if failure.kind in ("hang", "liveness"):
             return HangReduction(self._session, self.fuzzer, failure)
         return ProtocolReduction(self._session, self.fuzzer, failure)
 

@@ -1,63 +1,46 @@
-"""Shrinks a failure, and confirms it by replay in a session, which steps by `core.step` alone.
+"""The fuzzer's counterexamples. A violation or an exception is shrunk here, and a missed goal in
+`hang_reduction`.
 
-The fuzzer's runs use a faster engine, so nothing is reported until a session has shown the same
-failure. A *stall* is a goal that a run misses although its faults have stopped and its clients have
-asked again. It is reported as a dead end if an exhaustive search finds no way to the goal, and
-otherwise as a lack of progress. The *live schedule* is the fair order of steps, without faults,
-that a session takes on `run live`.
+The fuzzer's runs use a faster engine, so nothing is reported until a session, which steps by
+`core.step` alone, has shown the same failure.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property, reduce
-from itertools import chain
+from functools import cached_property
 from typing import Literal
 
 from playground.catalog.program_names import is_program
-from playground.core import Action, CannotStep, FaultAction, World, step
-from playground.fuzz.liveness import LiveLine, run_live
-from playground.fuzz.runs.convergence import Stall
-from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
+from playground.core import Action, CannotStep
+from playground.fuzz.runs.fuzzer import Fuzzer
 from playground.fuzz.runs.honest_run import find_honest_run
 from playground.fuzz.runs.shrinker import Shrinker
-from playground.model_checker.errors import CoreMismatch, SearchError, Stopped
-from playground.model_checker.faults import Faults
-from playground.model_checker.liveness.dead_ends import is_dead_end
-from playground.model_checker.liveness.goals import find_dead_end
-from playground.model_checker.result import Bounds
-from playground.model_checker.timekeeping import is_overdue
+from playground.model_checker.errors import SearchError, Stopped
 from playground.model_checker.traces.causality import reorder
+from playground.model_checker.walks.runner import Runner
 from playground.model_checker.walks.tally import Failure
-from playground.protocol import Clash, Property
+from playground.protocol import Property
 from playground.search import advice, verdicts
 from playground.search.counterexample import narrate_steps, replay_actions
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.session.session import Session
-from playground.session.verdicts import FAILURES, Blame, blame, is_guaranteed
-from playground.text.english import format_count, join_words
+from playground.session.verdicts import Blame, blame
+from playground.text.english import join_words
 from playground.text.property_names import full_titles
 from playground.text.verdict import Verdict
 
 SHRINK_STEPS = 300_000
 """The step budget for shrinking a failure."""
 
-SEARCH_STATES = 30_000
-"""The limit of the search for a shorter run into a dead end."""
-
-PROOF_COST = 500
-"""The steps charged for an attempt to prove a dead end."""
-
-DEAD_END = "the faults have stopped, and no order of messages and timeouts leads to it"
-
 
 @dataclass(frozen=True)
 class Finding:
     """A counterexample.
 
-    kind       a violated safety property, or a stall with or without a proof that it is a dead end
+    kind       a violated safety property, or a missed goal with or without a proven dead end
     why        what is wrong, as a clause; `blame` says whether that is a bug
     first      the step of the session after which the run begins
     minimal    shrinking ran to its end
@@ -67,9 +50,8 @@ class Finding:
     replayable false for a program that runs in real time, whose replay may differ
     doubt      why a replay has not confirmed it, which can only happen with a program
     timeline   the faults and operations of the timed run that it comes from
-    sequel     the commands that confirmed a dead end, if the run is in it without them
-    actions    a protocol's run as core actions, up to the end of the faults
-    waited     for how many events after the faults a stall has missed its goal
+    actions    a protocol's run as core actions, without its ending
+    wait       how long a goal is missed without a proof, as a clause
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -84,9 +66,8 @@ class Finding:
     replayable: bool = True
     doubt: str = ""
     timeline: tuple[str, ...] = ()
-    sequel: tuple[str, ...] = ()
     actions: tuple[Action, ...] = ()
-    waited: int = 0
+    wait: str = ""
 
     @cached_property
     def is_shown(self) -> bool:
@@ -125,13 +106,13 @@ class Finding:
     @cached_property
     def verdict(self) -> Verdict:
         """A program's failure is a violation even if no replay confirms it: a real run has had it.
-        A stall without a proof may only be slow, unless the session finds the goal stuck too.
+        Without a proof, a goal may only be slow, unless the session finds it stuck too.
         """
         if self.kind == "safety":
             return Verdict("violated", detail=self.why)
         shown = verdicts.DEAD_END
         if self.kind == "no_progress":
-            shown = Verdict("unknown", detail=_describe_wait(self.waited))
+            shown = Verdict("unknown", detail=self.wait)
         with suppress(Stopped):
             shown = verdicts.name_cause(shown, self.property, self.session)
         return verdicts.add_clash(shown, self.property(self.session.world))
@@ -171,24 +152,19 @@ class Finding:
             yield f"The run also violates {join_words(violated)}."
 
 
-def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
-    """Check whether the live schedule also misses the goal, and whether it ends in a dead end.
-    Raises Stopped at the deadline, which leaves the run unfinished like any other.
-    """
-    first = session.state.step
-    session = session.fork()
-    replay_actions(session, stall.faulty)
-    live = run_live(session, stall, is_optional=True)
-    # A crash bound may depend on the state, so even these steps without faults can exceed it.
-    breached = {each.breach.assumption for each in session.state.outside if each.step > first}
-    # `live` is None if the goal was reached. A goal that needs an exceeded bound is not owed.
-    if live is None or "crash bound" in breached & stall.goal.needs:
-        return None
-    return "dead_end" if is_dead_end(session.world, stall.goal) else "no_progress"
+def limit_shrinking(runner: Runner, poll: Callable[[], None]) -> None:
+    """Make the runner raise Stopped after SHRINK_STEPS, and whatever `poll` raises."""
+
+    def poll_within_budget() -> None:
+        poll()
+        if runner.steps > SHRINK_STEPS:
+            raise Stopped
+
+    runner.poll = poll_within_budget
 
 
 class ProtocolReduction:
-    """Shrinks a protocol's failure, and then confirms it."""
+    """Shrinks a violation or an exception, and then confirms it."""
 
     def __init__(self, session: Session, fuzzer: Fuzzer, failure: Failure) -> None:
         self._session = session
@@ -202,30 +178,19 @@ class ProtocolReduction:
             raise SearchError("a failing run cannot be repeated; a property is not deterministic")
         self._best = failing
         self._raised = self._shrinker.raised
-        self._stalls = [self._shrinker.stall]  # of ever simpler runs; None unless a goal is missed
 
     def shrink(self, poll: Callable[[], None]) -> Iterator[int]:
         """Yield the length of the run, at first and whenever it has become simpler. Raises Stopped
         after SHRINK_STEPS, and whatever `poll` raises.
         """
-        runner = self._fuzzer.runner
         shrinker = self._shrinker
-
-        def poll_within_budget() -> None:
-            poll()
-            if runner.steps > SHRINK_STEPS:
-                raise Stopped
-
-        runner.poll = poll_within_budget
+        limit_shrinking(self._fuzzer.runner, poll)
         yield len(self._best)
         for simpler in shrinker.shrink(self._best):
             self._best = simpler
             self._raised = shrinker.raised
-            self._stalls.append(shrinker.stall)
             yield len(simpler)
-        if self._failure.kind == "liveness":
-            yield from self._shrink_to_dead_end()
-        elif self._failure.kind == "safety":
+        if self._failure.kind == "safety":
             yield from self._shrink_without_traitors(poll)
 
     def _shrink_without_traitors(self, poll: Callable[[], None]) -> Iterator[int]:
@@ -237,53 +202,6 @@ class ProtocolReduction:
             self._best = ever_simpler[-1]
             yield len(self._best)
 
-    def _shrink_to_dead_end(self) -> Iterator[int]:
-        """If the live schedule leads into a dead end, its steps are part of the cause. So add them
-        to the run, and keep those that the dead end needs.
-        """
-        stall = self._stalls[-1]
-        runner = self._fuzzer.runner
-        if stall is None:
-            return
-        found = _build_stall_finding(self._session, stall, minimal=False)
-        if found is None or found.kind != "dead_end" or not found.ending:
-            return
-        first_live_step = found.ending[0].steps.start
-        live = found.session.history.skim(first_live_step, found.session.state.step)
-        whole = (*stall.faulty, *(result.action for _, result in live if result.action))
-
-        def is_dead(shorter: Stall) -> bool:
-            runner.steps += PROOF_COST
-            return is_dead_end(reduce(step, shorter.faulty, runner.start), shorter.goal)
-
-        shrinker = Shrinker(self._fuzzer, self._failure._replace(actions=whole), is_dead)
-        # Start from a search's shortest dead end if there is one, and otherwise from `whole`.
-        searched = self._search_dead_end(stall)
-        failing = shrinker.find_failing_prefix(searched) if searched else None
-        if not failing:
-            failing = shrinker.find_failing_prefix(whole)
-        if failing:
-            for simpler in chain([failing], shrinker.shrink(failing)):
-                self._stalls.append(shrinker.stall)
-                yield len(simpler)
-
-    def _search_dead_end(self, stall: Stall) -> tuple[Action, ...]:
-        """Return a shortest dead end of the workload alone, if the stall has needed no fault.
-        Shrinking rarely finds it, as it cannot replace the run's other inputs by the workload's.
-        """
-        plan = self._fuzzer.plan
-        has_faults = any(isinstance(action, FaultAction) for action in stall.faulty)
-        if has_faults or plan.start.rules.model.timing != "async":
-            return ()
-        faults = Faults(extra=plan.inputs.workload)
-        bounds = Bounds(SEARCH_STATES)
-        with suppress(SearchError, CannotStep):
-            result = find_dead_end(
-                plan.start, stall.goal, faults, bounds, only_owed=True, single=True
-            )
-            return result.violation.trace if result.violation else ()
-        return ()
-
     def confirm(self, minimal: bool) -> Finding:
         """Confirm the simplest run so far by replay. For an exception in a handler, raise Raised
         with that run. `minimal` says whether shrinking ran to its end.
@@ -294,23 +212,10 @@ class ProtocolReduction:
         runner.poll = lambda: None
         if self._raised is not None:
             raise self._raised
-        name = self._failure.name
-        if self._failure.kind == "safety":
-            with suppress(CannotStep):  # on links with a capacity, another order may be impossible
-                best = self._shrinker.find_failing_prefix(reorder(runner.start, best)) or best
-            violation = _confirm_violation(self._session, name, best, minimal)
-            return replace(violation, varied=inputs.is_exceeded_by(best), actions=best)
-        # The live schedule confirmed the first stall; it may get past a shorter one.
-        first = self._stalls[0]
-        simplest = self._stalls[-1]
-        for stall in filter(None, reversed(self._stalls)):
-            if is_overdue() and stall is not simplest and stall is not first:
-                continue
-            shrunk = minimal and stall is simplest
-            if found := _build_stall_finding(self._session, stall, shrunk, stall is first):
-                varied = inputs.is_exceeded_by(stall.faulty)
-                return replace(found, varied=varied, actions=stall.faulty)
-        raise CoreMismatch(f"the run that missed {name} cannot be replayed")
+        with suppress(CannotStep):  # on links with a capacity, another order may be impossible
+            best = self._shrinker.find_failing_prefix(reorder(runner.start, best)) or best
+        violation = _confirm_violation(self._session, self._failure.name, best, minimal)
+        return replace(violation, varied=inputs.is_exceeded_by(best), actions=best)
 
 
 def _confirm_violation(
@@ -327,64 +232,3 @@ def _confirm_violation(
     violated = session.protocol.property(name)
     cause = blame(session.state, violated, broken)
     return Finding("safety", violated, broken.why, cause, steps.start - 1, minimal, session)
-
-
-def _build_stall_finding(
-    session: Session, stall: Stall, minimal: bool, is_confirmed: bool = False
-) -> Finding | None:
-    """Replay a stall, or return None if the live schedule reaches its goal. If it `is_confirmed`,
-    `confirm_stall` has tried it already.
-    """
-    session = session.fork()
-    steps = replay_actions(session, stall.faulty)
-    after_faults = session.fork()
-    # `stall.requests` are rounds of new requests. A trial with all of them rules out that one was
-    # merely lost. The counterexample then keeps only the first round, since it reads better.
-    needs_trial = len(stall.requests) > 1 and not is_confirmed
-    if needs_trial and run_live(session.fork(), stall) is None:
-        return None
-    live = run_live(session, stall._replace(requests=stall.requests[:1]))
-    if live is None:
-        return None
-    goal = stall.goal
-    rules = session.world.rules
-    breaches = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
-    is_dead = is_dead_end(session.world, goal)
-    ending = live.lines
-    sequel = list[LiveLine]()
-    was_dead_before = is_dead and is_dead_end(after_faults.world, goal)
-    if was_dead_before and after_faults.verdicts()[goal.name] in FAILURES:
-        # The faults alone lead into the dead end, so the counterexample can stop with them.
-        session = after_faults
-        ending = []
-        sequel = live.lines
-    blamed = Blame.of(is_guaranteed(rules.model, goal), breaches, rules.given)
-    return Finding(
-        kind="dead_end" if is_dead else "no_progress",
-        property=goal,
-        why=add_complaint(goal, session.world, DEAD_END if is_dead else _describe_wait(live.steps)),
-        blame=blamed._replace(unproved=not is_dead),
-        first=steps.start - 1,
-        minimal=minimal,
-        session=session,
-        ending=tuple(number_lines(ending, steps.stop)),
-        sequel=tuple(line.command for line in sequel),
-        waited=live.steps,
-    )
-
-
-def _describe_wait(events: int) -> str:
-    return f"it is still missed {format_count(events, 'event')} after the faults stopped"
-
-
-def add_complaint(goal: Property, world: World, why: str) -> str:
-    """Put the goal's own explanation, if it gives one, before another."""
-    verdict = goal(world)
-    return f"{verdict}; {why}" if isinstance(verdict, Clash) else why
-
-
-def number_lines(lines: Iterable[LiveLine], first: int) -> Iterator[ScriptLine]:
-    """Yield the lines of a live run that begins at this step, with the steps that each takes."""
-    for line in lines:
-        yield ScriptLine(line.command, range(first, first + line.steps), line.summary)
-        first += line.steps

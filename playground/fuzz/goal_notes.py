@@ -15,9 +15,8 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from playground.core import Action, Ask, CannotStep
-from playground.fuzz.finding import Finding, number_lines
+from playground.fuzz.finding import Finding
 from playground.fuzz.hang_reduction import HangReduction, shrink_hang
-from playground.fuzz.liveness import LiveContinuation
 from playground.fuzz.runs.convergence import Hang, converge
 from playground.fuzz.runs.fuzzer import Fuzzer
 from playground.fuzz.runs.hangs import has_other_inputs, has_request, judge_hang
@@ -30,6 +29,7 @@ from playground.model_checker.walks.safety import Checker
 from playground.model_checker.walks.tally import Failure, Suspect
 from playground.protocol import Clash, Property
 from playground.search.counterexample import replay_actions
+from playground.search.ending import Ending
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.search.sentences import Sentence
 from playground.session.blame import ACQUITTALS
@@ -218,7 +218,7 @@ def _confirm(
     if stuck is None:
         return None
     session, ending = stuck
-    sequel = LiveContinuation(session.fork(), hang.goal, is_optional=True)
+    sequel = Ending(session.fork(), hang.goal, is_optional=True)
     if not any(sequel.advance(requests) for requests in rounds):
         return None
     verdict = hang.goal(session.world)
@@ -232,9 +232,9 @@ def _replay_hang(
 ) -> tuple[Session, tuple[ScriptLine, ...]] | None:
     """Replay a run and let it settle. Return None if it reaches the goal, or a fair run would."""
     session = start.fork()
-    steps = replay_actions(session, actions)
-    live = LiveContinuation(session, goal, is_optional=True)
+    replay_actions(session, actions)
+    live = Ending(session, goal, is_optional=True)
     # `advance` returns whether the live schedule reaches the goal.
     if live.advance() or goal.name in run_until_deadline(look_ahead(session.state, (goal,))).goals:
         return None
-    return session, tuple(number_lines(live.lines, steps.stop))
+    return session, tuple(live.lines)

@@ -282,9 +282,7 @@ class FuzzResult:
         name = found.property.name
         if path.suffix.lower() == ".py":
             claim = Claim(found.property, found.blame.bug, reached=found.kind != "safety")
-            # A fixed protocol may need more steps to reach a goal than this run took.
-            sequel = (*found.sequel, "finish") if claim.reached else ()
-            test = regression_test(found.counterexample, claim, found.why, path, "fuzz", sequel)
+            test = regression_test(found.counterexample, claim, found.why, path, "fuzz")
             write_text(test, path)
             return
         title = title_counterexample(found.property, self.session.protocol.name)

@@ -23,7 +23,7 @@ from playground.text.english import join_words
 
 FURTHER_INPUTS = (
     "The run has inputs beyond the workload. If clients never give those, list theirs with --ask; "
-    "that leaves all others untested."
+    "that hides this failure, and leaves all other inputs untested."
 )
 
 

@@ -81,7 +81,7 @@ class Counterexample:
     failed       the property that fails; None for a run that leads to an exception
     script       the commands that take the steps after `first`; any folds are confirmed by replay
     explanation  the answer of `why`, if it has one
-    ending       how many commands at the end let the run settle after its faults
+    ending       how many commands at the end repair the run, or let it settle after its faults
     unpadded     the number of steps before others were added to fold more; None if none were
     is_hurried   the deadline has ended the work on the run before it was explained
     """
@@ -111,6 +111,23 @@ class Counterexample:
     def _body_length(self) -> int:
         """The number of commands before the ending."""
         return len(self.script) - self.ending
+
+    @property
+    def _repair_steps(self) -> int:
+        """The steps of the ending, if that ends with a repair and so follows a proven dead end."""
+        if not self.ending or self.script[-1].summary:
+            return 0
+        return sum(len(line.steps) for line in self.script[self._body_length :])
+
+    def describe_length(self, counts_commands: bool = True) -> str:
+        steps = len(self.steps) - self._repair_steps
+        commands = self._body_length if self._repair_steps else len(self.script)
+        length = format_count(steps, "event")
+        if counts_commands and commands < steps:
+            length += f" in {format_count(commands, 'command')}"
+        if self._repair_steps:
+            length += f", then {self._repair_steps} with repairs that do not help"
+        return length
 
     @cached_property
     def cited(self) -> tuple[int, ...]:
@@ -182,7 +199,7 @@ class Counterexample:
             "minimal": "padded" if self.padded and minimal == "1-minimal" else minimal,
             "trace": list(self.trace),
             "steps": len(self.steps),
-            "steps_before_padding": self.unpadded or len(self.steps),
+            "steps_before_padding": self.unpadded or len(self.steps) - self._repair_steps,
             **({"hurried": True} if self.is_hurried else {}),
         }
 

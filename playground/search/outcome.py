@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -15,7 +15,8 @@ from playground.model_checker.packed.space import LARGE_CLUSTER
 from playground.model_checker.result import Result, Violation
 from playground.search.auto_report import AutoReport
 from playground.search.counterexample import replay_actions
-from playground.search.folding import Counterexample, fold_run
+from playground.search.ending import repair_in_vain
+from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.search.idle_options import list_idle_options
 from playground.search.options import SearchOptions
 from playground.search.saved_scenario import build_scenario
@@ -85,10 +86,19 @@ class SearchOutcome:
         return find_unrun_lines(behaviour, hurried) if behaviour else ()
 
     def replay(self) -> Session:
-        """Return a session of its own at the end of the run."""
+        """Return a session of its own at the end of the run, after its ending."""
+        return self._replayed[0].fork()
+
+    @cached_property
+    def _replayed(self) -> tuple[Session, Sequence[ScriptLine]]:
+        """A session at the end of the run, and the repairs with which a dead end's run ends."""
         session = self.session.fork()
         replay_actions(session, self.actions)
-        return session
+        broken = self.result.violation
+        if not (broken and broken.is_dead_end):
+            return session, ()
+        ending = repair_in_vain(session, broken.property, self.options.asks)
+        return ending.session, ending.lines
 
     @cached_property
     def counterexample(self) -> Counterexample:
@@ -104,11 +114,11 @@ class SearchOutcome:
         broken = self.result.violation
         if broken is None:
             raise BadInput("the search found no run to save")
-        session = self.replay()
+        session, ending = self._replayed
         first = self.session.state.step
         may_pad &= broken.minimal in ("1-minimal", "long")
         is_cycle = broken.minimal == "circle"
-        return fold_run(session, first, broken.property, may_pad=may_pad, may_reorder=not is_cycle)
+        return fold_run(session, first, broken.property, ending, may_pad, may_reorder=not is_cycle)
 
     def scenario(self) -> Scenario:
         """Return the counterexample as a scenario. Raises BadInput if there is none."""

@@ -84,7 +84,7 @@ def report_search(
     if broken is None:
         return _assemble(session, request, found, "", verdict)
     run = found.fold(may_pad=False)
-    length = Sentence(f"{broken.heading()}: {format_count(len(run.steps), 'event')}.")
+    length = Sentence(f"{broken.heading()}: {run.describe_length(counts_commands=False)}.")
     name = f"breaks-{broken.property.name}"
     return _assemble(session, request, found, name, [*verdict, length]).with_run(run)
 

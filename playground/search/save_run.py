@@ -49,21 +49,16 @@ def as_test(found: SearchOutcome, path: Path) -> str:
     return regression_test(run, Claim(broken.property, found.bug), broken.why(), path, "search")
 
 
-def regression_test(
-    run: Counterexample,
-    claim: Claim,
-    why: str,
-    path: Path,
-    command: str,
-    sequel: Sequence[str] = (),
-) -> str:
-    """Return a test that follows a run, and then the commands of `sequel`, and checks a claim."""
+def regression_test(run: Counterexample, claim: Claim, why: str, path: Path, command: str) -> str:
+    """Return a test that follows a run, and checks a claim."""
     session = run.session
     if session.world.rules.model != session.protocol.model(session.nodes):
         raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
     p = claim.property
     if claim.bug and p.kind == "eventually":
         claim = claim._replace(bug=is_owed(session, p))
+    # A fixed protocol may need more steps to reach a goal than this run took.
+    sequel = ["finish"] if claim.reached else []
     lines = _list_test_lines(run, sequel, only_exact=False)
     if not _is_refuted(session, lines, claim):  # it matters which of two like messages is taken
         lines = _list_test_lines(run, sequel, only_exact=True)

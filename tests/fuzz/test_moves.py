@@ -3,8 +3,8 @@
 import pytest
 
 from playground.core import Ask, Crash
-from playground.fuzz import finding
 from playground.fuzz.batches import fuzzer_for
+from playground.fuzz.hang_reduction import confirm_stall
 from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs import run_kinds
 from playground.fuzz.runs.convergence import Stall
@@ -228,4 +228,4 @@ def test_no_goal_is_owed_once_a_new_configuration_tolerates_no_crash():
     asks = make_plan(start, Scope()).inputs.workload
     [removal] = [ask for ask in asks if type(ask.input).__name__ == "RemoveMember"]
     stall = Stall(start.protocol.property("caught_up"), (Crash("p3"), removal), (asks[:2],))
-    assert finding.confirm_stall(start, stall) is None
+    assert confirm_stall(start, stall) is None

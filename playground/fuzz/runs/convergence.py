@@ -38,7 +38,7 @@ Limits
 This is a fast filter, not a proof in either direction. It tries one finite schedule, and timers in
 random order can starve a correct protocol. So the fuzzer reports a stall only if the live schedule
 misses the goal as well, and calls it a dead end only if an exhaustive search agrees
-(`playground.fuzz.finding`). A goal counts as reached once it holds at any pause in the deliveries.
+(`fuzz.hang_reduction`). A goal counts as reached once it holds at any pause in the deliveries.
 A run with a pending crash point is not judged, since its faults have not stopped.
 """
 

@@ -2,17 +2,18 @@
 
 The search for a simpler run is that of `model_checker.traces.minimise`, which proposes edited runs.
 This module tries each with the fuzzer's caches and limits, and says whether it still fails in the
-same way. For a missed goal, that takes a liveness check at the end of every attempt. The goal is a
-*hang* if it is missed once the faults stop, and a *stall* if further requests do not help either.
+same way. For a missed goal, that takes a liveness check at the end of every attempt.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from copy import copy
+from itertools import chain
+from typing import TypeVar
 
 from playground.core import Action, Ask, Envelope, Fire, Tick
-from playground.fuzz.runs.convergence import Hang, Stall, converge, stall
 from playground.fuzz.runs.fuzzer import Fuzzer
 from playground.model_checker.errors import Raised
 from playground.model_checker.traces.minimise import shrink_run
@@ -22,34 +23,49 @@ from playground.model_checker.walks.safety import Checker, Violated
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Pid
 
+Miss = TypeVar("Miss")
+
+
+def shrink_miss(
+    fuzzer: Fuzzer, failure: Failure, find: Callable[[Run], Miss | None]
+) -> Iterator[Miss]:
+    """Yield how a run misses a goal, if it does, and then how ever simpler ones do. `find` says
+    that for the end of a run, which it may continue.
+    """
+    latest: list[Miss] = []
+
+    def misses(run: Run) -> bool:
+        found = find(run)
+        if found is not None:
+            latest[:] = [found]
+        return found is not None
+
+    shrinker = Shrinker(fuzzer, failure, misses)
+    failing = shrinker.find_failing_prefix(failure.actions)
+    if failing is not None:
+        for _ in chain([failing], shrinker.shrink(failing)):
+            yield from latest
+
 
 class Shrinker:
-    """Replays parts of a failed run. `stall`, `hang` and `raised` describe the last that failed.
+    """Replays parts of a failed run. `raised` is the exception of the last that had one.
 
-    `accept` and `accept_hang` may demand more than that a run misses the same goal.
+    `misses` tells whether a run, which it may continue, misses the failure's goal.
     """
 
     def __init__(
-        self,
-        fuzzer: Fuzzer,
-        failure: Failure,
-        accept: Callable[[Stall], bool] = lambda _: True,
-        accept_hang: Callable[[Hang], bool] = lambda _: True,
+        self, fuzzer: Fuzzer, failure: Failure, misses: Callable[[Run], bool] | None = None
     ) -> None:
-        self.accept = accept
-        self.accept_hang = accept_hang
+        self.misses = misses
         self._runner = fuzzer.runner
         self.limits = fuzzer.limits
         self.failure = failure
         planned = fuzzer.plan.properties
-        # A failure of the kind "liveness" is a stall.
-        if failure.kind in ("liveness", "hang"):  # all goals affect how a run settles
+        if misses:  # all goals affect how a run settles
             properties = [p for p in planned if p.kind == "eventually"]
         else:
             properties = [p for p in planned if p.kind != "eventually" and p.name == failure.name]
         self._checker = Checker(self._runner.behaviour, properties)
-        self.stall: Stall | None = None
-        self.hang: Hang | None = None
         self.raised: Raised | None = None
 
     def shrink(self, actions: Actions) -> Iterator[Actions]:
@@ -106,34 +122,11 @@ class _Attempt:
 
     def conclude(self) -> Actions | None:
         """Return the actions taken, if the run misses the same goal once its faults stop."""
-        match self._shrinker.failure.kind:
-            case "hang":
-                return self._conclude_hang()
-            case "liveness":
-                return self._conclude_stall()
+        misses = self._shrinker.misses
+        with suppress(Raised):
+            if misses and misses(self._run.fork()):
+                return tuple(self._run.log)
         return None
-
-    def _conclude_stall(self) -> Actions | None:
-        shrinker = self._shrinker
-        try:
-            found = stall(self._run.fork(), shrinker.limits)
-        except Raised:
-            return None
-        if found is None or found.goal.name != shrinker.failure.name or not shrinker.accept(found):
-            return None
-        shrinker.stall = found
-        return tuple(self._run.log)
-
-    def _conclude_hang(self) -> Actions | None:
-        try:
-            found = converge(self._run.fork(), self._shrinker.limits, retry=False)
-        except Raised:
-            return None
-        hang = found.find_hang(self._shrinker.failure.name)
-        if hang is None or not self._shrinker.accept_hang(hang):
-            return None
-        self._shrinker.hang = hang
-        return tuple(self._run.log)
 
     def _is_in_turn(self, action: Action) -> bool:
         """Keep the order of inputs that the strategies keep: a client waits for its answer, and in
