@@ -37,7 +37,7 @@ from playground.core.network import Envelope
 from playground.core.step import Step
 from playground.core.world import FixedGroup, World
 from playground.nouns import format_count
-from playground.protocol import Pid
+from playground.protocol import Model, Pid, Property
 from playground.protocol.detector import Accuse
 from playground.protocol.model import Assumption
 from playground.values import Record, text
@@ -445,3 +445,9 @@ def _is_loss_at_partition(before: World, action: Action, after: Step) -> bool:
     if isinstance(action, Tick | Elapse):
         return any(is_dropped_by_partition(before, envelope) for envelope in after.sent)
     return True
+
+
+def is_guaranteed(model: Model, p: Property) -> bool:
+    """Check whether the model guarantees a property in runs that respect its assumptions."""
+    has_assumptions = p.kind == "eventually" or all(map(model.makes, p.needs))
+    return has_assumptions and p.name not in model.gives_up

@@ -8,7 +8,7 @@ of them from every `Start`, and stops at the first violation that the request ca
 3. Lasting goals: if the result is still complete, a short search for a goal that is lost again.
 
 Which passes run is decided first, in a `_Plan`. They share one time limit, and their results are
-merged into one.
+merged into one. After a lesser finding, they run again for its rivals (`severity`).
 
 The invariant is that a result never claims more than was checked. If pass 1 or 2 is cut off, or
 time ends any pass, the result is not complete. A result without a violation lists in `untried` the
@@ -18,17 +18,17 @@ checks that were left out, and the bounds that are tighter than the model (`cave
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, NamedTuple
 
-from playground.core import Action, Forge, World
+from playground.core import Action, Forge, HandlerFailed, World
 from playground.model_checker.caveats import describe_untried, sets_timers, unchecked_assumptions
 from playground.model_checker.engine import run
 from playground.model_checker.errors import PropertyRaised, Raised, SearchError
 from playground.model_checker.faults import ALL_CRASH_POINTS, TIME_HORIZON, Faults
-from playground.model_checker.liveness.goals import find_liveness_violation
+from playground.model_checker.liveness.goals import MODERATE_STATES, find_liveness_violation
 from playground.model_checker.liveness.lost_goals import find_lost_goal
 from playground.model_checker.result import (
     Bounds,
@@ -41,6 +41,12 @@ from playground.model_checker.result import (
     mark_cut,
     mark_interrupted,
     merge_results,
+)
+from playground.model_checker.severity import (
+    Severity,
+    is_inside_promise,
+    list_rivals,
+    rate_violation,
 )
 from playground.model_checker.timekeeping import limit_fixed_work, read_clock
 from playground.model_checker.walks.walk import walk
@@ -58,6 +64,9 @@ UNNAMED_GOAL_STATES = 2_000
 """The state limits when searching for a lasting goal that becomes false again. A protocol may run
 forever after reaching its goal, so this search is capped.
 """
+
+SECOND_LOOK_GROWTH = 2
+"""A second look meets the states of the first search again, so it gets this many times as many."""
 
 HONEST_STATES = 50_000
 """The state limit when checking whether an exception also occurs without forgeries."""
@@ -203,9 +212,34 @@ class Driver:
         """
         plan = self._make_plan(properties, liveness, only_owed)
         found = self._run_passes(plan, required)
-        if found.result.violation is not None:
-            return found
+        if broken := found.result.violation:
+            return self._look_again(found, broken, plan)
         return Finding(self._add_caveats(found.result, plan))
+
+    def _look_again(self, found: Finding, broken: Violation, plan: _Plan) -> Finding:
+        """Check the rivals of a finding, and return the worst that is known then."""
+        goals = plan.goals if plan.are_goals_named else ()
+        safety = [p for p in plan.properties if p.kind != "eventually"]
+        unchecked = goals if broken.property.kind == "eventually" else (*safety, *goals)
+        past = next(self._prepare_starts()).faults.history
+        severity = self._rate(found.result)
+        rivals = list_rivals(broken.property, severity, unchecked, found.result.start, past)
+        if not rivals:
+            return found
+        states = max(MODERATE_STATES, SECOND_LOOK_GROWTH * found.result.states)
+        driver = replace(self, bounds=cap_states(self.bounds, states))
+        # An exception behind a finding may be its symptom, so the finding explains more.
+        with suppress(KeyboardInterrupt, SearchError, HandlerFailed):
+            later = driver.verify(rivals, liveness=True, only_owed=True)
+            return later if self._rate(later.result) > severity else found
+        return found
+
+    def _rate(self, result: Result) -> Severity:
+        broken = result.violation
+        if broken is None:
+            return Severity.NONE
+        faults = next(self._prepare_starts()).faults
+        return rate_violation(broken, is_inside_promise(result.start, broken, faults))
 
     def _make_plan(
         self, properties: tuple[Property, ...], liveness: bool, only_owed: bool

@@ -8,14 +8,20 @@ pause. The searches share the rest.
 The *plain search* is the one that runs without `--auto`. If it is still unfinished by then, it gets
 all of the rest without a limit on its states. So `--auto` misses nothing that a plain search finds
 in a third of the time. A *change* is a user's modification of the protocol's rules.
+
+After a lesser finding, the methods run again for its rivals (`model_checker/severity.py`). That
+second look is *brief*: a fixed amount of work, unless it is to say whether a change is safe.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from math import inf
 
 from playground.model_checker.result import Progress, SkippedCheck, Violation
+from playground.model_checker.severity import Severity, list_rivals
+from playground.portfolio import random_runs
 from playground.portfolio.known_bounds import HintedSearches, KnownBounds
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.random_runs import RandomRuns, follow_leads, fuzz_everything
@@ -53,21 +59,49 @@ FUZZ_UNTIL_CHANGE = 0.95
 FUZZ_UNTIL_UNEXERCISED = 0.75
 """The same if a search that would exercise the change is unfinished, which then gets the rest."""
 
+MIN_SAFETY_SECONDS = 2.0
+"""With less time than this, a second look that finds nothing does not call a change safe."""
+
 Searches = RisingBounds | HintedSearches
 
 
 def run_auto(
     session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
 ) -> PortfolioOutcome:
-    """Run all methods until one finds a violation, or all are finished or out of time."""
+    """Return the worst that the methods find."""
     if options.walks or options.cluster:
         other = "walks" if options.walks else "cluster"
         raise BadInput(f"auto can't be combined with {other}; leave out one of them, or use fuzz")
-    portfolio = _Portfolio(session, options, progress, watch)
-    for phase in (portfolio.take_first_turns, portfolio.fuzz, portfolio.take_last_turns):
-        if not portfolio.is_decided:
-            phase()
-    return replace(portfolio.conclude(), exercise=portfolio.exercise)
+    found = _Portfolio(session, options, progress, watch, is_brief=False).run()
+    while rivals := _list_open_rivals(found, options):
+        seconds = None if watch.limit is None else round(watch.remaining, 1)
+        if seconds == 0:
+            break
+        again = replace(options, properties=rivals, only_owed=True).with_bounds(seconds=seconds)
+        is_hang = found.severity in (Severity.HANG, Severity.DEAD_END)
+        is_safety_open = is_hang and bool(session.changes) and not options.properties
+        is_brief = not is_safety_open or (seconds or inf) < MIN_SAFETY_SECONDS
+        try:
+            later = _Portfolio(session, again, progress, Stopwatch(seconds), is_brief).run()
+        except (KeyboardInterrupt, BadInput):  # an exception may be a symptom of the finding
+            break
+        if later.severity <= found.severity:
+            return found if is_brief or later.result.violation else replace(found, safety=later)
+        found = later
+    return found
+
+
+def _list_open_rivals(found: PortfolioOutcome, options: SearchOptions) -> list[str]:
+    broken = found.result.violation
+    if broken is None or found.is_interrupted:
+        return []
+    session = found.search.session
+    selected = options.select_properties(session)
+    if found.severity == Severity.HANG:  # the search for dead ends has gone on after it
+        selected = tuple(p for p in selected if p.kind != "eventually")
+    past = session.state.summarise_past()
+    rivals = list_rivals(broken.property, found.severity, selected, session.world, past)
+    return [p.name for p in rivals]
 
 
 class _Portfolio:
@@ -85,7 +119,9 @@ class _Portfolio:
         options: SearchOptions,
         progress: Callable[[Progress], None],
         watch: Stopwatch,
+        is_brief: bool,
     ) -> None:
+        self._is_brief = is_brief
         self._session = session
         self._options = options
         self._progress = progress
@@ -109,10 +145,22 @@ class _Portfolio:
             self._goals = RisingBounds(session, only_goals, progress, watch)
             self._searches.append(self._goals)
 
+    def run(self) -> PortfolioOutcome:
+        """Run all methods until one decides, or all are finished or out of time."""
+        for phase in (self.take_first_turns, self.fuzz, self.take_last_turns):
+            if not self.is_decided:
+                phase()
+        found = self.conclude()
+        searched = PortfolioOutcome(found, exercise=self.exercise)
+        both = replace(searched, random=self._random)
+        return searched if both.finding and searched.severity > both.severity else both
+
     @property
     def is_decided(self) -> bool:
-        has_violation = any(each.violation for each in self._searches)
-        return has_violation or self._is_interrupted or bool(self._random and self._random.finding)
+        """A hang without a proof decides nothing, since the searches may yet find its cause."""
+        finding = self._random and self._random.finding
+        has_proof = bool(finding and finding.kind != "no_progress")
+        return has_proof or self._is_interrupted or any(each.violation for each in self._searches)
 
     @property
     def _is_interrupted(self) -> bool:
@@ -122,7 +170,7 @@ class _Portfolio:
     @property
     def _owes_plain(self) -> bool:
         """Whether the plain search must still be finished. It rarely exposes a change."""
-        return not (self._main.covers_plain or self._session.changes)
+        return not (self._main.covers_plain or self._session.changes or self._is_brief)
 
     def take_first_turns(self) -> None:
         for each in self._searches:
@@ -147,9 +195,11 @@ class _Portfolio:
             share = FUZZ_UNTIL
         end = self._watch.share(share)
         is_small = all(each.is_finished for each in self._searches)
+        steps = random_runs.AUTO_STEPS if is_small or self._watch.limit is None else inf
+        steps = random_runs.LOOK_STEPS if self._is_brief else steps
         restarts = self._reaching.needs_restarts if self._reaching else None
         self._random = fuzz_everything(
-            self._session, self._options, self._progress, self._watch, end, is_small, restarts
+            self._session, self._options, self._progress, self._watch, end, steps, restarts
         )
 
     def take_last_turns(self) -> None:
@@ -157,15 +207,21 @@ class _Portfolio:
             self._main.run_plain()
         if self._reaching and self._reaching.can_exercise:
             self._reaching.finish_exercise()
+        states = FIRST_TURN_STATES if self._is_brief else inf
         unfinished = [each for each in reversed(self._searches) if not each.is_finished]
         for number, each in enumerate(unfinished):
             turns_left = len(unfinished) - number  # they share what the earlier ones have not used
             end = self._watch.elapsed + self._watch.remaining / turns_left
-            self._give_turn(each, Turn(last_start=end, end=end))
+            self._give_turn(each, Turn(last_start=end, end=end, states=states))
 
     def _give_turn(self, searches: Searches, turn: Turn) -> None:
-        if not self.is_decided:
-            searches.run(turn)
+        try:
+            if not self.is_decided:
+                searches.run(turn)
+        except KeyboardInterrupt:
+            if self._main.best is None:  # there is nothing to report yet
+                raise
+            self._main.stopped = "interrupt"
         if self._session.changes and not self.is_decided:
             self._follow_leads()
 
@@ -179,13 +235,13 @@ class _Portfolio:
         runs = follow_leads(self._session, self._options, self._progress, self._watch, leads)
         self._random = runs or self._random
 
-    def conclude(self) -> PortfolioOutcome:
+    def conclude(self) -> SearchOutcome:
         """Return the search that has found a violation, or else the main one, with what the other
         methods have covered."""
         if self._is_interrupted:
             self._main.stopped = "interrupt"
         if self._goals and self._goals.violation:
-            return PortfolioOutcome(self._goals.conclude(), self._random)
+            return self._goals.conclude()
         found = self._main.conclude()
         assert found.auto is not None  # the record of the series of searches
         series = found.auto._replace(known=self._known.report())
@@ -196,7 +252,7 @@ class _Portfolio:
             if broken := each.violation:  # the outcome of one of its searches
                 searches = series.searches + sum(other.searches for other in hinted)
                 series = series._replace(reported=each.summarize(broken), searches=searches)
-                return PortfolioOutcome(replace(broken, auto=series), self._random)
+                return replace(broken, auto=series)
         # The violations that are no bug, one for each property.
         lemmas = [broken for each in hinted for broken in each.lemmas.values()]
         sampled = self._random.list_broken_lemmas() if self._random else []
@@ -205,7 +261,7 @@ class _Portfolio:
         found = replace(found, auto=series, result=result)
         if self._goals and self._goals.best and not self._main.violation:
             found = _add_goals(found, self._goals)
-        return PortfolioOutcome(found, self._random)
+        return found
 
 
 def _list_separate_goals(session: Session, options: SearchOptions) -> list[str]:

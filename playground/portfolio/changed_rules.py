@@ -1,7 +1,6 @@
-"""Checks a change to a protocol: with every method of `--auto`, and safety before progress.
+"""Checks a change to a protocol: with every method of `--auto`.
 
-A *change* is a user's modification of the protocol's rules, and its *promises* are the safety
-properties that it guarantees.
+A *change* is a user's modification of the protocol's rules.
 """
 
 from __future__ import annotations
@@ -14,15 +13,11 @@ from playground.portfolio.auto import run_auto
 from playground.portfolio.lessons import search_lessons
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.stopwatch import Stopwatch
-from playground.search.lemmas import list_promises
 from playground.search.options import SearchOptions
 from playground.session.session import Session
 
 DEFAULT_SECONDS = 15.0
 """The time limit of a search that was not asked to be `auto`."""
-
-MIN_SAFETY_SECONDS = 2.0
-"""With less time than this, finding no violation would say nothing about safety."""
 
 
 def choose_options(options: SearchOptions) -> SearchOptions:
@@ -41,21 +36,8 @@ def choose_options(options: SearchOptions) -> SearchOptions:
 def check_change(
     session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
 ) -> PortfolioOutcome:
-    """Search from the lessons of related bugs, and then run `auto`. A missed goal does not say
-    whether the change is safe, so after one, spend the remaining time on the promises.
-    """
+    """Search from the lessons of related bugs, and then run `auto`."""
     if not options.properties and (hit := search_lessons(session, options, progress, watch)):
         search, lesson = hit
         return PortfolioOutcome(search, lesson=lesson)
-    found = run_auto(session, options, progress, watch)
-    broken = found.result.violation
-    promises = list_promises(session)
-    misses_goal = broken is not None and broken.property.kind == "eventually"
-    if not misses_goal or not promises or options.properties:
-        return found
-    if watch.remaining < MIN_SAFETY_SECONDS:
-        return found
-    seconds = None if watch.limit is None else round(watch.remaining, 1)
-    only_safety = replace(options, properties=promises).with_bounds(seconds=seconds)
-    safety = run_auto(session, only_safety, progress, Stopwatch(seconds))
-    return safety if safety.result.violation else replace(found, safety=safety)
+    return run_auto(session, options, progress, watch)

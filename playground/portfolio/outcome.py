@@ -10,6 +10,7 @@ from typing import Any
 from playground.core import Action
 from playground.fuzz.finding import Finding
 from playground.model_checker.result import Result, Violation
+from playground.model_checker.severity import Severity, rate_violation
 from playground.portfolio.lacked import list_lacked
 from playground.portfolio.lessons import LessonStart
 from playground.portfolio.random_runs import RandomRuns
@@ -71,6 +72,15 @@ class PortfolioOutcome:
         return replace(
             self.search.result, outcome="violation", stopped=None, violation=violation, untried=()
         )
+
+    @property
+    def severity(self) -> Severity:
+        broken = self.result.violation
+        if broken is None:
+            return Severity.NONE
+        if self.finding and self.finding.kind == "no_progress":
+            return Severity.HANG
+        return rate_violation(broken, self.finding.blame.bug if self.finding else self.search.bug)
 
     @property
     def is_interrupted(self) -> bool:

@@ -152,19 +152,17 @@ def fuzz_everything(
     progress: Callable[[Progress], None],
     watch: Stopwatch,
     end: float,
-    is_small: bool,
+    steps: float,
     restarts: bool | None = None,
 ) -> RandomRuns | None:
-    """Make the runs of `playground fuzz` until the stopwatch reads `end`. Return None if the user
-    has given a bound that they would ignore. Raises BadInput and FailingRun.
+    """Make the runs of `playground fuzz` for `steps`, or until the stopwatch reads `end`. Return
+    None if the user has given a bound that they would ignore. Raises BadInput and FailingRun.
 
-    is_small  the searches have left nothing to explore, so a fixed number of steps will do
     restarts  see `Scope`
     """
     if not options.allows_random_runs:
         return None
     scope = replace(choose_scope(session, options), restarts=restarts)
-    steps = AUTO_STEPS if is_small or watch.limit is None else inf
     return _run_fuzzer(session, scope, Budget(end - watch.elapsed, steps), progress)
 
 

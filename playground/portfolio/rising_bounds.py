@@ -177,9 +177,7 @@ class RisingBounds:
         try:
             found = self._search(point, limit, turn)
         except KeyboardInterrupt:
-            # Without any outcome there is nothing to report. A series with `only_owed` needs none,
-            # since it checks the goals beside a main series.
-            if self.best is None and not self.options.only_owed:
+            if self.best is None:  # without any outcome there is nothing to report
                 raise
             self.stopped = "interrupt"
             self.unfinished = None

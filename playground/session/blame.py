@@ -11,7 +11,8 @@ from typing import NamedTuple
 
 from playground.catalog.changes import runs_change
 from playground.core.assumptions import Breach, describe_breaches, name_breaches
-from playground.protocol import Model, Property
+from playground.core.assumptions import is_guaranteed as is_guaranteed
+from playground.protocol import Property
 from playground.protocol.model import CARRIED, Assumption
 from playground.protocol.properties import LOST_GOAL_HINT
 from playground.session.state import BrokenProperty, State
@@ -102,12 +103,6 @@ class Blame(NamedTuple):
         despite = join_words(self.despite)
         beyond = f" It is promised even beyond the model, with {despite}." if despite else ""
         return f"{capitalise(self.clause())}.{beyond}"
-
-
-def is_guaranteed(model: Model, p: Property) -> bool:
-    """Check whether the model guarantees a property in runs that respect its assumptions."""
-    has_assumptions = p.kind == "eventually" or all(map(model.makes, p.needs))
-    return has_assumptions and p.name not in model.gives_up
 
 
 def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:

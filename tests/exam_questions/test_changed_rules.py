@@ -19,7 +19,7 @@ import pytest
 from playground.catalog import catalog, scenario
 from playground.fuzz.campaign import Budget, fuzz
 from playground.fuzz.planning import Scope
-from playground.portfolio import changed_rules
+from playground.portfolio import auto
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.report import describe_verdict
@@ -259,7 +259,7 @@ def test_a_missed_goal_says_whether_safety_was_checked(monkeypatch, needed, verd
         def accept(self, src, n, value):
             pass
     """
-    monkeypatch.setattr(changed_rules, "MIN_SAFETY_SECONDS", needed)
+    monkeypatch.setattr(auto, "MIN_SAFETY_SECONDS", needed)
     session = start(PAXOS, source, acceptors=1, proposers=1)
     options = SearchOptions(given=frozenset({"time"})).with_bounds(seconds=3600)
     assert verdict in read_verdict(check_protocol(session, options))

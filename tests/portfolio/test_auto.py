@@ -177,7 +177,7 @@ def test_given_inputs_bind_the_fuzzer_and_a_given_bound_leaves_it_out(cli, tmp_p
 def test_a_variant_is_searched_with_the_bounds_of_the_known_bugs(cli, tmp_path, monkeypatch):
     monkeypatch.setattr(auto, "FIRST_TURN_SHARE", 1)
     monkeypatch.setattr(auto.RisingBounds, "_list_successors", lambda *_: ())
-    report = cli("search", write(tmp_path, OWN_VALUE), "--auto", "--json").json
+    report = cli("search", write(tmp_path, OWN_VALUE), "--auto", "--property=P2c", "--json").json
     reported = report["auto"]["reported"]
     assert reported["known_bug"] in load("paxos").bugs and len(reported["asks"]) == 2
     again = cli(*shlex.split(report["auto"]["command"])[1:], "--json").json

@@ -13,7 +13,8 @@ unknown counts as viable: one that is not expanded yet, whose time limit cuts of
 which too many nodes are down.
 
 The exception is a `single` search, which *skips* the worlds with two equal messages in flight. They
-do not count as viable, so what remains are only *suspects*, and each needs a proof of its own.
+do not count as viable, so what remains are only *suspects*, and each needs a proof of its own. A
+search that stops at its limit on states gets further suspects from `lookahead`.
 
 A dead end is *owed* if it lies within the goal's own assumptions, and otherwise *excused*. A world
 is *shifted* if it equals an earlier one but for higher ballots. Worlds here are packed: each is one
@@ -23,21 +24,25 @@ integer with bit fields.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from playground.core import Recover
 from playground.model_checker.alarm import pause_alarms
+from playground.model_checker.errors import Raised
 from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.goal_space import GoalSpace
 from playground.model_checker.liveness.initial_states import InitialState, initial_states
+from playground.model_checker.liveness.lookahead import find_suspects
 from playground.model_checker.liveness.rank_shifts import ShiftDetector
 from playground.model_checker.liveness.ruling import judge_dead_end
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Move, Overflow, Widths
 from playground.model_checker.properties.checks import PackedViolation
 from playground.model_checker.result import Bounds, Progress, Result, Violation, mark_cut
+from playground.model_checker.timekeeping import read_clock
 from playground.model_checker.traces.trace import find_path
 from playground.protocol import Clash, Property
 
@@ -154,23 +159,41 @@ class _Search(Search):
         self.cycle = self.shifts.cycle(self.seen, self.viable)
         self.viable.update(self.level)  # unexplored worlds may lead to the goal
         dead_ends = self._find_dead_ends()
+        has_open_futures = self.stopped == "states" and not self.query.single
         if self.skipped:
             self.untried = ("1 copy of a message in flight",)
             candidates = self._select_suspects(dead_ends)
         else:
             dead_ends = self._select_first_on_path(dead_ends)
             candidates = dead_ends[:MAX_CERTAIN]
-        self.broken = self._choose_dead_end(candidates)
+        self.broken = self._choose_dead_end(candidates, are_certain=not self.skipped)
         if self.broken is None and len(candidates) < len(dead_ends):
             self.stopped = self.stopped or "dead ends"
+        if self.broken is None and has_open_futures:
+            suspects = self._select_suspects(self._look_ahead())
+            self.broken = self._choose_dead_end(suspects, are_certain=False)
+
+    def _look_ahead(self) -> list[int]:
+        """Return the suspects among the worlds that count as viable, nearest first."""
+        worlds = (world for world in self.seen if world in self.viable)
+        suspects = set[int]()
+        with suppress(Raised):  # beyond the explored worlds, so there is no trace to it
+            suspects.update(find_suspects(self.space, worlds, self._ends_lookahead, self.states))
+        return [world for world in self.seen if world in suspects]
+
+    def _ends_lookahead(self, world: int) -> bool:
+        space = self.space
+        is_late = self.bounds.seconds and read_clock() - self.clock >= self.bounds.seconds
+        is_cut_off = space.time_steps is not None and space.time_steps.is_cut_off(world)
+        is_viable = self.checks.holds(self.goal, world) or space.has_too_many_down(world)
+        return bool(is_late or is_cut_off or is_viable)
 
     def _select_suspects(self, dead_ends: list[int]) -> list[int]:
         """Return the nearest suspects, and those of the others with the fewest messages."""
         nearest = dead_ends[:MAX_SUSPECTS]
         others = dead_ends[MAX_SUSPECTS:]
         # An old message can hinder the proof, in which it may arrive any number of times.
-        # The bits under the mask `traffic` encode the messages in flight.
-        others.sort(key=lambda world: (world & self.space.traffic).bit_count())
+        others.sort(key=self.space.count_traffic)
         return nearest + others[:MAX_SUSPECTS]
 
     def _select_first_on_path(self, dead_ends: list[int]) -> list[int]:
@@ -188,15 +211,15 @@ class _Search(Search):
         later = [b for a, b in steps if a in is_dead and count_down(a) != count_down(b)]
         return first + self._select_suspects(later)
 
-    def _choose_dead_end(self, candidates: list[int]) -> PackedViolation | None:
+    def _choose_dead_end(self, candidates: list[int], are_certain: bool) -> PackedViolation | None:
         """Return the first dead end that is certain and, if that is asked for, owed."""
         only_owed = self.query.only_owed
         for world in candidates:
             broken = PackedViolation(self.goal, BLOCKED_VERDICT, world)
-            if not (self.skipped or only_owed):  # it is certain, and need not be owed
+            if are_certain and not only_owed:
                 return broken
             found = self._build_violation(broken)
-            if self.skipped and not self._confirm(found):
+            if not (are_certain or self._confirm(found)):
                 self.stopped = self.stopped or "states"  # so the goal may or may not be reachable
                 continue
             ruling = (

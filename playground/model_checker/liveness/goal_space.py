@@ -63,6 +63,15 @@ class GoalSpace(DetectorSpace):
         """Count the crashed nodes among those to which the crash bound applies."""
         return sum(1 for i in self._counted if self._detector_state(i, world).is_down)
 
+    def count_traffic(self, world: int) -> int:
+        """Estimate the number of messages in flight, by the bits that encode them."""
+        return (world & self.traffic).bit_count()
+
+    def mask_idle_inboxes(self, world: int) -> int:
+        """Return the mask of the messages to the nodes that are down."""
+        down = (i for i in range(len(self.pids)) if self._detector_state(i, world).is_down)
+        return sum(self.network.inbox[i] for i in down)
+
     def fault_free_table(self) -> Table:
         """Return the transition table without crashes, losses, duplicates, forgeries and drift."""
         own = [(self.mask(i), cache) for i, cache in enumerate(self._fault_free_caches)]

@@ -6,10 +6,11 @@ space is often infinite, so the cheap searches come first:
 
 1. a shallow search for a dead end;
 2. random walks that look for a livelock;
-3. if timers may fill the network, a search that keeps one copy of each message;
-4. the full search for a dead end, with the time that is left.
+3. a search of a moderate, fixed size;
+4. if timers may fill the network, a search that keeps one copy of each message;
+5. the full search for a dead end, with the time that is left.
 
-Each of them reports only real failures, so their order decides only which one is found, and when.
+Each of them reports only real failures. If that is a lesser one, the driver takes a second look.
 """
 
 from __future__ import annotations
@@ -28,7 +29,6 @@ from playground.model_checker.liveness.dead_end_search import (
     DeadEndQuery,
     search_dead_end,
 )
-from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.initial_states import initial_states
 from playground.model_checker.liveness.livelock import find_livelock
 from playground.model_checker.liveness.ruling import judge_dead_end
@@ -58,9 +58,9 @@ SINGLE_COPY_STATES = 300_000
 the remaining time or, without a time limit, this number of states.
 """
 
-EXACT_STATES = 30_000
-"""The state limit of the full search with `only_owed`, once the search with one copy of each
-message is complete. If the full search needs more, the result of the other is reported.
+MODERATE_STATES = 30_000
+"""The limit of a search that takes a second or two. A search looks ahead only when it stops at a
+limit on states, so this one also finds dead ends that the full one would miss.
 """
 
 
@@ -101,42 +101,23 @@ def find_liveness_violation(
         livelock = None if only_owed else _find_livelock_after_inputs(start, goal, faults, seconds)
     except KeyboardInterrupt:
         return replace(shallow, outcome="bounded", stopped="interrupt")
+    if livelock is not None:
+        return replace(shallow, outcome="violation", stopped=None, violation=livelock)
     is_cut = read_clock() >= end
     # A timer that polls or retransmits fills the network without end, so no world would ever be
     # known to be a dead end. With one copy of each message, the states are often finite.
     may_fill_network = not copies and start.rules.model.timing == "async" and sets_timers(shallow)
-    found = _search_deeper(search, shallow, livelock, bounds, may_fill_network, only_owed)
-    return mark_cut(found, "the search for livelocks") if is_cut else found
-
-
-def _search_deeper(
-    search: Callable[..., Result],
-    shallow: Result,
-    livelock: Violation | None,
-    bounds: Bounds,
-    may_fill_network: bool,
-    only_owed: bool,
-) -> Result:
-    """Run the searches for a dead end that follow the shallow one, or else report the livelock."""
-    has_more_states = shallow.stopped == "states"
-    tries_single_copies = has_more_states and may_fill_network
-    # If the goal is unreachable from a livelock, the dead end that leads there explains more.
-    if tries_single_copies and (livelock is None or is_dead_end(livelock.world, livelock.property)):
-        max_states = None if bounds.seconds else SINGLE_COPY_STATES
-        single = search(max_states, SINGLE_COPY_SHARE, single=True)
-        if is_final(single):
+    most_states = bounds.states or inf
+    found = shallow
+    if found.stopped == "states" and most_states > SHALLOW_STATES:
+        found = search(MODERATE_STATES)
+    if found.stopped == "states" and may_fill_network:
+        single = search(None if bounds.seconds else SINGLE_COPY_STATES, SINGLE_COPY_SHARE, True)
+        if is_final(single) or (single.complete and only_owed):
             return single
-        # That search skips some worlds, so its clean result is used only if the full one is too
-        # large.
-        if single.complete and only_owed:
-            exact = search(EXACT_STATES)
-            return single if exact.stopped == "states" else exact
-
-    if livelock is not None:
-        return replace(shallow, outcome="violation", stopped=None, violation=livelock)
-    if has_more_states and (bounds.states or inf) > SHALLOW_STATES:
-        return search(None)
-    return shallow
+    if found.stopped == "states" and most_states > MODERATE_STATES:
+        found = search(None)
+    return mark_cut(found, "the search for livelocks") if is_cut else found
 
 
 def _narrow_bounds(
