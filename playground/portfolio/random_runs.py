@@ -29,8 +29,11 @@ LOOK_STEPS = 20_000
 they give the same verdict on every machine.
 """
 
-GOAL_SHARE = 0.5
-"""The further steps for the goals, as a share of those. Most dead ends show in the first runs."""
+WORKLOAD_GOAL_SHARE = 0.5
+VARIED_GOAL_SHARE = 0.2
+"""The further steps for the goals, as shares of those: with the workload alone, and with varied
+inputs. The former get more, since a run with other inputs may rightly wait for yet another.
+"""
 
 LOOK_NODES = 64
 """The size beyond which those steps are reduced in proportion, because each takes longer."""
@@ -109,7 +112,8 @@ def plan_looks(session: Session, options: SearchOptions) -> list[Look]:
     looks = [Look(replace(scope, properties=safety), steps)] if safety else []
     if len(safety) < len(due):
         with_goals = replace(scope, properties=tuple(p.name for p in due), only_proven=True)
-        looks.append(Look(with_goals, int(steps * GOAL_SHARE)))
+        looks.append(Look(replace(with_goals, vary=False), int(steps * WORKLOAD_GOAL_SHARE)))
+        looks.append(Look(with_goals, int(steps * VARIED_GOAL_SHARE)))
     return looks
 
 

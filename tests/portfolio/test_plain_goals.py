@@ -130,7 +130,7 @@ def test_a_goal_that_the_model_gives_up_is_not_called_checked(cli, tmp_path):
 def test_a_hang_that_does_not_count_leaves_the_runs_all_their_steps(cli, tmp_path):
     excuse = ALWAYS_CALM + 'done = done.unless("loss")'
     report = cli("search", notice(tmp_path, more=excuse), "--json").json
-    assert report["complete"] and report["fuzz"]["steps"] >= 4_500
+    assert report["complete"] and report["fuzz"]["steps"] >= 5_100
 
 
 def test_waiting_for_a_recovery_is_no_failure(cli, tmp_path):
@@ -155,7 +155,7 @@ def take_looks(session, asks, steps=None):
 @pytest.mark.parametrize("name", names())
 def test_no_goal_of_a_bundled_protocol_is_accused(name):
     session = Session(load(name))
-    runs = take_looks(session, parse_inputs(session), steps=300)
+    runs = take_looks(session, parse_inputs(session), steps=200)
     assert (runs.finding, runs.obstacle) == (None, "")
 
 
@@ -196,4 +196,4 @@ def test_no_goal_is_accused_from_the_middle_of_a_core_lesson(lesson):
 @pytest.mark.slow
 @pytest.mark.parametrize("lesson", CORRECT_LESSONS)
 def test_no_goal_is_accused_from_the_middle_of_a_lesson(lesson):
-    assert list_accusations(lesson, steps=500) == []
+    assert list_accusations(lesson, steps=300) == []

@@ -149,7 +149,7 @@ def done(s): return any(n.done for n in s.all(Node))
 """
 
 FURTHER_CHECKS = [
-    ("", "", random_runs, "take_looks", "the random runs after 0 of 4,500 events"),
+    ("", "", random_runs, "take_looks", "the random runs after 0 of 5,100 events"),
     ("", "", Campaign, "_run_here", "the random runs after"),
     ("", "", driver.Driver, "_check_lasting", "the search for a goal that is lost again"),
     ("", "--property done", goals, "find_livelock", "the search for livelocks"),
@@ -246,4 +246,4 @@ def test_a_very_large_set_up_gets_fewer_random_steps():
     sessions = (Session(load("central_mutex"), {"clients": n}) for n in (2, 63, 127))
     looks = (random_runs.plan_looks(session, SearchOptions()) for session in sessions)
     steps = [[look.steps for look in each] for each in looks]
-    assert steps == [[3_000, 1_500], [3_000, 1_500], [1_500, 750]]
+    assert steps == [[3_000, 1_500, 600], [3_000, 1_500, 600], [1_500, 750, 300]]
