@@ -166,10 +166,10 @@ def test_a_failure_outside_the_model_hides_no_bug(feed):
 
 
 @pytest.mark.parametrize(
-    "option", ["--seed 3 --timers 1", "--recoveries 1", "--drops 1", "--force", "--save x.toml"]
+    "option", ["--seed 3", "--recoveries 1", "--drops 1", "--force", "--save x.toml"]
 )
 def test_an_option_without_effect_says_so(cli, feed, option):
-    ran = cli("search", feed(more=INVARIANT), *option.split())
+    ran = cli("search", feed(more=INVARIANT), *option.split(), "--timers", "1")
     assert ran.status == 0 and f"{option.split()[0]} has no effect" in ran.out + ran.err
 
 
