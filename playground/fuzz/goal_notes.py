@@ -19,7 +19,7 @@ from playground.fuzz.finding import Finding
 from playground.fuzz.hang_reduction import HangReduction, shrink_hang
 from playground.fuzz.runs.convergence import Hang, converge
 from playground.fuzz.runs.fuzzer import Fuzzer
-from playground.fuzz.runs.hangs import has_other_inputs, has_request, judge_hang
+from playground.fuzz.runs.hangs import has_request, judge_hang
 from playground.fuzz.runs.plan import Acquittal
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Raised, Stopped
@@ -89,7 +89,7 @@ class GoalNote:
 
 
 def describe_notes(notes: Sequence[GoalNote]) -> list[Sentence]:
-    """Describe the first note and those that may be bugs, each with its run, and name the rest."""
+    """Describe the first note and the unproved ones, each with its run, and name the rest."""
     shown = [note for note in notes if note is notes[0] or note.reason == "unproved"]
     sentences = []
     for note in shown:
@@ -164,7 +164,7 @@ def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | Goa
 
 
 def _shrink_briefly(fuzzer: Fuzzer, failure: Failure) -> list[Hang]:
-    """Return the hang of a run and ever simpler ones, which keep to the workload if it does."""
+    """Return the hang of a run and ever simpler ones, which have enough inputs if it has."""
     runner = fuzzer.runner
     hangs: list[Hang] = []
 
@@ -173,11 +173,9 @@ def _shrink_briefly(fuzzer: Fuzzer, failure: Failure) -> list[Hang]:
             raise Stopped
 
     def accept(hang: Hang) -> bool:
-        """Refuse a run without a request, and one that newly departs from the workload."""
-        if not has_request(fuzzer.plan, hang):
-            return False
-        may_differ = not hangs or has_other_inputs(fuzzer.plan, hangs[-1])
-        return may_differ or not has_other_inputs(fuzzer.plan, hang)
+        """Refuse a run without a request, and one that loses the evidence for its inputs."""
+        had_enough = bool(hangs) and hangs[-1].has_enough_inputs
+        return has_request(fuzzer.plan, hang) and (hang.has_enough_inputs or not had_enough)
 
     runner.steps = 0
     runner.poll = poll
@@ -203,7 +201,8 @@ def _list_requests(fuzzer: Fuzzer, hang: Hang) -> tuple[tuple[Ask, ...], ...]:
     run = Run(fuzzer.runner, Checker(fuzzer.runner.behaviour, [hang.goal]))
     for action in hang.faulty:
         run.apply(action)
-    return converge(run, fuzzer.limits).requests
+    rest = tuple(fuzzer.plan.inputs.list_unasked(hang.faulty))
+    return tuple(filter(None, [rest, *converge(run, fuzzer.limits).requests]))
 
 
 def _confirm(

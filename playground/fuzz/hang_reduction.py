@@ -21,7 +21,7 @@ from playground.core import Action
 from playground.fuzz.finding import Finding, limit_shrinking
 from playground.fuzz.runs.convergence import Hang, Stall, converge
 from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
-from playground.fuzz.runs.hangs import find_acquittal, has_other_inputs
+from playground.fuzz.runs.hangs import find_acquittal
 from playground.fuzz.runs.shrinker import shrink_miss
 from playground.model_checker.errors import CoreMismatch, SearchError
 from playground.model_checker.liveness.dead_ends import is_dead_end
@@ -112,7 +112,7 @@ class HangReduction:
         return shrink_miss(self._fuzzer, self._failure._replace(actions=actions), find)
 
     def _ends_in_bug(self, hang: Hang) -> bool:
-        return not has_other_inputs(self._fuzzer.plan, hang) and self._is_bug(hang.settled)
+        return hang.has_enough_inputs and self._is_bug(hang.settled)
 
     def _judge_bug(self, trace: Actions) -> bool:
         self._fuzzer.runner.steps += PROOF_COST

@@ -13,9 +13,10 @@ from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
 from playground.fuzz.past import is_excused_for_good, lacks_requests
+from playground.fuzz.runs.enough_inputs import with_per_request_goals
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
-from playground.fuzz.runs.plan import Acquittal, Plan
+from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.workload_goals import with_workload_goals
 from playground.fuzz.workload import vary_workload
 from playground.model_checker.start import narrow_observations
@@ -91,8 +92,9 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         restarted=frozenset(changed if world.rules.model.recovery else ()),
         restart_rates=RESTART_RATES[scope.restarts],
         past=session.state.summarise_past(),
+        lacks_requests=scope.vary and lacks_requests(session, inputs.workload),
     )
-    plan = replace(plan, exemptions=_find_exemptions(session, scope, plan))
+    plan = with_per_request_goals(plan)
     are_goals_named = scope.properties and not scope.only_proven
     return with_workload_goals(plan) if scope.vary and not are_goals_named else plan
 
@@ -155,12 +157,6 @@ def _prepare_start(
     # refuse.
     start = narrow_observations(world, tuple(replace(p, kind="always") for p in properties))
     return _observe_also(start, world, [o for each in projections for o in each.sees])
-
-
-def _find_exemptions(session: Session, scope: Scope, plan: Plan) -> dict[str, Acquittal]:
-    """Return the goals that may rightly wait, since the inputs leave out a part of the workload."""
-    is_partial = scope.vary and lacks_requests(session, plan.inputs.workload)
-    return {p.name: "other_inputs" for p in plan.properties} if is_partial else {}
 
 
 def _observe_also(start: World, whole: World, wanted: Sequence[Observation[Any]]) -> World:

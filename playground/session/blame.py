@@ -29,10 +29,16 @@ ASSUMPTION_PHRASES = {
 }
 """The assumptions whose names do not fit into "this model lacks ..."."""
 
+UNDECIDED = "Unknown whether that is a bug"
+
 ACQUITTALS = {
-    "unproved": "This may be a bug, but a search proved no dead end.",
+    "unproved": f"{UNDECIDED}: the search for a proof of a dead end was too large.",
+    "turned_down": f"{UNDECIDED}: a request is refused or ignored every time, which may be right.",
     "reachable": "Not a dead end: another order of messages and timeouts reaches it.",
-    "other_inputs": "Not counted as a bug: the run's inputs differ from the workload.",
+    "other_inputs": (
+        f"{UNDECIDED}: the goal may need more than this run's inputs. If they must be enough, "
+        "give them with --ask."
+    ),
     "refused_request": (
         f"{NOT_A_BUG}: a client whose request is refused or ignored has to ask again."
     ),

@@ -35,7 +35,7 @@ def test_all_commands_agree_on_a_generated_protocol(tmp_path, seed):
     result = fuzz(protocol, 3_000, seed=seed)
     assert (search_goal(protocol, drawn).violation is not None) == hangs
     assert (result.violation is not None) == hangs
-    assert result.goal_notes == ()
+    assert all(note.reason == "other_inputs" for note in result.goal_notes)  # as for a lone Join
     if hangs:
         assert result.violation.kind == "dead_end" and result.violation.blame.bug
         session = assert_stuck(protocol, result.violation.trace)

@@ -126,7 +126,7 @@ def test_a_hang_without_a_proof_is_a_note_in_every_report(tmp_path, monkeypatch)
     assert replay(protocol, note["trace"]).verdicts["released"] == "blocked"
     assert replay(protocol, note["trace"] + note["sequel"]).verdicts["released"] == "reached"
     for text in (str(result), "\n".join(each.text for each in describe_verdict(result, SHELL))):
-        assert "only after further requests: p1 still waits. This may be a bug" in text
+        assert "only after further requests: p1 still waits. Unknown whether that is a bug" in text
         assert "; ".join(note["trace"]) in text
 
 
@@ -135,7 +135,7 @@ def test_the_screen_gets_the_run_of_a_note(tmp_path, monkeypatch):
     session = Session(load_source(tmp_path, PAIRS))
     report = fuzz_report(session, read(session, "fuzz"), (), lambda _: None)
     assert report.name == "waits-matched" and not report.bug
-    assert report.lines == ("ask m Offer",) * 3
+    assert report.lines == ("ask m Offer",)
     assert any("only after further requests" in each.text for each in report.grounds)
 
 
@@ -180,14 +180,14 @@ def test_a_goal_may_wait_for_the_part_of_the_workload_that_a_session_lacks(tmp_p
 
 def test_a_refused_request_may_have_to_be_replaced_by_another():
     result = fuzz(load("atm_bank"), 5_000, setup={"balance": 100}).check()
-    assert [note.reason for note in result.goal_notes] == ["refused_request"]
+    assert [note.reason for note in result.goal_notes] == ["turned_down"]
 
 
 def test_an_ignored_request_may_have_to_be_replaced_by_another():
     session = Session(load("two_phase_commit"))
     plan = make_plan(session, Scope())
     run = (Crash("c"), Recover("c"), *plan.inputs.workload)
-    assert find_acquittal(plan, session.protocol.property("decided"), run) == "refused_request"
+    assert find_acquittal(plan, session.protocol.property("decided"), run) == "turned_down"
 
 
 @pytest.mark.parametrize("has_history", [True, False], ids=["command", "screen"])

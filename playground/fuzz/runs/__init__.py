@@ -16,7 +16,9 @@ inputs          the workload, repeated and varied
 traitors        what Byzantine nodes send
 twins           traitors that run as two honest copies
 convergence     continues a run without faults, towards its goals
-hangs           decides whether a goal that needs further requests shows a bug
+settling        the steps of such a run between two rounds of requests
+enough_inputs   whether a run that misses a goal may be waiting for a further input
+hangs           has such a run judged, as far as the budget allows
 workload_goals  finds the goals that further requests put out of reach
 shrinker        shortens a run that failed
 honest_run      looks for the same failure without traitors

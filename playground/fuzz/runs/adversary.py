@@ -515,10 +515,11 @@ class Adversary:
                 self._submit(ask)
                 self.unasked = [other for other in self.unasked if other.pid != ask.pid]
 
-    def request(self, request: AskTemplate) -> None:
-        """Draw an input from this template and submit it, unless its node would not accept it."""
+    def request(self, request: AskTemplate) -> bool:
+        """Draw an input from this template, and submit it if accepted. Return whether it was."""
         if ask := self._draw_accepted(request):
             self._submit(ask)
+        return ask is not None
 
     def _draw_accepted(self, request: AskTemplate) -> Ask | None:
         """Make up an input.  Its class or its handler may refuse it with a ValueError."""

@@ -1,81 +1,53 @@
 """Continues a run without faults, to see whether it still reaches its goals.
 
-Rules
------
+A protocol promises progress only once failures stop and its oracles are accurate. So `converge`
+takes a run through these phases:
 
-`converge` takes a run through these phases:
+1. The faults stop. Pending choices are made, and crashed nodes recover unless the model tolerates
+   their absence or forbids recovery.
+2. What is left of the workload is submitted, the oracles report the truth, and the run settles. A
+   goal that is missed now is a *hang*, which `hangs` judges. Since the rest of the workload may
+   wake a request that would wait alone, a copy of the run also settles without it.
+3. The clients make new requests, and the run settles again. Even a run that has reached its goals
+   gets one, because "all requests are answered" may hold in a system that can serve no further one.
+   A goal that is missed in this round and in up to RETRIES more is a *stall*.
 
-1. The faults stop. Pending choices are made, crashed nodes recover unless the model tolerates their
-   absence or forbids recovery, and what is left of the workload is submitted.
-2. The goals that the protocol still owes are selected. None is owed if more nodes have failed than
-   the model allows at once, or if all clients are down. A goal is not owed after a fault that it
-   names as an excuse, and a workload goal is not owed after inputs beyond the workload.
-3. The oracles report the truth, and the run settles: messages are delivered, and a random timer
-   fires whenever they have drained or have used up their share of the steps. Users give the inputs
-   that they owe. A goal that is missed now is a *hang*.
-4. The clients make new requests, and the run settles again. If a goal is missed then, there are up
-   to RETRIES more rounds of requests.
-
-A goal that is missed in the first round of requests and in every later one is a *stall*. If no
-request is possible, every hang is one. `playground.fuzz.runs.hangs` judges the other hangs, since a
-request can also wake a protocol that should not have needed it.
-
-Theory of operation
--------------------
-
-A protocol promises progress only once failures stop and failure detectors are accurate, so phases
-1 to 3 set up those conditions. Phase 4 guards against two mistakes. A goal such as "all requests
-are answered" may hold in a system that can serve no further request, so even a run that reached its
-goals gets one. And a request may be lost by design, so a stuck run gets several. A workload goal
-that phase 3 reached is left out of phase 4, because any further request would undo it.
+A hang fails only with a proof. A stall needs none, so the new requests never excuse anything: they
+only decide how much evidence a failure takes.
 
 The random numbers have a fixed seed, and all limits count steps. So the result depends on the run
-alone, and the shrinker can repeat it.
-
-Limits
-------
-
-This is a fast filter, not a proof in either direction. It tries one finite schedule, and timers in
-random order can starve a correct protocol. So the fuzzer reports a stall only if the live schedule
-misses the goal as well, and calls it a dead end only if an exhaustive search agrees
-(`fuzz.hang_reduction`). A goal counts as reached once it holds at any pause in the deliveries.
-A run with a pending crash point is not judged, since its faults have not stopped.
+alone, and the shrinker can repeat it. This is a fast filter, not a proof in either direction: it
+tries one finite schedule, and timers in random order can starve a correct protocol.
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator
 from random import Random
 from typing import NamedTuple
 
-from playground.core import Action, Ask, Crash, Deliver
-from playground.core.client_programs import owed_input
+from playground.core import Action, Ask, Crash
 from playground.core.past import list_excuses
+from playground.core.perfect_detector import list_view_changes, oracle_reports
 from playground.fuzz.runs.adversary import Adversary
+from playground.fuzz.runs.enough_inputs import has_enough_inputs, holds_at_start, list_requests
 from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits
+from playground.fuzz.runs.settling import STEPS, settle
 from playground.model_checker.walks.runner import Run
-from playground.model_checker.walks.safety import Check
-from playground.protocol import Input, Pid, Property
-from playground.protocol.detector import Accuse, Appoint, Clear
-from playground.protocol.membership import NewView
+from playground.model_checker.walks.safety import Check, Checker
+from playground.protocol import Map, Property
+from playground.protocol.detector import Accuse
 from playground.protocol.properties import Excuse
 from playground.protocol.replies import is_one_at_a_time
-
-STEPS = 600
-"""The number of steps that a run gets to reach its goals after each round of requests."""
-
-DRAIN_STEPS = STEPS // 4
-"""The steps after which a timer fires although messages remain, as they may never drain."""
-
-IDLE_TIMEOUTS = 30
-"""The number of consecutive timeouts without effect after which a run is considered stuck."""
+from playground.values import replace
 
 RETRIES = 2
 """The number of rounds of new requests after the first. A request may be lost by design, as when it
 is forwarded to a former leader.
 """
+
+MAX_IMBALANCE = 10
+"""How often one request is repeated to make up for a surplus of others."""
 
 FIRST_SERIAL = 20
 """The first serial number of new requests, above those used while there were faults."""
@@ -96,15 +68,17 @@ class Stall(NamedTuple):
 class Hang(NamedTuple):
     """A goal that a run did not reach before any further request.
 
-    faulty   the run until the faults stopped, with the final recoveries
-    settled  the run until it had settled, which begins with `faulty`
-    bodies   the numbers of the nodes' states then
+    faulty             the run until the faults stopped, with the final recoveries
+    settled            the run until it had settled, which begins with `faulty`
+    bodies             the numbers of the nodes' states then
+    has_enough_inputs  there is evidence that the goal needs no further input
     """
 
     goal: Property
     faulty: tuple[Action, ...]
     settled: tuple[Action, ...]
     bodies: tuple[int, ...]
+    has_enough_inputs: bool
 
 
 class Convergence(NamedTuple):
@@ -134,20 +108,26 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
         return Convergence(is_checked=False)
     adversary = Adversary(run, limits, Random(0))
     _stop_faults(adversary)
+    early = _fork(adversary)
+    _finish_workload(adversary)
     owed = _list_owed_goals(run, limits)
     if not (owed and _expects_progress(adversary)):
         return Convergence(is_checked=False)
     faulty = tuple(run.log)
-    for report in _list_accurate_reports(run, limits):
-        adversary.handle_event(report)
-    missed = settle(adversary, owed)
-    hangs = tuple(Hang(goal, faulty, tuple(run.log), tuple(run.bodies)) for goal in missed)
+    hangs = _find_hangs(adversary, owed)
+    missed = [hang.goal for hang in hangs]
+    if len(early.run.log) < len(faulty):
+        hangs += _find_early_hangs(early, [goal for goal in owed if goal.property not in missed])
     if not retry:
         return Convergence(hangs)
     of_workload = limits.plan.workload_goals
-    # Phase 4 leaves out the workload goals that were reached, since a request would undo them.
+    # Phase 3 leaves out the workload goals that were reached, since a request would undo them.
     retested = [g for g in owed if g.property.name not in of_workload or g.property in missed]
     missed, requests = _retry(adversary, retested, missed)
+    certain = {*limits.plan.per_request_goals, *(h.goal.name for h in hangs if h.has_enough_inputs)}
+    doubtful = (g for g in owed if g.property in missed and g.property.name not in certain)
+    waiting = [goal.property for goal in doubtful if _is_imbalance(adversary, goal)]
+    missed = [goal for goal in missed if goal not in waiting]
     if not missed:
         return Convergence(hangs, None, requests)
     # Further requests would undo a workload goal, so its stall is replayed without them.
@@ -156,20 +136,69 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
 
 
 def _stop_faults(adversary: Adversary) -> None:
-    """Make the pending choices, recover the nodes that are needed, and finish the workload."""
+    """Make the pending choices, and recover the nodes that are needed."""
     run = adversary.run
     for pid in run.pids:
         adversary.choose(pid)
     for pid in sorted(run.down - adversary.limits.may_stay_down):
         adversary.recover(pid)
-    # A new adversary takes the whole workload to be unasked, but the run has had a part of it.
-    asked = Counter(action for action in run.log if isinstance(action, Ask))
-    adversary.unasked = list((Counter(adversary.unasked) - asked).elements())
+
+
+def _finish_workload(adversary: Adversary) -> None:
+    run = adversary.run
+    adversary.unasked = adversary.limits.plan.inputs.list_unasked(run.log)
     adversary.ask_workload()
     if any(ask.pid not in run.down and run.body(ask.pid).program for ask in adversary.unasked):
         # A client is busy with another request. A goal may need its part of the workload.
         settle(adversary, run.checker.goals)
         adversary.ask_workload()
+
+
+def _find_hangs(adversary: Adversary, goals: list[Check]) -> tuple[Hang, ...]:
+    """Let the run settle, and return a hang for each goal that it misses."""
+    run = adversary.run
+    faulty = tuple(run.log)
+    _give_reports(adversary)
+    missed = settle(adversary, goals)
+    end = faulty, tuple(run.log), tuple(run.bodies)
+    return tuple(
+        Hang(goal.property, *end, has_enough_inputs(run, adversary.limits, goal, faulty))
+        for goal in goals
+        if goal.property in missed
+    )
+
+
+def _find_early_hangs(adversary: Adversary, goals: list[Check]) -> tuple[Hang, ...]:
+    """Return the hangs of a run that lacks a part of the workload. A goal that is false at the
+    start is expected to need that part, unless it is promised per request.
+    """
+    run = adversary.run
+    per_request = adversary.limits.plan.per_request_goals
+    goals = [g for g in goals if g.property.name in per_request or holds_at_start(run.runner, g)]
+    return _find_hangs(adversary, goals) if goals and list_requests(run.log) else ()
+
+
+def _fork(adversary: Adversary) -> Adversary:
+    """Return a copy without safety checks, as a violation would be laid to the original."""
+    copy = adversary.fork()
+    copy.run.checker = Checker(copy.run.runner.behaviour, ())
+    return copy
+
+
+def _is_imbalance(adversary: Adversary, goal: Check) -> bool:
+    """Check whether repeating a single request reaches the goal. Whole rounds cannot show that a
+    queue has merely had more pops than pushes, since each adds as many of both.
+    """
+    runner = adversary.run.runner
+    if not holds_at_start(runner, goal):
+        return False
+    end = runner.steps + STEPS
+    for request in _choose_round(adversary, is_stuck=True, is_last=False):
+        copy = _fork(adversary)
+        for _ in range(MAX_IMBALANCE):
+            if runner.steps < end and copy.request(request) and not settle(copy, [goal]):
+                return True
+    return False
 
 
 def _list_owed_goals(run: Run, limits: Limits) -> list[Check]:
@@ -217,12 +246,6 @@ def _list_run_excuses(run: Run) -> set[Excuse]:
     return list_excuses(run.log, run.runner.start.down, run.down, run.corrupt)
 
 
-def _find_suspected(run: Run) -> set[Pid]:
-    """Return the nodes that a failure detector has accused at any time."""
-    asked = (action.input for action in run.log if isinstance(action, Ask))
-    return {each.who for each in asked if isinstance(each, Accuse)}
-
-
 def _expects_progress(adversary: Adversary) -> bool:
     """Return whether progress is required. It is not if all clients are down, or if more nodes have
     crashed than may be down at once: the core cannot tell whether one is still recovering.
@@ -231,7 +254,8 @@ def _expects_progress(adversary: Adversary) -> bool:
     run = adversary.run
     inputs = limits.plan.inputs
     crashed = {action.pid for action in run.log if isinstance(action, Crash)}
-    suspected = _find_suspected(run)  # the others may have excluded them, as if they had crashed
+    asked = (action.input for action in run.log if isinstance(action, Ask))
+    suspected = {each.who for each in asked if isinstance(each, Accuse)}  # they may be excluded
     if not limits.tolerates(crashed | limits.plan.start.down | suspected | run.corrupt):
         return False
     clients = {ask.pid for ask in inputs.workload} | {request.pid for request in inputs.repeats}
@@ -270,66 +294,11 @@ def _list_repeatable_requests(adversary: Adversary, is_last: bool) -> list[AskTe
     return [request for request in requests if request.pid in clients]
 
 
-def _list_accurate_reports(run: Run, limits: Limits) -> Iterator[Ask]:
-    """Yield the reports of accurate oracles, for every user that is up.
-
-    Each kind of oracle gets only its own kind of report: `Appoint` names the first of its users
-    that is up, `Accuse` and `Clear` say who is down and who is not, and `NewView` lists those that
-    are up.
-    """
-    faulty = run.down | _find_suspected(run)
-    for kind, users in limits.oracle_users.items():
-        subjects = [pid for pid in limits.processes if pid in users or pid in faulty]
-        up = [pid for pid in users if pid not in run.down]
-        truths: list[Input] = [Appoint(pid) for pid in up[:1]]
-        truths += [Accuse(pid) if pid in run.down else Clear(pid) for pid in subjects]
-        truths.append(NewView(tuple(up)))
-        reports = [report for report in truths if type(report) is kind]
-        yield from (Ask(pid, report) for pid in up for report in reports)
-
-
-def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
-    """Run with messages faster than timers, and return the goals that never held.
-
-    Each pass delivers the messages, checks the goals, and then gives the inputs that users owe or,
-    if those change nothing, fires a timer.
-    """
+def _give_reports(adversary: Adversary) -> None:
+    """Let the oracles report the truth."""
     run = adversary.run
-    missed = goals
-    end = len(run.log) + STEPS + len(run.network)  # a backlog does not use up the STEPS
-    quiet = 0  # the passes in a row in which no node has changed
-    while missed and len(run.log) < end and quiet < IDLE_TIMEOUTS:
-        before = run.bodies[:]
-        _drain(adversary, min(end, len(run.log) + DRAIN_STEPS))
-        state = run.snapshot()
-        missed = [goal for goal in missed if not goal.holds(state)]
-        if missed and not _give_owed_inputs(adversary):
-            adversary.trigger_timeout(run.pids)
-        quiet = quiet + 1 if run.bodies == before else 0
-    return [goal.property for goal in missed]
-
-
-def _give_owed_inputs(adversary: Adversary) -> bool:
-    """Give idle clients the inputs that their users owe. Return whether that changed a node."""
-    run = adversary.run
-    before = run.bodies[:]
-    for pid in adversary.limits.owing_nodes:
-        body = run.body(pid)
-        is_idle = not (body.down or body.program or pid in run.corrupt)
-        if is_idle and (owed := owed_input(body.role)) is not None:
-            adversary.handle_event(Ask(pid, owed))
-    return run.bodies != before
-
-
-def _drain(adversary: Adversary, end: int) -> None:
-    """Deliver messages and continue clients, until nothing is left or the run has `end` steps.
-
-    The length is checked only between batches, so the last batch may go beyond `end`.
-    """
-    run = adversary.run
-    while len(run.log) < end:
-        events: list[Action] = [ask for pid in run.pids if (ask := run.next_input(pid))]
-        events += [Deliver(e) for e in run.network if e.dst not in run.down]
-        handled = [event for event in events if adversary.handle_event(event)]
-        if not handled:
-            return
+    if adversary.limits.oracle_users:
+        nodes = Map({pid: run.body(pid).role for pid in run.pids})
+        world = replace(run.runner.start, nodes=nodes, down=run.down)
+        for report in (*oracle_reports(world), *list_view_changes(world, run.down)):
+            adversary.handle_event(report)

@@ -28,7 +28,7 @@ from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.convergence import Convergence, Stall, converge
 from playground.fuzz.runs.failures import run_failures
 from playground.fuzz.runs.guidance.guide import Guide
-from playground.fuzz.runs.hangs import HangFilter, has_request
+from playground.fuzz.runs.hangs import HangFilter, has_request, rank_hang
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.run_kinds import RESUME_RATES, RunKind, RunMix
@@ -273,8 +273,8 @@ class Fuzzer:
             if self.meter.lines.trace(self._hangs.is_bug, hang, self.runner.steps):
                 self._report(Failure("hang", hang.goal.name, actions), "dead_end", tally)
                 return
-            if found.requests and has_request(self.plan, hang):
-                tally.suspect(Suspect(self._hangs.rank(hang), hang.goal.name, actions))
+            if has_request(self.plan, hang) and not self.plan.only_proven:
+                tally.suspect(Suspect(rank_hang(hang), hang.goal.name, actions))
 
     def _report(self, failure: Failure, kind: StallKind, tally: Tally) -> None:
         """Note a missed goal. The batch goes on for a safety violation, which is more serious: to

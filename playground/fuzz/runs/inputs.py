@@ -79,6 +79,16 @@ class Inputs:
     repeats: tuple[AskTemplate, ...] = ()
     others: tuple[AskTemplate, ...] = ()
 
+    def list_kinds(self) -> set[type[Input]]:
+        """Return the kinds of all inputs that a run may get."""
+        kinds = {t.kind for request in (*self.repeats, *self.others) for t in request.templates}
+        return kinds | {type(each) for ask in self.workload for each in (ask.input, *ask.then)}
+
+    def list_unasked(self, actions: Iterable[Action]) -> list[Ask]:
+        """Return the part of the workload that these actions lack."""
+        asked = Counter(action for action in actions if isinstance(action, Ask))
+        return list((Counter(self.workload) - asked).elements())
+
     def is_exceeded_by(self, actions: Iterable[Action]) -> bool:
         """Return whether these actions include a request beyond the workload."""
         kinds = {t.kind for request in (*self.repeats, *self.others) for t in request.templates}

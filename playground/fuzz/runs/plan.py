@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Literal
 
 from playground.core import Action, Envelope, World
@@ -13,8 +13,8 @@ from playground.model_checker.liveness.ruling import Exemption
 from playground.protocol import Pid, Property, Role
 from playground.protocol.projections import Projection
 
-Acquittal = Exemption | Literal["other_inputs", "reachable", "unproved"]
-"""Why a hang is no failure: an exemption, inputs that differ from the workload, or no dead end."""
+Acquittal = Exemption | Literal["other_inputs", "reachable", "unproved", "turned_down"]
+"""Why a hang is no failure: the judge's outcome, or inputs that may not be enough for the goal."""
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,8 @@ class Plan:
     leads             if there are any, every run begins like one of these
     reboots           a node with stable fields may crash even if the model's bound is 0
     restarted         the nodes that restart just after an event, at one of `restart_rates`
-    exemptions        for each goal, why any run from `start` may need further requests
+    per_request_goals names of the goals that are promised for any requests (see `enough_inputs`)
+    lacks_requests    the past and the workload leave out a part of the protocol's own workload
     past              the run before `start`
     only_proven       the runs are for the goals, which fail only in a dead end that is a bug
     """
@@ -48,6 +49,7 @@ class Plan:
     restarted: frozenset[Pid] = frozenset()
     workload_goals: frozenset[str] = frozenset()
     restart_rates: Sequence[float] = (0,)
-    exemptions: Mapping[str, Acquittal] = field(default_factory=dict)
+    per_request_goals: frozenset[str] = frozenset()
+    lacks_requests: bool = False
     past: Past = Past()
     only_proven: bool = False

@@ -9,10 +9,11 @@ from dataclasses import replace
 from random import Random
 
 from playground.fuzz.runs.adversary import Adversary
-from playground.fuzz.runs.convergence import settle, stall
+from playground.fuzz.runs.convergence import stall
 from playground.fuzz.runs.inputs import AskTemplate, Inputs
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
+from playground.fuzz.runs.settling import settle
 from playground.model_checker.errors import Raised
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.walks.runner import Run, Runner
