@@ -20,7 +20,7 @@ from dataclasses import replace
 from math import inf
 
 from playground.model_checker.result import Progress, SkippedCheck, Violation
-from playground.model_checker.severity import Severity, list_rivals
+from playground.model_checker.severity import Severity
 from playground.portfolio import random_runs
 from playground.portfolio.known_bounds import HintedSearches, KnownBounds
 from playground.portfolio.outcome import PortfolioOutcome
@@ -73,7 +73,7 @@ def run_auto(
         other = "walks" if options.walks else "cluster"
         raise BadInput(f"auto can't be combined with {other}; leave out one of them, or use fuzz")
     found = _Portfolio(session, options, progress, watch, is_brief=False).run()
-    while rivals := _list_open_rivals(found, options):
+    while rivals := found.list_rivals(options):
         seconds = None if watch.limit is None else round(watch.remaining, 1)
         if seconds == 0:
             break
@@ -89,19 +89,6 @@ def run_auto(
             return found if is_brief or later.result.violation else replace(found, safety=later)
         found = later
     return found
-
-
-def _list_open_rivals(found: PortfolioOutcome, options: SearchOptions) -> list[str]:
-    broken = found.result.violation
-    if broken is None or found.is_interrupted:
-        return []
-    session = found.search.session
-    selected = options.select_properties(session)
-    if found.severity == Severity.HANG:  # the search for dead ends has gone on after it
-        selected = tuple(p for p in selected if p.kind != "eventually")
-    past = session.state.summarise_past()
-    rivals = list_rivals(broken.property, found.severity, selected, session.world, past)
-    return [p.name for p in rivals]
 
 
 class _Portfolio:

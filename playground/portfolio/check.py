@@ -55,6 +55,10 @@ def _run_plain(
     may_follow_stop = bool(looks) and not is_large(session)
     reserved = _reserve_time(options) if may_follow_stop else 0.0
     found = find_violation(session, options, progress, watch.elapsed + reserved)
+    if may_follow_stop and (rivals := PortfolioOutcome(found).list_rivals(options)):
+        looks = random_runs.plan_looks(session, replace(options, properties=rivals))
+        later = PortfolioOutcome(found, random_runs.take_looks(session, looks, progress, watch))
+        return max(PortfolioOutcome(found), later, key=lambda each: each.severity)
     has_ended = is_final(found.result) or found.result.stopped == "cluster"
     if has_ended or not (looks and (found.result.complete or may_follow_stop)):
         return PortfolioOutcome(found)

@@ -10,13 +10,14 @@ from typing import Any
 from playground.core import Action
 from playground.fuzz.finding import Finding
 from playground.model_checker.result import Result, Violation
-from playground.model_checker.severity import Severity, rate_violation
+from playground.model_checker.severity import Severity, list_rivals, rate_violation
 from playground.portfolio.lacked import list_lacked
 from playground.portfolio.lessons import LessonStart
 from playground.portfolio.random_runs import RandomRuns
 from playground.protocol import Clash
 from playground.search.change_verdict import ChangeCheck
 from playground.search.exercise import Exercise
+from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.search.save_run import save_counterexample
 
@@ -88,6 +89,19 @@ class PortfolioOutcome:
         in_search = "interrupt" in (self.search.result.stopped, series and series.stopped)
         later = (self.random, self.safety)
         return in_search or any(each and each.is_interrupted for each in later)
+
+    def list_rivals(self, options: SearchOptions) -> list[str]:
+        """Name the selected properties that deserve a second look after this finding."""
+        broken = self.result.violation
+        if broken is None or self.is_interrupted:
+            return []
+        session = self.search.session
+        selected = options.select_properties(session)
+        if self.severity == Severity.HANG:  # the search for dead ends has gone on after it
+            selected = tuple(p for p in selected if p.kind != "eventually")
+        past = session.state.summarise_past()
+        rivals = list_rivals(broken.property, self.severity, selected, session.world, past)
+        return [p.name for p in rivals]
 
     def list_lacked(self) -> list[str]:
         """Name what the random run has that the one search did not."""

@@ -166,8 +166,9 @@ def test_a_lemma_hides_no_promise(cli, tmp_path, options):
     assert find(cli, shop(tmp_path, more=LEMMA + UNSPOILT), *options) == ("unspoilt", True)
 
 
-def test_a_lemma_hides_no_promise_from_the_fuzzer(cli, tmp_path):
-    assert find(cli, shop(tmp_path, False, LEMMA + SOLD_ONCE), "--auto") == ("sold_once", True)
+@pytest.mark.parametrize("options", [[], ["--auto"]])
+def test_a_lemma_hides_no_promise_from_the_fuzzer(cli, tmp_path, options):
+    assert find(cli, shop(tmp_path, False, LEMMA + SOLD_ONCE), *options) == ("sold_once", True)
 
 
 def test_a_violation_that_is_no_bug_hides_none_that_is(cli, tmp_path):
