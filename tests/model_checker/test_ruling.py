@@ -40,6 +40,13 @@ def judge(session, goal):
         (Locks(frees=False), f"{HOLD}; {WAIT}", "dead_end", ""),
         (Locks(refuses=True), f"{HOLD}; {WAIT}", "refused_request", "c2 repeats its request"),
         (Locks(refuses=True, frees=False), f"{HOLD}; {WAIT}", "turned_down", "right to refuse"),
+        (
+            Locks(owes=False, refuses=True),
+            "ask c1 Lock then Unlock then Lock then Unlock; deliver Acquire c1>s; "
+            f"deliver Answer s>c1; {WAIT}",
+            "refused_request",
+            "repeat",
+        ),
         (Locks("server"), f"{HOLD}; {WAIT}; crash s", "failed_node", "s recovers and c2 repeats"),
         (Locks("server"), f"{HOLD}; crash s; ask c2 Lock", "failed_node", "once s recovers"),
         (Locks(), f"{HOLD}; {WAIT}; crash s", "not_promised", "assumption 'crash bound'"),

@@ -36,7 +36,6 @@ from playground.core.perfect_detector import list_view_changes, oracle_reports
 from playground.core.repairs import (
     Release,
     Repair,
-    Repeat,
     Reports,
     list_fault_ends,
     list_omissions,
@@ -201,8 +200,8 @@ def _is_turned_away(pid: Pid, requests: Requests) -> bool:
 class _Hang:
     """Tries repairs on a world in which a goal is missed.
 
-    A request that is open now may yet be answered or refused. So a `Repeat` only permits the
-    repetition, and a trial makes it if the client has a reason once the run has settled.
+    A request that is open now may yet be answered or refused. So a `Repeat` only permits its client
+    to ask again, and a trial repeats what the client has a reason to once the run has settled.
     """
 
     def __init__(self, world: World, past: Past, goal: Property) -> None:
@@ -217,7 +216,9 @@ class _Hang:
         """Yield all repairs that the model allows, and then those without the recoveries."""
         world = self._world
         ends = list_fault_ends(world)
-        others: tuple[Repair, ...] = (Reports(), *list_repeats(self._requests, world))
+        programs = [Ask(pid, each) for pid, left in world.programs.items() for each in left.inputs]
+        requests = (*self._requests, *_list_unmade(programs, (), world))  # they may be refused
+        others: tuple[Repair, ...] = (Reports(), *list_repeats(requests, world))
         if world.down and world.rules.model.recovery:
             yield (*ends, *others)
         yield (*(each for each in ends if not isinstance(each, Recover)), *others)
@@ -277,16 +278,10 @@ class _Hang:
         return False
 
     def _list_due_repeats(self, release: Release, trial: _Trial) -> list[Ask]:
-        """Return those of the permitted requests that clients have a reason to repeat now."""
+        """Return the requests that the permitted clients have a reason to repeat now."""
         due = list_repeats(trial.requests, trial.world, after_failure=self._has_failed_node)
-        inputs = {each.owner: each.inputs for each in due}
-        asks = []
-        for repeat in release.repeats:
-            still_due = tuple(
-                each for each in repeat.inputs if each in inputs.get(repeat.owner, ())
-            )
-            asks += release.list_asks(Repeat(repeat.owner, still_due))
-        return asks
+        owners = {each.owner for each in release.repeats}
+        return [ask for each in due if each.owner in owners for ask in release.list_asks(each)]
 
 
 class _Trial:
