@@ -99,15 +99,13 @@ def list_repeats(requests: Requests, world: World, after_failure: bool = True) -
     latest = {(request.pid, request.input): request for request in requests}
     inputs: dict[Pid, list[Input]] = {}
     for request in latest.values():
-        is_due = request.is_turned_down or (
-            after_failure and _may_be_lost(request, requests, world)
-        )
+        is_due = request.is_turned_down or (after_failure and _may_be_lost(request, world))
         if is_due and request.pid not in world.corrupt:
             inputs.setdefault(request.pid, []).append(request.input)
     return [Repeat(pid, tuple(inputs[pid])) for pid in naturally(inputs)]
 
 
-def _may_be_lost(request: ClientRequest, requests: Requests, world: World) -> bool:
+def _may_be_lost(request: ClientRequest, world: World) -> bool:
     """Check that a request is not known to be done.
 
     Only a declared reply of its own shows that. An undeclared one is matched by a guess, and a
@@ -116,11 +114,8 @@ def _may_be_lost(request: ClientRequest, requests: Requests, world: World) -> bo
     """
     if declared_reply(request.input) == "each":
         return request.reply is None
-    if request.cut_short or (request.pending and can_be_answered(request, world)):
-        return True
-    earlier = (each for each in requests[: requests.index(request)] if each.pid == request.pid)
-    answered = {type(each.input) for each in earlier if each.reply is not None}
-    return answered <= {type(request.input)}
+    awaits_answer = request.pending and can_be_answered(request, world)
+    return awaits_answer or request.cut_short or not request.follows
 
 
 def list_omissions(repairs: tuple[Repair, ...]) -> list[Repair]:

@@ -61,6 +61,7 @@ class ClientRequest(Record):
     replies    the answer of each node that has given one, with its step
     crashed    its node crashed while it was pending
     cut_short  its node crashed in the step that took it
+    follows    its client had the answer to a request of another kind, as an Unlock follows a Lock
     abandoned  its client no longer waits for it
     discarded  its handler failed in a tampered run
     ignored    the world in which it changed nothing; None if it had an effect
@@ -86,6 +87,7 @@ class ClientRequest(Record):
     step: int = 0
     sequel: Output | None = None
     cut_short: bool = False
+    follows: bool = False
 
     @property
     def pending(self) -> bool:
@@ -173,6 +175,9 @@ def _mentions_decision(bases: tuple[type, ...]) -> bool:
 
 def record_input(requests: Requests, new: ClientRequest) -> Requests:
     """Add a request. A client that makes one request at a time abandons its pending one."""
+    answered = {type(old.input) for old in requests if old.pid == new.pid and old.reply is not None}
+    if answered - {type(new.input)}:
+        new = replace(new, follows=True)
     kept = [*requests]
     if is_one_at_a_time(new.input) and new.ignored is None:
         for index, old in enumerate(requests):
