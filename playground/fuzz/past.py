@@ -32,5 +32,17 @@ def lacks_requests(session: Session, coming: Iterable[Ask]) -> bool:
     return not _count_kinds(parse_inputs(session)) <= _count_kinds([*made, *coming])
 
 
+def departs_from_workload(session: Session, coming: Iterable[Ask]) -> bool:
+    """Check whether those inputs differ from the workload at all. A surplus may call for yet more,
+    as one arrival too many at a barrier does.
+    """
+    made = [*session.state.list_asks(), *coming]
+    return _count_kinds(_split(parse_inputs(session))) != _count_kinds(_split(made))
+
+
+def _split(asks: Iterable[Ask]) -> list[Ask]:
+    return [Ask(ask.pid, each) for ask in asks for each in (ask.input, *ask.then)]
+
+
 def _count_kinds(asks: Iterable[Ask]) -> Counter[tuple[str, type]]:
     return Counter((ask.pid, type(ask.input)) for ask in asks)

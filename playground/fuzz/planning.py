@@ -12,7 +12,7 @@ from playground.catalog.changes import runs_change
 from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
-from playground.fuzz.past import is_excused_for_good, lacks_requests
+from playground.fuzz.past import departs_from_workload, is_excused_for_good, lacks_requests
 from playground.fuzz.runs.enough_inputs import with_per_request_goals
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
@@ -92,7 +92,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         restarted=frozenset(changed if world.rules.model.recovery else ()),
         restart_rates=RESTART_RATES[scope.restarts],
         past=session.state.summarise_past(),
-        lacks_requests=scope.vary and lacks_requests(session, inputs.workload),
+        lacks_requests=_may_lack_requests(session, scope, inputs.workload),
     )
     plan = with_per_request_goals(plan)
     are_goals_named = scope.properties and not scope.only_proven
@@ -126,6 +126,12 @@ def _plan_inputs(session: Session, scope: Scope) -> Inputs:
     if not scope.vary:
         return Inputs(workload)
     return vary_workload(session, workload, examples=[*workload, *parse_inputs(session)])
+
+
+def _may_lack_requests(session: Session, scope: Scope, coming: Sequence[Ask]) -> bool:
+    if scope.only_proven:  # a script's inputs are nobody's word that they are enough
+        return departs_from_workload(session, coming)
+    return scope.vary and lacks_requests(session, coming)
 
 
 def _list_traitors(session: Session) -> dict[Pid, list[type[Role]]]:

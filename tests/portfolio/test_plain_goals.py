@@ -143,6 +143,37 @@ def test_a_violation_comes_before_a_dead_end(cli, tmp_path):
     assert report["violation"]["property"] == "calm"
 
 
+PAIRS = '''"""Pairs: a node serves its arrivals two at a time."""
+from playground.protocol import *
+
+class Arrive(Input): pass
+
+class Node(Role):
+    arrivals: int = 0
+
+    @upon(Arrive)
+    def arrive(self): self.arrivals += 1
+
+def setup(): return [Node("a")]
+def workload(nodes): return [("a", Arrive()), ("a", Arrive())]
+
+@always()
+def calm(s): return True
+
+@eventually(lasting=False)
+def paired(s): return all(n.arrivals % 2 == 0 for n in s.all(Node))
+'''
+
+
+@pytest.mark.parametrize("arrivals", [0, 1, 2, 3])
+@pytest.mark.parametrize("until", ["0", "1"])
+def test_a_script_may_leave_a_goal_waiting_for_an_input(cli, tmp_path, arrivals, until):
+    write(tmp_path, PAIRS)
+    script = f'title = "t"\nprotocol = "./mine.py"\n[[step]]\ndo = {["ask a Arrive"] * arrivals}'
+    (tmp_path / "run.toml").write_text(script, "utf-8")
+    assert cli("search", tmp_path / "run.toml", "--until", until).status == 0
+
+
 def take_looks(session, asks, steps=None):
     """Make the random runs of a plain search, or only `steps` of those for the goals."""
     looks = random_runs.plan_looks(session, SearchOptions(asks=asks))
