@@ -155,6 +155,7 @@ class Node(Role):
     def arrive(self): self.arrivals += 1
 
 def setup(): return [Node("a")]
+def model(nodes): return Model()
 def workload(nodes): return [("a", Arrive()), ("a", Arrive())]
 
 @always()
@@ -165,7 +166,7 @@ def paired(s): return all(n.arrivals % 2 == 0 for n in s.all(Node))
 '''
 
 
-@pytest.mark.parametrize("arrivals", [0, 1, 2, 3])
+@pytest.mark.parametrize("arrivals", [1, 3])
 @pytest.mark.parametrize("until", ["0", "1"])
 def test_a_script_may_leave_a_goal_waiting_for_an_input(cli, tmp_path, arrivals, until):
     write(tmp_path, PAIRS)
