@@ -12,9 +12,11 @@ Every dead end is judged with the repairs, since a shorter run may merely wait f
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
+from weakref import WeakKeyDictionary
 
 from playground import values
 from playground.core import Action
@@ -23,15 +25,15 @@ from playground.fuzz.runs.convergence import Hang, Stall, converge
 from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
 from playground.fuzz.runs.hangs import find_acquittal
 from playground.fuzz.runs.shrinker import shrink_miss
-from playground.model_checker.errors import CoreMismatch, SearchError
+from playground.model_checker.errors import CoreMismatch, SearchError, Stopped
 from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.ruling import judge_run
-from playground.model_checker.timekeeping import is_overdue
+from playground.model_checker.timekeeping import stop_if_overdue
 from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Clash, Property
 from playground.search.counterexample import list_actions, replay_actions
-from playground.search.ending import Ending, repair_in_vain
+from playground.search.ending import MAX_LIVE_STEPS, Ending, repair_in_vain
 from playground.search.folding import ScriptLine
 from playground.session.session import Session
 from playground.session.verdicts import Blame, is_guaranteed
@@ -92,8 +94,8 @@ class HangReduction:
             if stall != self._stalls[-1]:
                 self._stalls.append(stall)
             yield stall.faulty
-        live = _run_live(self._session, self._stalls[-1], is_optional=True)
-        if live is None:
+        live = _find_live_miss(self._session, self._stalls[-1], is_optional=True)
+        if live is None or live.kind != "dead_end":
             return
         steps = range(self._session.state.step + 1, live.session.state.step + 1)
         whole = list_actions(live.session, steps)
@@ -135,14 +137,18 @@ class HangReduction:
             return self._confirm_dead_end(self._dead, minimal)
         # The live schedule has missed the goal after the first stall. It may get past another.
         first, *simpler = self._stalls
-        first = first._replace(requests=first.requests[:1])
-        for stall in [*reversed(simpler), first]:
-            is_simplest = not simpler or stall is simpler[-1]
-            if is_overdue() and not (is_simplest or stall is first):
-                continue
-            if live := _run_live(self._session, stall):
-                return self._confirm_live_run(stall, live, minimal and is_simplest)
-        raise CoreMismatch(f"the run that missed {self._goal.name} cannot be replayed")
+        known = _live_misses.get(self._session, {}).get(first)
+        if known is None:  # a worker has confirmed it, so the round that is shown is enough
+            known = _find_live_miss(self._session, first._replace(requests=first.requests[:1]))
+        if known is None:
+            raise CoreMismatch(f"the run that missed {self._goal.name} cannot be replayed")
+        is_slow = known.waited >= MAX_LIVE_STEPS
+        for stall in reversed(simpler):
+            is_simplest = stall is simpler[-1]
+            with suppress(Stopped):
+                if live := _find_live_miss(self._session, stall, is_slow or not is_simplest):
+                    return self._confirm_live_run(stall, live, minimal and is_simplest)
+        return self._confirm_live_run(first, known, minimal and not simpler)
 
     def _confirm_dead_end(self, actions: Actions, minimal: bool) -> Finding:
         dead = self._session.fork()
@@ -152,7 +158,7 @@ class HangReduction:
 
     def _confirm_live_run(self, stall: Stall, live: _LiveRun, minimal: bool) -> Finding:
         found = self._build_finding(stall.faulty, live.session, live.lines, minimal)
-        if is_dead_end(live.session.world, self._goal):
+        if live.kind == "dead_end":
             return found
         wait = f"it is still missed {format_count(live.waited, 'event')} after the faults stopped"
         why = _add_complaint(self._goal, live.session, wait)
@@ -195,10 +201,8 @@ def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
 
     Raises Stopped at the deadline, which leaves the run unfinished like any other.
     """
-    live = _run_live(session, stall, is_optional=True)
-    if live is None:
-        return None
-    return "dead_end" if is_dead_end(live.session.world, stall.goal) else "no_progress"
+    live = _find_live_miss(session, stall, is_optional=True)
+    return live.kind if live else None
 
 
 class _LiveRun(NamedTuple):
@@ -207,9 +211,22 @@ class _LiveRun(NamedTuple):
     session: Session
     lines: tuple[ScriptLine, ...]
     waited: int
+    kind: StallKind
 
 
-def _run_live(start: Session, stall: Stall, is_optional: bool = False) -> _LiveRun | None:
+_live_misses = WeakKeyDictionary[Session, dict[Stall, _LiveRun]]()
+"""The confirmed stalls of each campaign's start. A live run may take seconds, which a campaign that
+has reached its deadline must not spend again."""
+
+
+def _find_live_miss(start: Session, stall: Stall, is_optional: bool = False) -> _LiveRun | None:
+    known = _live_misses.setdefault(start, {})
+    if stall not in known and (live := _run_live(start, stall, is_optional)):
+        known[stall] = live
+    return known.get(stall)
+
+
+def _run_live(start: Session, stall: Stall, is_optional: bool) -> _LiveRun | None:
     """Replay a stall with the live schedule, and return the run if it misses the goal.
 
     The session settles once, and again after each of the stall's rounds of new requests. Reaching
@@ -217,6 +234,8 @@ def _run_live(start: Session, stall: Stall, is_optional: bool = False) -> _LiveR
     since a system may have answered all old requests and yet be unable to serve a new one. The run
     that is returned ends with the first round; the others rule out that a request was merely lost.
     """
+    if is_optional:
+        stop_if_overdue()
     session = start.fork()
     replay_actions(session, stall.faulty)
     ending = Ending(session, stall.goal, is_optional)
@@ -226,12 +245,16 @@ def _run_live(start: Session, stall: Stall, is_optional: bool = False) -> _LiveR
         since = session.state.step
     if stall.requests:
         reached = ending.advance(stall.requests[0])
-    live = _LiveRun(session.fork(), tuple(ending.lines), session.state.step - since)
+    shown = session.fork()
+    lines = tuple(ending.lines)
     if reached or any(map(ending.advance, stall.requests[1:])):
         return None
     # A crash bound may depend on the state, so even these steps without faults can exceed it.
     breached = {o.breach.assumption for o in session.state.outside if o.step > start.state.step}
-    return None if "crash bound" in breached & stall.goal.needs else live
+    if "crash bound" in breached & stall.goal.needs:
+        return None
+    kind: StallKind = "dead_end" if is_dead_end(shown.world, stall.goal) else "no_progress"
+    return _LiveRun(shown, lines, shown.state.step - since, kind)
 
 
 def _add_complaint(goal: Property, end: Session, why: str) -> str:
