@@ -163,10 +163,10 @@ def test_a_stall_without_a_proof_is_unknown_unless_play_finds_the_goal_stuck() -
     session = Session(load("two_phase_commit"), {"participants": 2})
     session.say("ask c Begin")
     goal = session.protocol.property("decided")
-    stall = Finding("no_progress", goal, "", Blame(True), 0, True, session, waited=9)
+    stall = Finding("no_progress", goal, "", Blame(True), 0, True, session, wait="it is missed")
     assert stall.headline().startswith(f"{MARK}Unknown whether decided is ever reached: ")
     session.say("crash c")
-    assert "blocked until c recovers" in replace(stall, waited=10).headline()
+    assert "blocked until c recovers" in replace(stall, wait="still").headline()
 
 
 def list_texts(folder: str) -> Iterator[str]:

@@ -40,7 +40,8 @@ class _Sort(NamedTuple):
 
 def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acquittal | None:
     """Return why the end of a run with enough inputs is no proven bug, or None if it is one."""
-    needed = () if goal.name in plan.per_request_goals else plan.inputs.workload
+    has_any = list_requests(trace) or plan.past.requests
+    needed = () if has_any and goal.name in plan.per_request_goals else plan.inputs.workload
     try:
         outcome = judge_run(plan.start, trace, goal, plan.past, needed).outcome
     except (SearchError, CannotStep):  # the random runs report a handler that raises
