@@ -220,8 +220,8 @@ CORRECT_LESSONS = [
 ]
 
 
-@pytest.mark.parametrize("lesson", ["tpc_block", "px_duel", "lease_drift"])
-def test_no_goal_is_accused_from_the_middle_of_a_core_lesson(lesson):
+@pytest.mark.parametrize("lesson", ["tpc_block", "px_duel", "lease_drift", "sequencer_normal"])
+def test_no_goal_is_accused_from_the_middle_of_some_lessons(lesson):
     assert list_accusations(lesson, steps=200) == []
 
 

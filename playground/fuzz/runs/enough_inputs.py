@@ -33,6 +33,7 @@ from playground.model_checker.walks.runner import Run, Runner
 from playground.model_checker.walks.safety import Check, Checker
 from playground.protocol import Input, Property, broadcast, exclusion, registers, services
 from playground.protocol.detector import Oracle
+from playground.protocol.membership import NewView
 from playground.protocol.replies import is_one_at_a_time
 
 PROBLEMS = (
@@ -136,7 +137,7 @@ def _may_interrupt(request: Input) -> bool:
 
 def _is_disturbance(action: Action) -> bool:
     """Check for an event that may hand the lead to a node whose own request is then needed."""
-    is_report = isinstance(action, Ask) and isinstance(action.input, Oracle)
+    is_report = isinstance(action, Ask) and isinstance(action.input, Oracle | NewView)
     return is_report or isinstance(action, FaultAction | Fire)
 
 
@@ -147,7 +148,7 @@ def list_requests(actions: Sequence[Action]) -> list[Ask]:
     for action in actions:
         if action in following:
             following.remove(action)
-        elif isinstance(action, Ask) and not isinstance(action.input, Oracle):
+        elif isinstance(action, Ask) and not isinstance(action.input, Oracle | NewView):
             requests.append(action)
             following += [Ask(action.pid, each) for each in action.then]
     return requests
