@@ -1,7 +1,4 @@
-"""What the steps before a campaign's start mean for its goals.
-
-Only the state is read, because the screen's searches and the workers get no history.
-"""
+"""Compares the inputs of a session and of a campaign from it with the protocol's workload."""
 
 from __future__ import annotations
 
@@ -9,19 +6,8 @@ from collections import Counter
 from collections.abc import Iterable
 
 from playground.core import Ask
-from playground.core.past import list_excuses
-from playground.protocol import Property
 from playground.search.inputs import parse_inputs
 from playground.session.session import Session
-from playground.session.state import State
-
-
-def is_excused_for_good(state: State, goal: Property) -> bool:
-    """Check whether a fault so far excuses this goal in every run from here. A node that is down
-    may still recover, so it is no permanent crash.
-    """
-    faults = state.faults | list_excuses((), began_down=(), down=(), corrupt=state.world.corrupt)
-    return bool(faults & goal.excuses)
 
 
 def lacks_requests(session: Session, coming: Iterable[Ask]) -> bool:

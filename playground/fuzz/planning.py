@@ -12,7 +12,8 @@ from playground.catalog.changes import runs_change
 from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
-from playground.fuzz.past import departs_from_workload, is_excused_for_good, lacks_requests
+from playground.core.past import Past
+from playground.fuzz.past import departs_from_workload, lacks_requests
 from playground.fuzz.runs.enough_inputs import with_per_request_goals
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
@@ -65,8 +66,8 @@ class Scope:
 
 def make_plan(session: Session, scope: Scope) -> Plan:
     world = session.world
-    properties = _select_properties(session, scope.properties)
-    properties = tuple(p for p in properties if not is_excused_for_good(session.state, p))
+    past = session.state.summarise_past()
+    properties = _select_properties(session, scope.properties, past)
     lasting_goals = [p for p in properties if p.kind == "eventually" and p.lasting]
     if not scope.only_proven:
         properties += tuple(map(_stability_property, lasting_goals))
@@ -91,7 +92,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         reboots=scope.reboots,
         restarted=frozenset(changed if world.rules.model.recovery else ()),
         restart_rates=RESTART_RATES[scope.restarts],
-        past=session.state.summarise_past(),
+        past=past,
         lacks_requests=_may_lack_requests(session, scope, inputs.workload),
     )
     plan = with_per_request_goals(plan)
@@ -179,19 +180,15 @@ def _observe_also(start: World, whole: World, wanted: Sequence[Observation[Any]]
     return values.replace(start, rules=rules, ghosts=ghosts)
 
 
-def _select_properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:
-    """Return the named properties, or else those that the model promises. A goal is left out if the
-    session has already broken one of its assumptions.
+def _select_properties(session: Session, names: Sequence[str], past: Past) -> tuple[Property, ...]:
+    """Return the named properties, or else those that the model promises. A goal is left out after
+    a fault that it excepts and, unless it is named, if the session has broken what it needs.
     """
-    if names:
-        return tuple(session.protocol.property(name) for name in names)
     model = session.world.rules.model
-    breached = {each.breach.assumption for each in session.state.outside}
-    return tuple(
-        p
-        for p in session.properties
-        if is_guaranteed(model, p) and not (p.kind == "eventually" and p.needs & breached)
-    )
+    promised = (p for p in session.properties if is_guaranteed(model, p))
+    due = (p for p in promised if not (p.kind == "eventually" and p.needs & past.breached))
+    chosen = map(session.protocol.property, names) if names else due
+    return tuple(p for p in chosen if not p.excuses & past.faults)
 
 
 def _stability_property(goal: Property) -> Property:
