@@ -14,7 +14,7 @@ from playground.search.regression.script import Script
 from playground.session.budget import Budget
 from playground.session.playback.playback import Playback
 from playground.session.verdicts import look_ahead_with_owed_inputs, run_to_end
-from playground.testing import fuzz, load
+from playground.testing import check_run, load
 from tests.cli.conftest import cli as cli
 from tests.model_checker.sweeps import shorten_livelock_search, slow_unless
 from tests.search.known_bugs import ROWS, name_of
@@ -139,19 +139,18 @@ def write_relay(folder, repair, is_correct):
     return folder / "relay.py"
 
 
+COMMANDS = {
+    "fuzz": ("--steps", "3000", "--jobs", "1"),
+    "search": ("--property", "done", "--crashes", "1"),
+}
+
+
 @pytest.mark.parametrize("repair", REPAIRS)
 @pytest.mark.parametrize(
-    "command",
-    [
-        ("fuzz", "--steps", "3000", "--jobs", "1"),
-        ("search", "--property", "done", "--crashes", "1"),
-        ("search", "--auto"),
-    ],
-    ids=["fuzz", "search", "auto"],
+    ("verb", "options"), [*COMMANDS.items(), ("search", ("--auto",))], ids=[*COMMANDS, "auto"]
 )
-def test_the_repair_in_which_a_bug_lies_is_a_step_of_its_run(command, repair, cli, tmp_path):
+def test_the_repair_in_which_a_bug_lies_is_a_step_of_its_run(verb, options, repair, cli, tmp_path):
     path = tmp_path / "found.toml"
-    verb, *options = command
     found = cli(verb, write_relay(tmp_path, repair, False), *options, "--save", path, "--json")
     assert any(line.startswith(repair) for line in json.loads(found.out)["violation"]["trace"])
     assert scenario.load(path).scenario.end["done"] == "blocked"
@@ -160,9 +159,10 @@ def test_the_repair_in_which_a_bug_lies_is_a_step_of_its_run(command, repair, cl
 
 
 @pytest.mark.parametrize("repair", REPAIRS)
-def test_a_saved_test_passes_once_the_repair_works(repair, tmp_path):
+@pytest.mark.parametrize("verb", COMMANDS)
+def test_a_saved_test_passes_once_the_repair_works(verb, repair, cli, tmp_path):
     path = tmp_path / "test_found.py"
-    fuzz(load(str(write_relay(tmp_path, repair, False))), 3_000).save(path)
+    cli(verb, write_relay(tmp_path, repair, False), *COMMANDS[verb], "--save", path)
     test = runpy.run_path(str(path))["test_done_survives_this_run"]
     with pytest.raises(AssertionError, match="done"):
         test()
@@ -174,3 +174,36 @@ def test_a_repair_that_ends_the_dead_end_is_left_out(cli):
     bounds = ["--set", "participants=2", "--crashes", "1", "--recoveries", "0"]
     found = cli("search", "two_phase_commit", "--property", "decided", *bounds)
     assert "until c recovers" in found.out and "with repairs" not in found.out
+
+
+TURNS = """
+from playground.protocol import *
+
+class Play(Input): pass
+class Move(Message): pass
+class Played(Decision): pass
+
+class Player(Role):
+    moves: int = 0
+
+    @upon(Play)
+    def play(self): self.send(Move(), to="p")
+
+    @upon(Move)
+    def move(self, src):
+        self.moves += 1
+        self.output(Played())
+
+def setup(): return [Player("p")]
+def model(nodes): return Model()
+def workload(nodes): return [("p", Play(), Play())]
+
+@eventually(lasting=False)
+def even(system): return system.all(Player)[0].moves == 2
+"""
+
+
+def test_a_similar_run_with_an_input_too_many_does_not_fail_a_saved_test(tmp_path):
+    (tmp_path / "turns.py").write_text(TURNS, "utf-8")
+    lines = ["ask p Play then Play", "deliver Move p>p", "ask p Play", "finish"]
+    check_run(load(str(tmp_path / "turns.py")), lines, {}, "even", reached=True)

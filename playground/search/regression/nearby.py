@@ -10,6 +10,7 @@ failure is a bug, or needs no more than the saved run did.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import count
@@ -154,6 +155,9 @@ class NearbySearch:
         if run.is_faithful:
             self._work += GOAL_WORK
             return claim.is_refuted_by(session)
+        # A random step may have given a client's next input, which its line then gave again.
+        if not Counter(session.state.list_asks()) <= Counter(self._saved.state.list_asks()):
+            return False
         ahead = session.fork()
         self._work += ahead.run(FairRun(lambda state: goal.name in state.goals), GOAL_STEPS)
         if goal.name in ahead.state.goals or session.world.cuts:
