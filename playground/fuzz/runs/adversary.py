@@ -34,6 +34,7 @@ from playground.core import (
     SetClock,
     Tick,
 )
+from playground.core.client_programs import owed_input
 from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.policy import Policy
@@ -491,15 +492,27 @@ class Adversary:
         idle = [pid for pid in side if run.body(pid).program is None]
         options: list[Ask | AskTemplate] = [ask for pid in side if (ask := run.next_input(pid))]
         options += [ask for ask in self.unasked if ask.pid in idle]
+        if self.limits.plan.per_request_goals:  # only these are judged after such further inputs
+            options += self.list_owed_inputs(idle)
         if self.serial < self.quota and (not options or self.random.random() < NEW_REQUEST_RATE):
             options += [request for request in requests if request.pid in idle]
         return options
+
+    def list_owed_inputs(self, side: Sequence[Pid]) -> list[Ask]:
+        """Return the inputs that the users of idle clients owe."""
+        asks = []
+        for pid in self.limits.owing_nodes:
+            body = self.run.body(pid)
+            is_idle = pid in side and not (body.down or body.program or pid in self.run.corrupt)
+            if is_idle and (owed := owed_input(body.role)) is not None:
+                asks.append(Ask(pid, owed))
+        return asks
 
     def _submit(self, ask: Ask) -> None:
         """Give a node an input. Only a new request counts against the quota."""
         if ask in self.unasked:
             self.unasked.remove(ask)
-        elif ask != self.run.next_input(ask.pid):
+        elif ask not in (self.run.next_input(ask.pid), *self.list_owed_inputs([ask.pid])):
             self.serial += 1 + len(ask.then)  # with the inputs that its client submits after it
         self.handle_event(ask)
 

@@ -58,11 +58,13 @@ class Stall(NamedTuple):
 
     faulty    the run until the faults stopped, with the final recoveries
     requests  the rounds of inputs that followed
+    settled   the whole run
     """
 
     goal: Property
     faulty: tuple[Action, ...]
     requests: tuple[tuple[Ask, ...], ...]
+    settled: tuple[Action, ...] = ()
 
 
 class Hang(NamedTuple):
@@ -131,8 +133,8 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
     if not missed:
         return Convergence(hangs, None, requests)
     # Further requests would undo a workload goal, so its stall is replayed without them.
-    stalled = Stall(missed[0], faulty, () if missed[0].name in of_workload else requests)
-    return Convergence(hangs, stalled, requests)
+    replayed = () if missed[0].name in of_workload else requests
+    return Convergence(hangs, Stall(missed[0], faulty, replayed, tuple(run.log)), requests)
 
 
 def _stop_faults(adversary: Adversary) -> None:

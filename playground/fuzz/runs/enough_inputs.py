@@ -21,7 +21,7 @@ from dataclasses import replace
 from random import Random
 
 from playground.core import Action, Ask, FaultAction, Fire, perform
-from playground.core.client_programs import owed_input
+from playground.core.client_programs import required_inputs
 from playground.core.requests import record_step
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.limits import Limits
@@ -120,13 +120,15 @@ def _do_clients_wait(plan: Plan, actions: Sequence[Action]) -> bool:
     for action in actions:
         if not requests:
             break
+        owed = required_inputs(world) if isinstance(action, Ask) else []
         if action == requests[0]:
-            ask = requests.pop(0)
-            is_waiting = any(each.pending and each.pid == ask.pid for each in made)
-            if is_waiting or owed_input(world.nodes[ask.pid]) not in (None, ask.input):
+            client = requests.pop(0).pid
+            busy = {each.pid for each in owed} | {each.pid for each in made if each.pending}
+            if client in busy and action not in owed:
                 return False
         done = perform(world, action)
-        made = record_step(made, world, action, done)
+        if action not in owed:  # an unlock often has no answer, without being declared so
+            made = record_step(made, world, action, done)
         world = done.world
     return True
 

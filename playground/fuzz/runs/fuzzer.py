@@ -28,7 +28,7 @@ from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.convergence import Convergence, Stall, converge
 from playground.fuzz.runs.failures import run_failures
 from playground.fuzz.runs.guidance.guide import Guide
-from playground.fuzz.runs.hangs import HangFilter, has_request, rank_hang
+from playground.fuzz.runs.hangs import HangFilter, has_request, is_released, rank_hang
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.run_kinds import RESUME_RATES, RunKind, RunMix
@@ -265,12 +265,15 @@ class Fuzzer:
 
     def _judge_goals(self, found: Convergence, actions: tuple[Action, ...], tally: Tally) -> None:
         """Report a missed goal that is a bug. A hang that is none may still deserve a note."""
-        if found.stall and (kind := self._confirm(found.stall)):
-            self._report(Failure("liveness", found.stall.goal.name, actions), kind, tally)
+        stall = found.stall
+        kind = self._confirm(stall) if stall else None
+        # Judging runs handlers too, and their lines count as covered.
+        trace = self.meter.lines.trace
+        if stall and kind and not trace(is_released, self.plan, stall.goal, stall.settled):
+            self._report(Failure("liveness", stall.goal.name, actions), kind, tally)
             return
         for hang in found.hangs:
-            # Judging runs handlers too, and their lines count as covered.
-            if self.meter.lines.trace(self._hangs.is_bug, hang, self.runner.steps):
+            if trace(self._hangs.is_bug, hang, self.runner.steps):
                 self._report(Failure("hang", hang.goal.name, actions), "dead_end", tally)
                 return
             if has_request(self.plan, hang) and not self.plan.only_proven:

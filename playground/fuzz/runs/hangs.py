@@ -56,6 +56,17 @@ def judge_hang(plan: Plan, hang: Hang) -> Acquittal | None:
     return find_acquittal(plan, hang.goal, hang.settled)
 
 
+def is_released(plan: Plan, goal: Property, trace: Sequence[Action]) -> bool:
+    """Check whether repairs other than a recovery end a stall. Rounds of requests at all clients
+    may never do so, as at a lock that refuses one of them each time.
+    """
+    try:
+        release = judge_run(plan.start, trace, goal, plan.past).release
+    except (SearchError, CannotStep):
+        return False
+    return release is not None and not release.recovers
+
+
 def has_request(plan: Plan, hang: Hang) -> bool:
     """Check that a goal is not missed merely because no client has got to make its request."""
     return not plan.inputs.workload or bool(list_requests(hang.faulty))

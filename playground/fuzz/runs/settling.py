@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from playground.core import Action, Ask, Deliver
-from playground.core.client_programs import owed_input
+from playground.core import Action, Deliver
 from playground.fuzz.runs.adversary import Adversary
 from playground.model_checker.walks.safety import Check
 from playground.protocol import Property
@@ -43,11 +42,8 @@ def _give_owed_inputs(adversary: Adversary) -> bool:
     """Give idle clients the inputs that their users owe. Return whether that changed a node."""
     run = adversary.run
     before = run.bodies[:]
-    for pid in adversary.limits.owing_nodes:
-        body = run.body(pid)
-        is_idle = not (body.down or body.program or pid in run.corrupt)
-        if is_idle and (owed := owed_input(body.role)) is not None:
-            adversary.handle_event(Ask(pid, owed))
+    for ask in adversary.list_owed_inputs(run.pids):
+        adversary.handle_event(ask)
     return run.bodies != before
 
 
