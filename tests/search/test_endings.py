@@ -187,14 +187,18 @@ class Player(Role):
     moves: int = 0
 
     @upon(Play)
-    def play(self): self.send(Move(), to="p")
+    def play(self): self.send(Move(), to="t")
 
     @upon(Move)
     def move(self, src):
         self.moves += 1
         self.output(Played())
 
-def setup(): return [Player("p")]
+class Table(Role):
+    @upon(Move)
+    def echo(self, src): self.send(Move(), to=src)
+
+def setup(): return [Player("p"), Table("t")]
 def model(nodes): return Model()
 def workload(nodes): return [("p", Play(), Play())]
 
@@ -205,5 +209,5 @@ def even(system): return system.all(Player)[0].moves == 2
 
 def test_a_similar_run_with_an_input_too_many_does_not_fail_a_saved_test(tmp_path):
     (tmp_path / "turns.py").write_text(TURNS, "utf-8")
-    lines = ["ask p Play then Play", "deliver Move p>p", "ask p Play", "finish"]
+    lines = ["ask p Play then Play", "deliver Move p>t", "deliver Move t>p", "ask p Play", "finish"]
     check_run(load(str(tmp_path / "turns.py")), lines, {}, "even", reached=True)
