@@ -115,12 +115,7 @@ def _judge_dead_end(found: SearchOutcome, missed: Violation) -> SearchOutcome:
     past = found.session.state.summarise_past()
     asks = [ask for ask in found.options.asks if ask.pid not in start.corrupt]
     ruling = judge_run(start, missed.trace, missed.property, past, asks, is_stuck=True)
-    cause = Blame(
-        ruling.is_owed,
-        given=start.rules.given,
-        unproved=ruling.outcome == "unproved",
-        ruling=describe_ruling(ruling),
-    )
+    cause = Blame(ruling.is_owed, given=start.rules.given, ruling=describe_ruling(ruling))
     if ruling.waiver and ruling.waiver.kind == "needs":  # the breaches say more than their names
         cause = found.blame
     result = replace(found.result, violation=replace(missed, ruling=ruling))

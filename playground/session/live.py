@@ -56,6 +56,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from playground.core import Ask, Elapse, Fire, Tick, World, step
 from playground.core.enabled import time_until_due
+from playground.core.perfect_detector import list_view_changes
 from playground.core.ranks import canonical_key
 from playground.protocol import Input, Instant, Pid, Property, Timer
 from playground.protocol.detector import Accuse, Appoint, Clear
@@ -321,8 +322,7 @@ def _membership_reports(state: State) -> Iterator[Ask]:
     It starts a view change, so one member gets it, unless it is already some node's latest report.
     """
     world = state.world
-    members = _accepting_nodes(world, NewView)
-    view = NewView(tuple(members))
-    do_all_accept = len(members) + len(world.down) == len(world.nodes)  # of the running nodes
-    if world.down and members and do_all_accept and view not in state.reports.values():
-        yield Ask(members[0], view)
+    accepting = _accepting_nodes(world, NewView)
+    if len(accepting) + len(world.down) == len(world.nodes):  # all running nodes are members
+        changes = list_view_changes(world, world.down)
+        yield from (ask for ask in changes if ask.input not in state.reports.values())

@@ -30,11 +30,13 @@ def describe_cause(stall: Stall) -> str:
 
 
 def describe_ruling(ruling: Ruling) -> str:
-    """Return a clause that says why a dead end is, or may be, no bug; "" if nothing excuses it."""
+    """Return a clause that says why a dead end is, or may be, no bug; "" if it is a proven one."""
     if ruling.waiver:
         return f"not a bug: {_describe_waiver(ruling.waiver)}"
     if ruling.release:
         return f"not a bug: it can be reached once {join_words(_list_clauses(ruling.release))}"
+    if ruling.outcome == "unproved":
+        return "likely a BUG: no repair has helped, but there are too many runs to try them all"
     if ruling.outcome == "turned_down":
         return "this is a bug unless it is right to refuse or ignore a request for good"
     return ""
