@@ -48,20 +48,27 @@ class _Bound(NamedTuple):
 
 
 def list_lacked(search: SearchOutcome, found: Finding) -> list[str]:
-    """Return a noun phrase for each check or bound of the search that this run goes beyond."""
-    options = search.options
-    is_goal = found.kind == "dead_end"
-    asks = [action for action in found.actions if isinstance(action, Ask)]
-    if is_goal:  # a search for a goal has any number of timeouts and reports
-        options = replace(options, timers=None)
-        asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]
-    faults = _compare_faults(search.session.world, options, found.actions, is_goal)
-    lacked = [*_compare_inputs(options, asks), *faults]
+    """Return a noun phrase for each check or bound of the search that a finding goes beyond."""
+    start = search.session.world
+    if found.kind != "dead_end":
+        return list_exceeded(start, search.options, found.actions)
+    # A search for a goal has any number of timeouts and reports.
+    options = replace(search.options, timers=None)
+    run = [a for a in found.actions if not (isinstance(a, Ask) and isinstance(a.input, Oracle))]
+    exceeded = list_exceeded(start, options, run, is_goal=True)
+    return [GOAL_CHECK, *exceeded] if SkippedCheck.LIVENESS in search.result.untried else exceeded
+
+
+def list_exceeded(
+    start: World, options: SearchOptions, run: Sequence[Action], is_goal: bool = False
+) -> list[str]:
+    """Return a noun phrase for each bound of the search that this run exceeds."""
+    asks = [action for action in run if isinstance(action, Ask)]
+    exceeded = [*_compare_inputs(options, asks), *_compare_faults(start, options, run, is_goal)]
     planned = Counter((ask.pid, each) for ask in options.asks for each in (ask.input, *ask.then))
-    if not lacked and not Counter((ask.pid, ask.input) for ask in asks) <= planned:
-        lacked = [OTHER_INPUT]
-    is_unchecked = is_goal and SkippedCheck.LIVENESS in search.result.untried
-    return [GOAL_CHECK, *lacked] if is_unchecked else lacked
+    if not exceeded and not Counter((ask.pid, ask.input) for ask in asks) <= planned:
+        return [OTHER_INPUT]
+    return exceeded
 
 
 def _compare_inputs(options: SearchOptions, asks: Sequence[Ask]) -> Iterator[str]:

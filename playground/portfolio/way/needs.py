@@ -16,7 +16,7 @@ from playground.core import (
     Ask,
 )
 from playground.core.crash_bounds import total_crashes
-from playground.portfolio.lacked import OTHER_INPUT, list_lacked
+from playground.portfolio.lacked import OTHER_INPUT, list_exceeded
 from playground.portfolio.used_bounds import count_by_role, count_used, is_choice, list_crashed
 from playground.portfolio.way.question import Question
 from playground.protocol.detector import Oracle
@@ -50,7 +50,7 @@ def _describe_path(
     # Each part is compared by itself, or a fault would hide that the inputs differ.
     parts = [a for a in run if isinstance(a, Ask)], [a for a in run if not isinstance(a, Ask)]
     world = question.session.world
-    needs = [noun for part in parts for noun in list_lacked(world, question.options, part)]
+    needs = [noun for part in parts for noun in list_exceeded(world, question.options, part)]
     bounds = dict(_count_bounds(question, found, are_reports_inputs))
     requests = bounds.pop("asks", ())
     other = [f'"{spell_input(ask)}"' for ask in requests if ask not in question.options.asks]
