@@ -126,15 +126,12 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
     # Phase 3 leaves out the workload goals that were reached, since a request would undo them.
     retested = [g for g in owed if g.property.name not in of_workload or g.property in missed]
     missed, requests = _retry(adversary, retested, missed)
-    certain = {*limits.plan.per_request_goals, *(h.goal.name for h in hangs if h.has_enough_inputs)}
-    doubtful = (g for g in owed if g.property in missed and g.property.name not in certain)
-    waiting = [goal.property for goal in doubtful if _is_imbalance(adversary, goal)]
-    missed = [goal for goal in missed if goal not in waiting]
-    if not missed:
+    goal = _pick_stalled(adversary, [g for g in owed if g.property in missed], hangs)
+    if goal is None:
         return Convergence(hangs, None, requests)
     # Further requests would undo a workload goal, so its stall is replayed without them.
-    replayed = () if missed[0].name in of_workload else requests
-    return Convergence(hangs, Stall(missed[0], faulty, replayed, tuple(run.log)), requests)
+    replayed = () if goal.name in of_workload else requests
+    return Convergence(hangs, Stall(goal, faulty, replayed, tuple(run.log)), requests)
 
 
 def _stop_faults(adversary: Adversary) -> None:
@@ -185,6 +182,16 @@ def _fork(adversary: Adversary) -> Adversary:
     copy = adversary.fork()
     copy.run.checker = Checker(copy.run.runner.behaviour, ())
     return copy
+
+
+def _pick_stalled(
+    adversary: Adversary, missed: list[Check], hangs: tuple[Hang, ...]
+) -> Property | None:
+    """Return the first of the missed goals that is not merely waiting for the right request."""
+    per_request = adversary.limits.plan.per_request_goals
+    certain = per_request | {hang.goal.name for hang in hangs if hang.has_enough_inputs}
+    stalled = (g for g in missed if g.property.name in certain or not _is_imbalance(adversary, g))
+    return next((goal.property for goal in stalled), None)
 
 
 def _is_imbalance(adversary: Adversary, goal: Check) -> bool:
