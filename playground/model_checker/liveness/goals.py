@@ -107,17 +107,29 @@ def find_liveness_violation(
     # A timer that polls or retransmits fills the network without end, so no world would ever be
     # known to be a dead end. With one copy of each message, the states are often finite.
     may_fill_network = not copies and start.rules.model.timing == "async" and sets_timers(shallow)
+    found = _search_deeper(search, shallow, bounds, may_fill_network, only_owed)
+    return mark_cut(found, "the search for livelocks") if is_cut else found
+
+
+def _search_deeper(
+    search: Callable[..., Result],
+    found: Result,
+    bounds: Bounds,
+    may_fill_network: bool,
+    only_owed: bool,
+) -> Result:
+    """Run ever larger searches, as long as the last one has stopped at its limit on states."""
     most_states = bounds.states or inf
-    found = shallow
     if found.stopped == "states" and most_states > SHALLOW_STATES:
         found = search(MODERATE_STATES)
     if found.stopped == "states" and may_fill_network:
-        single = search(None if bounds.seconds else SINGLE_COPY_STATES, SINGLE_COPY_SHARE, True)
+        max_states = None if bounds.seconds else SINGLE_COPY_STATES
+        single = search(max_states, SINGLE_COPY_SHARE, single=True)
         if is_final(single) or (single.complete and only_owed):
             return single
     if found.stopped == "states" and most_states > MODERATE_STATES:
         found = search(None)
-    return mark_cut(found, "the search for livelocks") if is_cut else found
+    return found
 
 
 def _narrow_bounds(
