@@ -32,7 +32,7 @@ def describe_cause(stall: Stall) -> str:
 def describe_ruling(ruling: Ruling) -> str:
     """Return a clause that says why a dead end is, or may be, no bug; "" if it is a proven one."""
     if ruling.waiver:
-        return f"not a bug: {_describe_waiver(ruling.waiver)}"
+        return _describe_waiver(ruling.waiver)
     if ruling.release:
         return f"not a bug: it can be reached once {join_words(_list_clauses(ruling.release))}"
     if ruling.outcome == "unproved":
@@ -47,13 +47,15 @@ def _describe_waiver(waiver: Waiver) -> str:
     match waiver.kind:
         case "needs":
             noun = "assumption" if len(names) == 1 else "assumptions"
-            return f"the run breaks its {noun} {join_words(map(repr, names))}"
+            return f"not a bug: the run breaks its {noun} {join_words(map(repr, names))}"
         case "unless":
-            return f"it is not promised in a run with {join_words(f'a {each}' for each in names)}"
+            faults = join_words(f"a {each}" for each in names)
+            return f"not a bug: it is not promised in a run with {faults}"
         case "gives_up":
-            return "this model does not promise it"
+            return "not a bug: this model does not promise it"
         case "no_clients":
-            return f"no client is left, as {_state_that(names, 'has', 'have')} failed for good"
+            failed = f"{_state_that(names, 'has', 'have')} failed for good"
+            return f"unknown whether that is a bug: the goal may need a client, and {failed}"
 
 
 def _describe_release(release: Release) -> str:

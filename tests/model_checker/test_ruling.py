@@ -135,3 +135,19 @@ def test_a_run_is_judged_alike_from_each_of_its_states_and_by_play(tmp_path, sub
         if ruling.release:  # `play` tries one order of events, and may name no cause
             assert stall and not stall.despite
             assert not stall.until or stall.until.recovers == ruling.release.recovers
+
+
+@pytest.mark.parametrize(
+    ("script", "outcome"),
+    [
+        ("crash p1 after=1; ask p1 Broadcast m=A", "dead_end"),
+        ("crash p1", "not_promised"),  # nobody is left to begin
+    ],
+)
+def test_the_agreement_of_a_broadcast_is_owed_although_its_only_sender_has_crashed(script, outcome):
+    session = Session(load("uniform_reliable_broadcast"), {"bug": "delivers_at_once"})
+    for line in script.split("; "):
+        session.say(line)
+    goal = session.protocol.property("uniform_agreement")
+    past = session.state.summarise_past()
+    assert judge_run(session.world, (), goal, past, parse_inputs(session)).outcome == outcome

@@ -120,9 +120,18 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
     missed = [hang.goal for hang in hangs]
     if len(early.run.log) < len(faulty):
         hangs += _find_early_hangs(early, [goal for goal in owed if goal.property not in missed])
-    if not retry:
-        return Convergence(hangs)
-    of_workload = limits.plan.workload_goals
+    return _seek_stall(adversary, owed, hangs, missed, faulty) if retry else Convergence(hangs)
+
+
+def _seek_stall(
+    adversary: Adversary,
+    owed: list[Check],
+    hangs: tuple[Hang, ...],
+    missed: list[Property],
+    faulty: tuple[Action, ...],
+) -> Convergence:
+    """Make new requests in a settled run, which has `missed` some goals so far."""
+    of_workload = adversary.limits.plan.workload_goals
     # Phase 3 leaves out the workload goals that were reached, since a request would undo them.
     retested = [g for g in owed if g.property.name not in of_workload or g.property in missed]
     missed, requests = _retry(adversary, retested, missed)
@@ -131,7 +140,7 @@ def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
         return Convergence(hangs, None, requests)
     # Further requests would undo a workload goal, so its stall is replayed without them.
     replayed = () if goal.name in of_workload else requests
-    return Convergence(hangs, Stall(goal, faulty, replayed, tuple(run.log)), requests)
+    return Convergence(hangs, Stall(goal, faulty, replayed, tuple(adversary.run.log)), requests)
 
 
 def _stop_faults(adversary: Adversary) -> None:

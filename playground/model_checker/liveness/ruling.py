@@ -46,7 +46,7 @@ from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.dead_ends import Prospect, find_prospect
 from playground.model_checker.result import Violation
-from playground.protocol import Pid, Property
+from playground.protocol import Pid, Property, broadcast
 from playground.values import replace
 
 ROUNDS = 4
@@ -167,12 +167,20 @@ def find_waiver(world: World, past: Past, goal: Property) -> Waiver | None:
     faults = past.faults | list_excuses((), world.down, world.down, world.corrupt)
     if excepted := faults & goal.excuses:
         return Waiver("unless", tuple(sorted(excepted)))
+    if _outlives_clients(goal, world):
+        return None
     clients = {request.pid for request in past.requests}
     down_for_good = set() if model.recovery else clients & world.down
     # A lasting goal is false until a request succeeds. Any other is also due if a traitor asks.
     if clients and clients <= down_for_good | world.corrupt and (down_for_good or goal.lasting):
         return Waiver("no_clients", tuple(sorted(clients)))
     return None
+
+
+def _outlives_clients(goal: Property, world: World) -> bool:
+    """Check for the agreement of a broadcast that has begun, which is about a sender that fails."""
+    is_agreement = goal.check in (broadcast.agreement.check, broadcast.uniform_agreement.check)
+    return is_agreement and bool(broadcast.read(world))
 
 
 def _list_unmade(

@@ -163,6 +163,13 @@ def _describe_outputs(state: State, pid: Pid) -> str:
     return f"{pid} has output {earlier}{', '.join(outputs[-MAX_LISTED_OUTPUTS:]) or 'nothing'}"
 
 
+def _refuse_unknown_field(what: str, named: Sequence[str], fields: Sequence[str]) -> None:
+    """A value such as x=1 may belong to any field, but not if another value names its field."""
+    unknown = [name for name in named if name not in fields]
+    if unknown and len(unknown) < len(named):
+        raise BadInput(f"{what}: {describe_unknown('field', unknown[0], fields)}")
+
+
 class _Reader:
     """Parses the patterns of one sequence, and collects the doubts about them."""
 
@@ -278,10 +285,7 @@ class _Reader:
         pairs = [split_pair(part) for part in parts]
         if all(pair and pair[0] in names for pair in pairs):
             return dict(filter(None, pairs))
-        named = [pair[0] for pair in pairs if pair]
-        unknown = [name for name in named if name not in names]
-        if unknown and unknown != named:  # a value such as x=1 alone may belong to any field
-            raise BadInput(f"{what}: {describe_unknown('field', unknown[0], names)}")
+        _refuse_unknown_field(what, [pair[0] for pair in pairs if pair], names)
         if len(parts) == len(names):
             return dict(zip(names, parts, strict=True))
         fitting = [name for name in names if self._fits(values.strip(), fields_of(kind)[name])]
