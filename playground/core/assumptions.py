@@ -7,6 +7,7 @@ shared memory is reported alone, since memory is neither a link nor a node that 
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from fractions import Fraction
 from typing import assert_never
@@ -315,6 +316,24 @@ def tolerated_traitors(world: World) -> int:
         return model.byzantine
     # `resilience` is the k of the requirement n > kf, such as 3 for n > 3f.
     return min(model.byzantine, (len(counted_nodes(world)) - 1) // model.resilience)
+
+
+def find_dispensable(world: World) -> frozenset[Pid]:
+    """Return the nodes that may stay down: those whose role keeps a majority, even if all the
+    tolerated failures strike that role.
+
+    If one failure is tolerated, any of three acceptors may stay down, but neither of two
+    proposers, nor a lone coordinator. Such a node may block all others until it recovers.
+    """
+    rules = world.rules
+    counted = frozenset(counted_nodes(world)) - rules.memory
+    found = set[Pid]()
+    for group in rules.groups or [FixedGroup("", counted, rules.model.crashes)]:
+        faulty = group.crashes + tolerated_traitors(world)
+        roles = {pid: type(world.nodes[pid]) for pid in group.members}
+        sizes = Counter(roles.values())
+        found |= {pid for pid, role in roles.items() if 2 * faulty < sizes[role]}
+    return frozenset(found)
 
 
 # ---- rounds, delays and clocks

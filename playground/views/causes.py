@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from playground.core.assumptions import find_dispensable
 from playground.core.repairs import Release
 from playground.model_checker.liveness.ruling import Ruling, Waiver
 from playground.protocol import Pid
@@ -33,8 +34,11 @@ def describe_ruling(ruling: Ruling) -> str:
     """Return a clause that says why a dead end is, or may be, no bug; "" if it is a proven one."""
     if ruling.waiver:
         return _describe_waiver(ruling.waiver)
-    if ruling.release:
-        return f"not a bug: it can be reached once {join_words(_list_clauses(ruling.release))}"
+    if release := ruling.release:
+        way_out = f"it can be reached once {join_words(_list_clauses(release))}"
+        if release.recovers and find_dispensable(release.world).issuperset(release.recovers):
+            return f"this is a bug unless it waits by design: {way_out}, but a majority is running"
+        return f"not a bug: {way_out}"
     if ruling.outcome == "unproved":
         return "likely a BUG: no repair has helped, but there are too many runs to try them all"
     if ruling.outcome == "turned_down":

@@ -402,8 +402,13 @@ def test_a_folder_is_no_file_to_save_to(cli: Cli, tmp_path: Path) -> None:
     assert ran.status == 2 and "can't be written; choose another file" in ran.err
 
 
-def test_a_violation_in_the_starting_state_has_no_trace(cli: Cli) -> None:
+def test_a_wait_for_a_minority_is_not_acquitted(cli: Cli) -> None:
     ran = cli("search", "omega_no_relay", "--until", "1", "--property", "decided")
+    assert "This is a bug unless it waits by design: it can be reached once p1 recovers" in ran.out
+
+
+def test_a_violation_in_the_starting_state_has_no_trace(cli: Cli) -> None:
+    ran = cli("search", "omega_forgotten_value", "--until", "3", "--property", "decided")
     assert ran.status == 1 and "The starting state already shows the violation." in ran.out
     assert "counterexample" not in ran.out
 

@@ -9,7 +9,6 @@ crash that is set to happen in the middle of a node's next step.
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Set
 from typing import assert_never
 
@@ -34,7 +33,7 @@ from playground.core import (
     Tick,
     World,
 )
-from playground.core.assumptions import tolerated_traitors
+from playground.core.assumptions import find_dispensable, tolerated_traitors
 from playground.core.client_programs import is_answered
 from playground.core.crash_bounds import counted_nodes, has_room, reliable_nodes, tolerated_crashes
 from playground.core.world import in_flight_indices
@@ -111,7 +110,7 @@ class Limits:
         self._run_bounds = declared or [CrashGroup(self.counted, self.crashes)]
         self._progress_bounds = declared or [CrashGroup(self.counted, self.model.crashes)]
         self.crashable = [pid for pid in self.processes if has_room(self._run_bounds, set(), pid)]
-        self.may_stay_down = self._find_dispensable()
+        self.may_stay_down = find_dispensable(start)
 
         self.replays = _allows_replays(start)
         self._workload: dict[Pid, list[Input]] = {}  # each node's inputs
@@ -122,21 +121,6 @@ class Limits:
         for kind in (Appoint, Accuse, Clear, NewView):
             if users := [pid for pid in self.processes if can_handle(start.nodes[pid], kind)]:
                 self.oracle_users[kind] = users
-
-    def _find_dispensable(self) -> frozenset[Pid]:
-        """Return the nodes that may stay down: those whose role keeps a majority, even if all the
-        tolerated failures strike that role.
-
-        If one failure is tolerated, any of three acceptors may stay down, but neither of two
-        proposers, nor a lone coordinator. Such a node may block all others until it recovers.
-        """
-        nodes = self.plan.start.nodes
-        found = set[Pid]()
-        for members, most in self._progress_bounds:
-            faulty = most + self.byzantine
-            role_sizes = Counter(type(nodes[pid]) for pid in members)
-            found |= {pid for pid in members if 2 * faulty < role_sizes[type(nodes[pid])]}
-        return frozenset(found)
 
     def tolerates(self, faulty: Set[Pid]) -> bool:
         """Return whether the model allows all these nodes to be faulty at the same time.
