@@ -15,6 +15,7 @@ from typing import Literal
 
 from playground.catalog.program_names import is_program
 from playground.core import Action, CannotStep
+from playground.fuzz.runs.enough_inputs import has_further_inputs
 from playground.fuzz.runs.fuzzer import Fuzzer
 from playground.fuzz.runs.honest_run import find_honest_run
 from playground.fuzz.runs.shrinker import Shrinker
@@ -207,7 +208,6 @@ class ProtocolReduction:
         with that run. `minimal` says whether shrinking ran to its end.
         """
         runner = self._fuzzer.runner
-        inputs = self._fuzzer.plan.inputs
         best = self._best
         runner.poll = lambda: None
         if self._raised is not None:
@@ -215,7 +215,7 @@ class ProtocolReduction:
         with suppress(CannotStep):  # on links with a capacity, another order may be impossible
             best = self._shrinker.find_failing_prefix(reorder(runner.start, best)) or best
         violation = _confirm_violation(self._session, self._failure.name, best, minimal)
-        return replace(violation, varied=inputs.is_exceeded_by(best), actions=best)
+        return replace(violation, varied=has_further_inputs(self._fuzzer.plan, best), actions=best)
 
 
 def _confirm_violation(

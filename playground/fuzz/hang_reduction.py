@@ -22,6 +22,7 @@ from playground import values
 from playground.core import Action
 from playground.fuzz.finding import Finding, limit_shrinking
 from playground.fuzz.runs.convergence import Hang, Stall, converge
+from playground.fuzz.runs.enough_inputs import has_further_inputs
 from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
 from playground.fuzz.runs.hangs import find_acquittal
 from playground.fuzz.runs.shrinker import shrink_miss
@@ -180,7 +181,7 @@ class HangReduction:
             minimal=minimal,
             session=end,
             ending=ending,
-            varied=self._fuzzer.plan.inputs.is_exceeded_by(actions),
+            varied=has_further_inputs(self._fuzzer.plan, actions),
             actions=actions,
         )
 

@@ -23,7 +23,7 @@ from playground.text.english import join_words
 
 FURTHER_INPUTS = (
     "The run has inputs beyond the workload. If clients never give those, list theirs with --ask; "
-    "that hides this failure, and leaves all other inputs untested."
+    "that leaves all other inputs untested, and so may hide a bug."
 )
 
 
@@ -34,9 +34,9 @@ def advise_on_recovery(world: World, actions: Iterable[Action]) -> Iterator[str]
     recovered = [action.pid for action in actions if isinstance(action, Recover)]
     if recovered and not _expects_recovery(world):
         yield (
-            f"{recovered[0]} recovers, but no role has a stable field. If crashed nodes never "
-            "return, declare recovery=False in the model; that gives up every promise after a "
-            "restart."
+            f"{recovered[0]} recovers, but no role has a stable field. Keep what must survive a "
+            "crash in stable fields. Only if crashed nodes never return, declare recovery=False in "
+            "the model; that gives up every promise after a restart."
         )
 
 

@@ -2,6 +2,8 @@
 
 import pytest
 
+from playground.fuzz.planning import Scope, make_plan
+from playground.session.session import Session
 from playground.testing import fuzz, load, replay
 
 MUTEX = """
@@ -176,6 +178,70 @@ def test_a_mutex_that_starves_a_lone_request_fails(tmp_path, goal):
     assert [line for line in found.trace if "ask" in line] == ["ask p2 Enter then Leave"]
 
 
+TURNS = """
+from playground.protocol import *
+
+class Want(Input): pass
+class Done(Input): pass
+class Turn(Message): pass
+class Go(Decision): pass
+
+class Player(Role):
+    other: Pid
+    may_move: bool = from_setup()
+    phase: str = "idle"
+
+    def __owes__(self): return Done() if self.phase == "moving" else None
+
+    def move(self):
+        if self.may_move and self.phase == "waiting":
+            self.phase = "moving"
+            self.output(Go())
+
+    @upon(Want)
+    def want(self):
+        if self.phase == "idle":
+            self.phase = "waiting"
+            self.move()
+
+    @upon(Turn)
+    def take_turn(self, src):
+        self.may_move = True
+        self.move()
+
+    @upon(Done)
+    def finish(self):
+        if self.phase == "moving":
+            self.phase, self.may_move = "idle", False
+            self.send(Turn(), to=self.other)
+
+def setup(): return [Player("a", "b", True), Player("b", "a", {may_b_begin})]
+def model(nodes): return Model()
+def workload(nodes): return [("a", Want()), ("b", Want())]
+
+@eventually(lasting=False)
+def served(system): return all(each.phase != "waiting" for each in system.all(Player))
+"""
+
+
+@pytest.mark.parametrize("asks", [None, ["a Want", "b Want"]])
+@pytest.mark.parametrize("may_b_begin", [False, True])
+def test_clients_that_take_turns_pass(tmp_path, may_b_begin, asks):
+    fuzz(load_source(tmp_path, TURNS.format(may_b_begin=may_b_begin)), 1_500, asks=asks).check()
+
+
+def test_a_goal_is_per_request_if_each_client_is_served_alone_and_again(tmp_path):
+    prompt = TURNS.format(may_b_begin=True).replace('"idle", False', '"idle", True')
+    session = Session(load_source(tmp_path, prompt))
+    assert make_plan(session, Scope()).per_request_goals == {"served"}
+
+
+def test_an_input_that_a_user_owes_is_not_beyond_the_workload(tmp_path):
+    result = fuzz(load_source(tmp_path, PERMIT.format(is_freed=False) + NEVER_IDLE), 1_000)
+    assert any("Give" in line for line in result.violation.trace)
+    assert "--ask" not in str(result)
+
+
 def test_a_hang_that_only_overlapping_requests_cause_fails(tmp_path):
     protocol = load_source(tmp_path, SERVER.format(handler=BATCHES, workload=JOBS))
     found = fuzz(protocol, 6_000).violation
@@ -267,6 +333,13 @@ def workload(nodes): return [("c1", Take()), ("c2", Take())]
 
 @eventually(lasting=False)
 def served(system): return all(c.phase in ("idle", "holding") for c in system.all(Client))
+"""
+NEVER_IDLE = """
+del served
+
+@always()
+def kept(system):
+    return system.all(Server)[0].is_free or {c.phase for c in system.all(Client)} != {"idle"}
 """
 
 

@@ -18,15 +18,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
+from itertools import accumulate
 from random import Random
 
-from playground.core import Action, Ask, FaultAction, Fire, perform
+from playground.core import Action, Ask, FaultAction, Fire, perform, step
 from playground.core.client_programs import required_inputs
 from playground.core.requests import record_step
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
-from playground.fuzz.runs.settling import settle
+from playground.fuzz.runs.settling import give_owed_inputs, settle
 from playground.model_checker.errors import Raised
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.walks.runner import Run, Runner
@@ -71,7 +73,7 @@ def _is_of_problem(plan: Plan, goal: Property) -> bool:
 
 def _is_all_declared(plan: Plan, goal: Property) -> bool:
     """Check that all clients make one kind of request, and declare with `__owes__` what must follow
-    it. The goal must need no request and, unlike that of a barrier, no partner for every request.
+    it. The goal must need no request, and no client may need a partner or have to await its turn.
     """
     workload = plan.inputs.workload
     are_owing = all(hasattr(plan.start.nodes[ask.pid], "__owes__") for ask in workload)
@@ -79,9 +81,16 @@ def _is_all_declared(plan: Plan, goal: Property) -> bool:
         return False
     runner = Runner(Behaviour(plan.start, trusting=True))
     check = Check(runner.behaviour, goal)
-    limits = Limits(plan)
-    is_served = (_is_reached_in_every_order(runner, limits, check, [ask]) for ask in workload)
-    return holds_at_start(runner, check) and any(is_served)
+    is_reached = partial(_is_reached_in_every_order, runner, Limits(plan))
+    is_mutex = _is_of_problem(plan, exclusion.served)
+
+    def is_self_sufficient(ask: Ask) -> bool:
+        # The problem of mutual exclusion lets no lone request wait, whoever has written the goal.
+        is_starved = is_mutex and not is_reached(Check(runner.behaviour, exclusion.served), [ask])
+        return is_starved or is_reached(check, [ask, ask])
+
+    requests = dict.fromkeys([*workload, *(each.make_example() for each in plan.inputs.repeats)])
+    return holds_at_start(runner, check) and all(map(is_self_sufficient, requests))
 
 
 def holds_at_start(runner: Runner, goal: Check) -> bool:
@@ -133,6 +142,13 @@ def _do_clients_wait(plan: Plan, actions: Sequence[Action]) -> bool:
     return True
 
 
+def has_further_inputs(plan: Plan, actions: Sequence[Action]) -> bool:
+    """Check for an input beyond the workload, other than those that users owe in every run."""
+    worlds = accumulate(actions, step, initial=plan.start)
+    asks = ((a, world) for a, world in zip(actions, worlds, strict=False) if isinstance(a, Ask))
+    return plan.inputs.is_exceeded_by(a for a, world in asks if a not in required_inputs(world))
+
+
 def _may_interrupt(request: Input) -> bool:
     return is_one_at_a_time(request) or isinstance(request, broadcast.Broadcast)
 
@@ -160,7 +176,7 @@ def _is_reached_in_every_order(
     runner: Runner, limits: Limits, goal: Check, requests: Sequence[Ask]
 ) -> bool:
     """Check that the goal follows from these requests, if each is made once the run has settled.
-    One that its node would ignore comes later.
+    One that its node would ignore comes later, if need be after the inputs that users owe.
     """
     end = runner.steps + ORDER_STEPS
 
@@ -169,6 +185,8 @@ def _is_reached_in_every_order(
         if not left:
             return not is_missed
         possible = [ask for ask in dict.fromkeys(left) if before.is_accepted(ask)]
+        if not possible and runner.steps <= end and give_owed_inputs(before):
+            return is_reached(before, left)
         for ask in possible:
             after = before.fork()
             after.handle_event(ask)

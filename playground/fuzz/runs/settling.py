@@ -32,13 +32,13 @@ def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
         _drain(adversary, min(end, len(run.log) + DRAIN_STEPS))
         state = run.snapshot()
         missed = [goal for goal in missed if not goal.holds(state)]
-        if missed and not _give_owed_inputs(adversary):
+        if missed and not give_owed_inputs(adversary):
             adversary.trigger_timeout(run.pids)
         quiet = quiet + 1 if run.bodies == before else 0
     return [goal.property for goal in missed]
 
 
-def _give_owed_inputs(adversary: Adversary) -> bool:
+def give_owed_inputs(adversary: Adversary) -> bool:
     """Give idle clients the inputs that their users owe. Return whether that changed a node."""
     run = adversary.run
     before = run.bodies[:]
