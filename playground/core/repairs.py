@@ -23,10 +23,14 @@ class Reports(Record):
 
 
 class Repeat(Record):
-    """Requests of a node are submitted again."""
+    """Requests of a node are submitted again.
+
+    starts_over  they are all its requests, and each waits for the answer to the one before
+    """
 
     owner: Pid
     inputs: tuple[Input, ...]
+    starts_over: bool = False
 
 
 Repair = Heal | Recover | Reports | Repeat
@@ -74,6 +78,8 @@ class Release(NamedTuple):
 
     def list_asks(self, repeat: Repeat) -> list[Ask]:
         """Return the inputs of a repetition. Only a missing answer takes a client elsewhere."""
+        if repeat.starts_over:
+            return [Ask(repeat.owner, repeat.inputs[0], repeat.inputs[1:])]
         pid = self.find_repeater(repeat.owner)
         inputs = repeat.inputs if pid == repeat.owner else filter(expects_reply, repeat.inputs)
         return [Ask(pid, asked) for asked in inputs] if pid else []
@@ -105,14 +111,27 @@ def list_repeats(requests: Requests, world: World, after_failure: bool = True) -
     return [Repeat(pid, tuple(inputs[pid])) for pid in naturally(inputs)]
 
 
+def list_fresh_starts(requests: Requests, world: World) -> list[Repeat]:
+    """Return, for each correct node, all its requests in their order. A later one may need what an
+    earlier one has set up, as a Save needs the session of a Login.
+    """
+    inputs: dict[Pid, dict[Input, None]] = {}
+    for request in requests:
+        inputs.setdefault(request.pid, {})[request.input] = None
+    owners = naturally(inputs.keys() - world.corrupt)
+    return [Repeat(pid, tuple(inputs[pid]), starts_over=True) for pid in owners]
+
+
 def _may_be_lost(request: ClientRequest, world: World) -> bool:
     """Check that a request is not known to be done.
 
-    Only a declared reply of its own shows that. An undeclared one is matched by a guess, and a
-    final one, such as the decision of consensus, makes a repetition harmless. An input without such
-    a reply is also done if it only completes an answered request, as an Unlock does a Lock.
+    Only a declared reply of its own shows that. An undeclared one is matched by a guess, which is
+    trusted only where the user owes what follows it, and a final one, such as the decision of
+    consensus, makes a repetition harmless. An input without such a reply is also done if it only
+    completes an answered request, as an Unlock does a Lock.
     """
-    if declared_reply(request.input) == "each":
+    is_granted = request.reply is not None and hasattr(world.nodes[request.pid], "__owes__")
+    if is_granted or declared_reply(request.input) == "each":
         return request.reply is None
     awaits_answer = request.pending and can_be_answered(request, world)
     return awaits_answer or request.cut_short or not request.follows

@@ -163,4 +163,4 @@ def _list_repeats(session: Session, unmade: Iterable[Ask]) -> list[Ask]:
     repeats = list_repeats(past.requests, session.world, past.has_failed_node)
     repeats += [Repeat(ask.pid, (ask.input,)) for ask in unmade]
     asks = (ask for each in repeats for ask in Release(session.world).list_asks(each))
-    return [ask for ask in asks if not report_topic(ask)]
+    return [ask for ask in dict.fromkeys(asks) if not report_topic(ask)]

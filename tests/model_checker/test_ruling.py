@@ -151,3 +151,72 @@ def test_the_agreement_of_a_broadcast_is_owed_although_its_only_sender_has_crash
     goal = session.protocol.property("uniform_agreement")
     past = session.state.summarise_past()
     assert judge_run(session.world, (), goal, past, parse_inputs(session)).outcome == outcome
+
+
+def test_a_search_judges_the_run_in_which_the_holder_had_its_answer(tmp_path):
+    session = Session(Locks("client").load(tmp_path))
+    options = SearchOptions(["served"], asks=parse_inputs(session), crashes=1)
+    found = find_violation(session, options)
+    assert found.bug
+    assert all(a.after is None for a in found.actions if isinstance(a, Crash))
+
+
+SESSIONS = '''"""A restart of the server ends the session, so its client logs in again."""
+from playground.protocol import *
+from playground.protocol.replies import answers
+
+class Login(Input): pass
+class Save(Input): pass
+class Open(Message): pass
+class Store(Message): pass
+class Done(Message): is_stored: bool
+@answers(Login)
+class Welcome(Output): pass
+@answers(Save)
+class Saved(Output): pass
+
+class Client(Role):
+    is_waiting: bool = False
+
+    @upon(Login)
+    def login(self): self.send(Open(), to="s")
+
+    @upon(Save)
+    def save(self):
+        self.is_waiting = True
+        self.send(Store(), to="s")
+
+    @upon(Done)
+    def done(self, src, is_stored):
+        self.is_waiting &= not is_stored
+        self.output(Saved() if is_stored else Welcome())
+
+class Server(Role):
+    is_open: bool = False
+
+    @upon(Open)
+    def open(self, src):
+        self.is_open = True
+        self.send(Done(False), to=src)
+
+    @upon(Store)
+    def store(self, src):
+        if self.is_open:
+            self.send(Done(True), to=src)
+
+def setup(): return [Server("s"), Client("c")]
+def model(nodes): return Model(groups={Server: 1, Client: 0})
+def workload(nodes): return [("c", Login(), Save())]
+
+@eventually(lasting=False)
+def saved(system): return not system.all(Client)[0].is_waiting
+'''
+
+
+def test_a_client_may_start_its_requests_over(tmp_path):
+    path = tmp_path / "sessions.py"
+    path.write_text(SESSIONS, "utf-8")
+    protocol = load(str(path))
+    script = "ask c Login; deliver Open c>s; deliver Done s>c; crash s; recover s; ask c Save"
+    ruling = judge(play(protocol, script), protocol.property("saved"))
+    assert describe_ruling(ruling) == "not a bug: it can be reached once c repeats its requests"

@@ -26,8 +26,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import reduce
 
-from playground.core import Recover
+from playground.core import CannotStep, Recover, World, step
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Raised
 from playground.model_checker.exhaustive.breadth_first import Search
@@ -43,6 +44,7 @@ from playground.model_checker.packed.networks import Move, Overflow, Widths
 from playground.model_checker.properties.checks import PackedViolation
 from playground.model_checker.result import Bounds, Progress, Result, Violation, mark_cut
 from playground.model_checker.timekeeping import read_clock
+from playground.model_checker.traces.simplify import make_crashes_plain
 from playground.model_checker.traces.trace import find_path
 from playground.protocol import Clash, Property
 
@@ -314,6 +316,17 @@ class _Search(Search):
         return [Move(self.initial[root], 0), *moves]
 
     def _build_violation(self, broken: PackedViolation) -> Violation:
-        found = super()._build_violation(broken)
+        found = _prefer_plain_crashes(self.space.start, super()._build_violation(broken))
         goals_reason = f"; {found.verdict}" if isinstance(found.verdict, Clash) else ""
         return replace(found, verdict=Clash(BLOCKED_VERDICT + goals_reason), is_dead_end=True)
+
+
+def _prefer_plain_crashes(start: World, found: Violation) -> Violation:
+    """Move each crash out of its event, if that leads to the same world. A crash that cuts off only
+    an output leaves no mark there, but would give a client a reason to ask again.
+    """
+    for trace in make_crashes_plain(tuple(found.trace)):
+        with suppress(CannotStep):
+            if reduce(step, trace, start) == found.world:
+                return _prefer_plain_crashes(start, replace(found, trace=trace))
+    return found

@@ -38,6 +38,7 @@ from playground.core.repairs import (
     Repair,
     Reports,
     list_fault_ends,
+    list_fresh_starts,
     list_omissions,
     list_repeats,
 )
@@ -221,15 +222,22 @@ class _Hang:
         self._repeated: dict[tuple[Repair, ...], dict[Ask, None]] = {}  # by any trial, in order
 
     def list_candidates(self) -> Iterator[tuple[Repair, ...]]:
-        """Yield all repairs that the model allows, and then those without the recoveries."""
+        """Yield all repairs that the model allows, and then those without the recoveries. Clients
+        start over only as a last resort, since to repeat an answered request may do harm.
+        """
         world = self._world
         ends = list_fault_ends(world)
         programs = [Ask(pid, each) for pid, left in world.programs.items() for each in left.inputs]
         requests = (*self._requests, *_list_unmade(programs, (), world))  # they may be refused
-        others: tuple[Repair, ...] = (Reports(), *list_repeats(requests, world))
-        if world.down and world.rules.model.recovery:
-            yield (*ends, *others)
-        yield (*(each for each in ends if not isinstance(each, Recover)), *others)
+        healing = [each for each in ends if not isinstance(each, Recover)]
+        repeats = list_repeats(requests, world)
+        starts = list_fresh_starts(requests, world)
+        repeatable = {(each.owner, each.inputs[0]) for each in repeats}
+        is_new = any(s.inputs[1:] or (s.owner, s.inputs[0]) not in repeatable for s in starts)
+        for asked in (repeats, starts) if is_new else (repeats,):
+            if world.down and world.rules.model.recovery:
+                yield (*ends, Reports(), *asked)
+            yield (*healing, Reports(), *asked)
 
     def try_repairs(self, repairs: tuple[Repair, ...]) -> Prospect:
         if self.run_trial(repairs):
@@ -286,10 +294,19 @@ class _Hang:
         return False
 
     def _list_due_repeats(self, release: Release, trial: _Trial) -> list[Ask]:
-        """Return the requests that the permitted clients have a reason to repeat now."""
-        due = list_repeats(trial.requests, trial.world, after_failure=self._has_failed_node)
-        owners = {each.owner for each in release.repeats}
-        return [ask for each in due if each.owner in owners for ask in release.list_asks(each)]
+        """Return the requests that the permitted clients have a reason to repeat now. A lasting
+        goal is the outcome of all requests, so after a failure every client has one to start over.
+        """
+        open_now = list_repeats(trial.requests, trial.world, after_failure=self._has_failed_node)
+        due = {each.owner: each for each in open_now}
+        is_all_due = self._goal.lasting and self._has_failed_node
+        asks = []
+        for each in release.repeats:
+            if each.starts_over and each.owner not in trial.world.down:
+                asks += release.list_asks(each) if is_all_due or each.owner in due else []
+            elif each.owner in due:
+                asks += release.list_asks(due[each.owner])
+        return asks
 
 
 class _Trial:
