@@ -140,6 +140,8 @@ class Finding:
             hints += advice.advise_on_recovery(self.session.world, self.actions)
             if self.kind != "safety":
                 hints += advice.advise_on_waiting(self.session, self.property)
+            if self.kind == "dead_end":
+                hints += advice.advise_on_refusals(self.session, self.property)
         return hints
 
     def describe_doubt(self) -> str:

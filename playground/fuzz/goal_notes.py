@@ -101,7 +101,7 @@ def describe_notes(notes: Sequence[GoalNote]) -> list[Sentence]:
 
 
 class Review(NamedTuple):
-    """What has become of the suspects. `skipped` are the goals for which no time was left."""
+    """What has become of the suspects. `skipped` are the goals that were not examined."""
 
     finding: Finding | None = None
     notes: tuple[GoalNote, ...] = ()
@@ -118,6 +118,8 @@ def review_suspects(session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect
     """Return a note for each goal with a suspect that a replay confirms, or else a failure, if
     shrinking shows that a suspect is a bug after all. Ctrl-C leaves out the remaining ones.
     """
+    if fuzzer.plan.only_proven:  # these few runs leave the examination to `fuzz`
+        return Review(skipped=tuple(dict.fromkeys(suspect.name for suspect in suspects)))
     notes: dict[str, GoalNote] = {}
     skipped = dict[str, None]()
     with suppress(KeyboardInterrupt):

@@ -70,7 +70,7 @@ class FuzzResult:
     reached  the values that the runs reached and the lines they missed, if nothing was found
     outside  a failure that is no violation, because it needs a fault that the model lacks
     goal_notes        the goals that some run reached only after further requests, without a bug
-    unexamined        the goals with such a run, for which the time limit left no time
+    unexamined        the goals with such a run, which the time limit or a plain search left
     lemmas            for a change, the lemmas that some run has violated, each with such a run
     untested          the goals that were to be checked, if no run completed a liveness check
     cluster_problems  the workers that were lost or refused, and why the cluster failed

@@ -42,7 +42,7 @@ def is_inside_promise(start: World, found: Violation, faults: Faults) -> bool:
     """Check whether a search's counterexample is a bug, for a caller that has no session."""
     if found.is_dead_end:
         return judge_dead_end(start, found, faults).is_owed
-    return not (found.cycle or found.outside) and _is_due(found.property, start, faults.history)
+    return not (found.cycle or found.outside) and _is_promised(found.property, start, faults.history)
 
 
 def list_rivals(
@@ -53,7 +53,7 @@ def list_rivals(
     A goal can be its own rival, because a search can pass the dead ends that are excused.
     """
     others = (p for p in properties if p.kind == "eventually" or p.name != failed.name)
-    return tuple(p for p in others if _rate_worst(p) > severity and _is_due(p, start, past))
+    return tuple(p for p in others if _rate_worst(p) > severity and _is_promised(p, start, past))
 
 
 def _rate_worst(p: Property) -> Severity:
@@ -62,5 +62,5 @@ def _rate_worst(p: Property) -> Severity:
     return Severity.LEMMA if p.lemma else Severity.VIOLATION
 
 
-def _is_due(p: Property, start: World, past: Past) -> bool:
+def _is_promised(p: Property, start: World, past: Past) -> bool:
     return is_guaranteed(start.rules.model, p) and not past.breached & p.needs

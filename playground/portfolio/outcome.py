@@ -118,7 +118,10 @@ class PortfolioOutcome:
 
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""
-        report = self.search.report()
+        failed = self.finding.property.name if self.finding else None
+        excused = tuple(each for each in self.search.given_up if each.property.name != failed)
+        result = replace(self.search.result, not_promised=excused)
+        report = replace(self.search, result=result).report()
         if change := self.change:
             report["change"] = change.report()
         if self.lesson:

@@ -79,7 +79,10 @@ class RandomRuns:
         if not (self.result and later.result):
             return replace(later, result=later.result or self.result)
         effort = self.result.effort + later.result.effort
-        return replace(later, result=replace(later.result, effort=effort))
+        unexamined = tuple(dict.fromkeys([*self.result.unexamined, *later.result.unexamined]))
+        noted = {note.property.name for note in later.result.goal_notes}
+        left = tuple(name for name in unexamined if name not in noted)
+        return replace(later, result=replace(later.result, effort=effort, unexamined=left))
 
     def list_broken_lemmas(self) -> list[Violation]:
         """Return the violations of lemmas by a change, in runs that stay inside the model."""

@@ -18,7 +18,6 @@ from playground.model_checker.result import Progress
 from playground.portfolio.change_report import frame_verdict
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
-from playground.portfolio.random_runs import RandomRuns
 from playground.portfolio.way.answer import find_way
 from playground.search import sentences
 from playground.search.options import RUN_BOUNDS
@@ -47,7 +46,7 @@ def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]
     if found.finding:
         verdict = describe_finding(found.finding, syntax)
         return [*verdict, Sentence(_describe_origin(found, syntax)), *_list_hints(found.finding)]
-    beyond = [*_describe_clean_runs(found.random), *_recommend(found, syntax)]
+    beyond = [*_describe_clean_runs(found, syntax), *_recommend(found, syntax)]
     return sentences.describe_verdict(found.search, syntax, beyond)
 
 
@@ -107,7 +106,8 @@ def _list_hints(finding: Finding) -> Iterator[Sentence]:
     return map(Sentence, replace(finding, varied=False).hints())  # the origin names the inputs
 
 
-def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
+def _describe_clean_runs(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    runs = found.random
     if runs is None:
         return
     if runs.result is None or runs.obstacle:
@@ -118,8 +118,13 @@ def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
     yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:
         yield from (Sentence(text, "warn") for text in outside.describe())
-    if not runs.result.session.changes:  # it would seem to be a result of the change
+    if runs.result.session.changes:  # a hang would seem to be a result of the change
+        return
+    if found.search.auto:
         yield from runs.result.describe_goals()
+    elif goals := runs.result.unexamined:
+        doubt = f"Unknown whether it is a bug that a random run missed {join_words(goals)}"
+        yield Sentence(f"{doubt}. To examine that: {syntax.fuzz}", "warn")
 
 
 def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:

@@ -13,8 +13,9 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
 from playground.catalog.changes import runs_change
-from playground.core import Action, Recover, World
-from playground.model_checker.errors import Stopped
+from playground.core import Action, CannotStep, Recover, World
+from playground.model_checker.errors import SearchError, Stopped
+from playground.model_checker.liveness.refusals import may_be_refused
 from playground.model_checker.timekeeping import run_until_deadline
 from playground.protocol import Property, Role
 from playground.protocol.roles import stack
@@ -64,4 +65,14 @@ def advise_on_waiting(end: Session, goal: Property) -> Iterator[str]:
                 f"If the protocol should work without {join_words(stall.until.recovers)}, fix it. "
                 f"If it waits by design, declare {goal.name} = {goal.name}.unless({excuses}); that "
                 "gives up the goal whenever any node stays down, and hides every bug of that kind."
+            )
+
+
+def advise_on_refusals(end: Session, goal: Property) -> Iterator[str]:
+    """Point out a dead end that asking again may end, after an output of unknown meaning."""
+    with suppress(Stopped, SearchError, CannotStep):
+        if may_be_refused(end.world, (), goal, end.state.summarise_past()):
+            yield (
+                "If an output tells its client to ask again, declare it with "
+                "@answers(..., refusal=True); that gives up the goal for a client that does not."
             )

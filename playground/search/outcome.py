@@ -65,8 +65,11 @@ class SearchOutcome:
 
     @property
     def given_up(self) -> tuple[Violation, ...]:
-        """The violations of properties that are not guaranteed. The search continued past them."""
-        return self.result.not_promised
+        """The violations of properties that are not guaranteed. The search continued past them.
+        A property that has failed after all is left out.
+        """
+        failed = self.result.violation.property.name if self.result.violation else None
+        return tuple(each for each in self.result.not_promised if each.property.name != failed)
 
     @property
     def bug(self) -> bool:

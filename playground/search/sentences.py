@@ -28,7 +28,7 @@ from playground.model_checker.result import (
 )
 from playground.model_checker.scope import ScopeBound
 from playground.protocol import Instant, Property
-from playground.search.advice import advise_on_recovery
+from playground.search.advice import advise_on_recovery, advise_on_refusals
 from playground.search.auto_report import AutoAttempt, AutoReport
 from playground.search.counterexample import spell_input
 from playground.search.idle_options import list_idle_options
@@ -231,7 +231,8 @@ class _Series(NamedTuple):
             return
         if goals.completed:
             bounds = "; ".join(map(self._format_bounds, goals.completed[:MAX_COMPLETED_BOUNDS]))
-            yield Sentence(f"The goals have no dead end within their assumptions: {bounds}.")
+            scope = "With the searches' inputs and these bounds"
+            yield Sentence(f"{scope}, the goals have no dead end that is a bug: {bounds}.")
         else:
             yield Sentence("No search of the goals was complete; none found a dead end.", "warn")
 
@@ -339,6 +340,8 @@ def _describe_violation(
         yield Sentence(describe_lemma(found.session, p, syntax), "warn")
     if found.bug:
         yield from map(Sentence, advise_on_recovery(broken.world, found.actions))
+    if found.bug and broken.is_dead_end:
+        yield from map(Sentence, advise_on_refusals(found.replay(), p))
     if p.kind == "eventually" and broken.verdict != LOST_GOAL_VERDICT:
         yield from _describe_ignored_inputs(found, broken.world)
 

@@ -16,6 +16,7 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.testing import load
 from tests.cli.fault_models import write
+from tests.fuzz.test_enough_inputs import PERMIT
 
 NOTICE = '''"""Notice: a sender repeats a note until it is acknowledged."""
 from playground.protocol import *
@@ -173,6 +174,40 @@ def test_a_script_may_leave_a_goal_waiting_for_an_input(cli, tmp_path, arrivals,
     script = f'title = "t"\nprotocol = "./mine.py"\n[[step]]\ndo = {["ask a Arrive"] * arrivals}'
     (tmp_path / "run.toml").write_text(script, "utf-8")
     assert cli("search", tmp_path / "run.toml", "--until", until).status == 0
+
+
+DOUBT = "Unknown whether it is a bug that a random run missed"
+UNDECLARED = PERMIT.replace("@answers(Take, refusal=True)", "")
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        PAIRS,
+        PERMIT.format(is_freed=False),
+        UNDECLARED.format(is_freed=True),
+        UNDECLARED.replace("@answers(Take)", "").format(is_freed=True),
+    ],
+    ids=["other inputs", "refused for good", "undeclared refusal", "nothing declared"],
+)
+def test_a_hang_that_the_runs_cannot_decide_is_mentioned(cli, tmp_path, source):
+    path = write(tmp_path, source + ALWAYS_CALM)
+    ran = cli("search", path)
+    assert ran.status == 0 and DOUBT in ran.out and "playground fuzz" in ran.out
+    assert cli("search", path, "--json").json["fuzz"]["unexamined"]
+
+
+def test_a_declared_refusal_leaves_no_doubt(cli, tmp_path):
+    ran = cli("search", write(tmp_path, PERMIT.format(is_freed=True) + ALWAYS_CALM))
+    assert ran.status == 0 and DOUBT not in ran.out
+
+
+@pytest.mark.parametrize("command", ["fuzz --steps=1000", "search --property=served"])
+@pytest.mark.parametrize("is_freed", [True, False])
+def test_a_refusal_is_suggested_only_if_asking_again_helps(cli, tmp_path, command, is_freed):
+    source = UNDECLARED.replace("@answers(Take)", "").format(is_freed=is_freed)
+    ran = cli(*command.split(), write(tmp_path, source))
+    assert ran.status == 1 and ("refusal=True" in ran.out) == is_freed
 
 
 def take_looks(session, asks, steps=None):

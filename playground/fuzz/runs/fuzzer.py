@@ -276,7 +276,8 @@ class Fuzzer:
             if trace(self._hangs.is_bug, hang, self.runner.steps):
                 self._report(Failure("hang", hang.goal.name, actions), "dead_end", tally)
                 return
-            if has_request(self.plan, hang) and not self.plan.only_proven:
+            is_notable = not self.plan.only_proven or hang.goal.name in self._hangs.undecided
+            if is_notable and has_request(self.plan, hang):
                 tally.suspect(Suspect(rank_hang(hang), hang.goal.name, actions))
 
     def _report(self, failure: Failure, kind: StallKind, tally: Tally) -> None:

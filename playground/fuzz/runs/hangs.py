@@ -17,6 +17,7 @@ from playground.fuzz.runs.convergence import Hang
 from playground.fuzz.runs.enough_inputs import list_requests
 from playground.fuzz.runs.plan import Acquittal, Plan
 from playground.model_checker.errors import SearchError
+from playground.model_checker.liveness.refusals import may_be_refused
 from playground.model_checker.liveness.ruling import judge_run
 from playground.protocol import Property
 
@@ -36,17 +37,26 @@ class _Sort(NamedTuple):
     has_fault: bool
     has_failed_node: bool
     is_lone: bool  # it has one request
+    has_enough_inputs: bool
 
 
-def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acquittal | None:
-    """Return why the end of a run with enough inputs is no proven bug, or None if it is one."""
+def find_acquittal(
+    plan: Plan, goal: Property, trace: Sequence[Action], *, as_it_is: bool = False
+) -> Acquittal | None:
+    """Return why the end of a run with enough inputs is no proven bug, or None if it is one. The
+    rest of the workload may still come, unless the run is judged `as_it_is`.
+    """
     has_any = list_requests(trace) or plan.past.requests
-    needed = () if has_any and goal.name in plan.per_request_goals else plan.inputs.workload
+    as_it_is = as_it_is or bool(has_any and goal.name in plan.per_request_goals)
+    needed = () if as_it_is else plan.inputs.workload
     try:
         outcome = judge_run(plan.start, trace, goal, plan.past, needed).outcome
+        if outcome != "dead_end":
+            return outcome
+        is_in_doubt = plan.only_proven and may_be_refused(plan.start, trace, goal, plan.past)
     except (SearchError, CannotStep):  # the random runs report a handler that raises
         return "unproved"
-    return None if outcome == "dead_end" else outcome
+    return "turned_down" if is_in_doubt else None
 
 
 def judge_hang(plan: Plan, hang: Hang) -> Acquittal | None:
@@ -77,10 +87,13 @@ class HangFilter:
 
     Each sort of hang has an allowance of its own, so that the common and harmless ones, such as
     those after a crash, cannot crowd out one without faults.
+
+    undecided  the goals with a hang that is neither a proven bug nor excused
     """
 
     def __init__(self, plan: Plan) -> None:
         self._plan = plan
+        self.undecided: set[str] = set()
         self._trials = Counter[_Sort]()
         self._paused_until = Counter[_Sort]()  # the step of the batch at which trials resume
         self._judged: set[tuple[_Sort, tuple[int, ...]]] = set()  # with the nodes' final states
@@ -93,18 +106,27 @@ class HangFilter:
         """Judge a hang, unless one like it was, or the batch's `steps` so far allow no more."""
         has_failed_node = any(isinstance(action, Crash | Corrupt) for action in hang.faulty)
         is_lone = len(list_requests(hang.faulty)) == 1
-        sort = _Sort(hang.goal.name, _has_fault(hang), has_failed_node, is_lone)
+        name = hang.goal.name
+        is_enough = hang.has_enough_inputs
+        sort = _Sort(name, _has_fault(hang), has_failed_node, is_lone, is_enough)
         allowance = FREE_TRIALS + steps // STEPS_PER_TRIAL
         if self._trials[sort] >= allowance or steps < self._paused_until[sort]:
             return False
-        if (sort, hang.bodies) in self._judged or not hang.has_enough_inputs:
+        if (sort, hang.bodies) in self._judged or not (is_enough or self._may_raise_doubt(hang)):
             return False
         self._trials[sort] += 1
         self._judged.add((sort, hang.bodies))
-        acquittal = find_acquittal(self._plan, hang.goal, hang.settled)
+        acquittal = find_acquittal(self._plan, hang.goal, hang.settled, as_it_is=not is_enough)
         if acquittal == "unproved":
             self._paused_until[sort] = steps + STEPS_PER_FAILED_PROOF
-        return acquittal is None
+        if acquittal in (None, "unproved", "turned_down"):
+            self.undecided.add(name)
+        return acquittal is None and is_enough
+
+    def _may_raise_doubt(self, hang: Hang) -> bool:
+        """Check whether a hang that cannot fail is worth a trial, as no note will examine it."""
+        is_new = self._plan.only_proven and hang.goal.name not in self.undecided
+        return is_new and has_request(self._plan, hang) and not _has_fault(hang)
 
 
 def rank_hang(hang: Hang) -> tuple[int, ...]:
