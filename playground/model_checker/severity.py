@@ -42,7 +42,9 @@ def is_inside_promise(start: World, found: Violation, faults: Faults) -> bool:
     """Check whether a search's counterexample is a bug, for a caller that has no session."""
     if found.is_dead_end:
         return judge_dead_end(start, found, faults).is_owed
-    return not (found.cycle or found.outside) and _is_promised(found.property, start, faults.history)
+    return not (found.cycle or found.outside) and _is_promised(
+        found.property, start, faults.history
+    )
 
 
 def list_rivals(

@@ -175,3 +175,13 @@ def test_a_violation_that_is_no_bug_hides_none_that_is(cli, tmp_path):
     path = shop(tmp_path, more=UNSOLD.replace("OPTIONS", "needs=['fifo']") + UNSPOILT)
     assert find(cli, path, "--property=unsold") == ("unsold", False)
     assert find(cli, path, "--property=unsold", "--property=unspoilt") == ("unspoilt", True)
+
+
+def test_an_excused_dead_end_of_the_goal_that_fails_is_left_out(cli, tmp_path):
+    """One lost message blocks the goal sooner than the race does."""
+    source = SHOP.replace("RACE", "True").replace("ADVERTS", "0")
+    path = write(tmp_path, source, "links=('lossy',)")
+    command = "search", path, "--drops=1", "--property=served"
+    report = cli(*command, "--json").json
+    assert report["violation"]["bug"] and "not_promised" not in report
+    assert "is blocked after" not in cli(*command).out
