@@ -220,3 +220,8 @@ def test_a_client_may_start_its_requests_over(tmp_path):
     script = "ask c Login; deliver Open c>s; deliver Done s>c; crash s; recover s; ask c Save"
     ruling = judge(play(protocol, script), protocol.property("saved"))
     assert describe_ruling(ruling) == "not a bug: it can be reached once c repeats its requests"
+
+
+def test_an_election_may_be_called_again_after_the_leader_has_crashed():
+    session = play(load("bully"), "ask p1 Elect; finish; crash p3")
+    assert judge(session, session.protocol.property("elected")).outcome == "failed_node"

@@ -251,11 +251,17 @@ def list_accusations(lesson, steps):
 CORRECT_LESSONS = [
     name
     for name, path in scenarios.files().items()
-    if "bug" not in scenario.load(path).scenario.setup
+    if "bug" not in scenario.load(path).scenario.setup and name != "consensus/leader_decides"
 ]
 
 
-@pytest.mark.parametrize("lesson", ["tpc_block", "px_duel", "lease_drift", "sequencer_normal"])
+def test_a_lesson_whose_model_allows_a_fatal_crash_has_a_dead_end():
+    assert {goal for _, goal, _ in list_accusations("leader_decides", steps=300)} == {"decided"}
+
+
+@pytest.mark.parametrize(
+    "lesson", ["tpc_block", "px_duel", "lease_drift", "sequencer_normal", "bully_normal"]
+)
 def test_no_goal_is_accused_from_the_middle_of_some_lessons(lesson):
     assert list_accusations(lesson, steps=200) == []
 

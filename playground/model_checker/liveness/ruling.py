@@ -294,19 +294,26 @@ class _Hang:
         return False
 
     def _list_due_repeats(self, release: Release, trial: _Trial) -> list[Ask]:
-        """Return the requests that the permitted clients have a reason to repeat now. A lasting
-        goal is the outcome of all requests, so after a failure every client has one to start over.
-        """
+        """Return the requests that the permitted clients have a reason to repeat now."""
         open_now = list_repeats(trial.requests, trial.world, after_failure=self._has_failed_node)
         due = {each.owner: each for each in open_now}
-        is_all_due = self._goal.lasting and self._has_failed_node
         asks = []
         for each in release.repeats:
             if each.starts_over and each.owner not in trial.world.down:
-                asks += release.list_asks(each) if is_all_due or each.owner in due else []
+                is_due = each.owner in due or self._may_be_undone(each)
+                asks += release.list_asks(each) if is_due else []
             elif each.owner in due:
                 asks += release.list_asks(due[each.owner])
         return asks
+
+    def _may_be_undone(self, start: Repeat) -> bool:
+        """Check whether a failure gives a client a reason to start over, although it has had its
+        answers. A lasting goal is the outcome of all requests. And a request without arguments only
+        prompts a node, as to hold an election, unless it is granted something that it must return.
+        """
+        is_owing = hasattr(self._world.nodes[start.owner], "__owes__")
+        are_prompts = not (is_owing or any(each.names() for each in start.inputs))
+        return self._has_failed_node and (self._goal.lasting or are_prompts)
 
 
 class _Trial:
