@@ -16,7 +16,7 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.testing import load
 from tests.cli.fault_models import write
-from tests.fuzz.test_enough_inputs import PERMIT
+from tests.fuzz.permit import PERMIT
 
 NOTICE = '''"""Notice: a sender repeats a note until it is acknowledged."""
 from playground.protocol import *
