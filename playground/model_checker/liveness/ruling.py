@@ -36,6 +36,7 @@ from playground.core.perfect_detector import list_view_changes, oracle_reports
 from playground.core.repairs import (
     Release,
     Repair,
+    Repeat,
     Reports,
     list_fault_ends,
     list_fresh_starts,
