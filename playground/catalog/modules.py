@@ -37,6 +37,7 @@ from playground.protocol.accidents.calls import supervise_import
 from playground.protocol.accidents.sources import parse_python
 from playground.protocol.aliases import UNREACHED_NAME
 from playground.protocol.containment import describe_exception, find_line, name_exception
+from playground.protocol.remarks import forget_remarks
 from playground.text.errors import BadInput, Place
 
 ROOT = Path(__file__).parents[2]
@@ -302,6 +303,7 @@ def _execute_file(path: Path, name: str, is_protocol: bool = False) -> ModuleTyp
     package, _, attribute = name.rpartition(".")
     finder = _SiblingFinder(path.resolve().parent, find_member(path) if package else None)
     sys.meta_path.insert(0, finder)
+    forget_remarks(str(module.__file__))
     try:
         if package:
             setattr(importlib.import_module(package), attribute, module)

@@ -1,0 +1,66 @@
+"""A remark: something in a protocol's file that makes a verdict doubtful, but is no error.
+
+A remark about a file's definitions is found when the file is loaded. One about its running code is
+*noted* wherever that code happens to run, and kept until the file is loaded again, so that every
+later verdict on the file can repeat it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Any, Literal, NamedTuple
+from warnings import warn_explicit
+
+from playground.protocol.accidents.sources import name_place
+
+RemarkKind = Literal["state", "definition", "result"]
+"""The assumption of a verdict that a remark doubts.
+
+state       all that a run depends on is in the fields of nodes and messages
+definition  what the file defines is in force
+result      a property returns a verdict
+"""
+
+
+class Remark(NamedTuple):
+    kind: RemarkKind
+    file: str
+    line: int
+    problem: str
+    remedy: str
+
+    @property
+    def text(self) -> str:
+        return f"{self.problem}; {self.remedy}"
+
+    def __str__(self) -> str:
+        return f"{name_place(self.file, self.line)}: {self.text}"
+
+    def warn(self, shown: dict[Any, Any] | None = None) -> None:
+        """Give the remark as a Python warning, unless the registry `shown` has it already."""
+        warn_explicit(self.text, RemarkWarning, self.file, self.line, registry=shown)
+
+
+class RemarkWarning(UserWarning):
+    """The category of a remark's warning."""
+
+
+_noted: dict[str, dict[Remark, None]] = {}
+"""The remarks about each file's running code, in the order in which they arose."""
+
+
+def note_remark(remark: Remark) -> None:
+    """Keep a remark about running code for later verdicts, and warn of it the first time."""
+    noted = _noted.setdefault(remark.file, {})
+    if remark not in noted:
+        noted[remark] = None
+        remark.warn()
+
+
+def list_noted(files: Collection[str]) -> list[Remark]:
+    return [remark for file in sorted(files) for remark in _noted.get(file, ())]
+
+
+def forget_remarks(file: str) -> None:
+    """Drop what was noted about a file's earlier code."""
+    _noted.pop(file, None)
