@@ -21,9 +21,9 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from playground.catalog.changes import Change
-from playground.catalog.modules import warn_at_line
 from playground.protocol import Role
 from playground.protocol.aliases import find_current_name, is_own_member, uses_inherited
+from playground.protocol.remarks import Remark
 from playground.text.errors import BadInput, Place, nearest_name
 
 _GENERATED = frozenset(vars(type("Empty", (Role,), {})))
@@ -147,8 +147,8 @@ def _locate(owner: type, name: str = "") -> Place | None:
     return None
 
 
-def warn_of_redefined_functions(module: ModuleType, roles: Iterable[type[Role]]) -> None:
-    """Warn of a function that replaces one which imported roles call, but only in its own file."""
+def find_redefined_functions(module: ModuleType, roles: Iterable[type[Role]]) -> Iterator[Remark]:
+    """Find a function that replaces one which imported roles call, but only in its own file."""
     if inspect.getmodule(module.setup) is module:  # a protocol of its own, and not a change
         return
     methods = [m for role in roles for m in vars(role).values() if inspect.isfunction(m)]
@@ -158,7 +158,7 @@ def warn_of_redefined_functions(module: ModuleType, roles: Iterable[type[Role]])
             problem = f"the imported roles still call the original {function.__name__}"
             fix = f"override the methods that use it, such as {caller.__qualname__}"
             code = function.__code__
-            warn_at_line(module, f"{problem}; {fix}", code.co_filename, code.co_firstlineno)
+            yield Remark("definition", code.co_filename, code.co_firstlineno, problem, fix)
 
 
 def _list_unused_functions(module: ModuleType) -> list[FunctionType]:

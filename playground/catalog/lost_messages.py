@@ -18,42 +18,42 @@ from inspect import get_annotations
 from pathlib import Path
 from types import ModuleType
 
-from playground.catalog.modules import warn_at_line
 from playground.protocol import Message, Role
 from playground.protocol.accidents.sources import name_callee, parse_python
+from playground.protocol.remarks import Remark
 
 WAIVER = b"# no handler"
 """The comment on the first line that sends a message which its receiver ignores on purpose."""
 
 
-def warn_of_lost_messages(module: ModuleType, roles: Iterable[type[Role]]) -> None:
-    """Warn of handlers that a namesake replaces, and of sent messages that no role handles."""
+def find_lost_messages(module: ModuleType, roles: Iterable[type[Role]]) -> Iterator[Remark]:
+    """Find handlers that a namesake replaces, and sent messages that no role handles."""
     try:
         source = Path(str(module.__file__)).read_bytes()
         nodes = list(ast.walk(parse_python(source)))
         lines = source.splitlines()
     except (OSError, SyntaxError):  # a module without a source file
         return
-    for line, message in (*_find_replaced(nodes), *_find_unhandled(module, list(roles), nodes)):
+    for line, *text in (*_find_replaced(nodes), *_find_unhandled(module, list(roles), nodes)):
         if WAIVER not in lines[line - 1]:
-            warn_at_line(module, message, str(module.__file__), line)
+            yield Remark("definition", str(module.__file__), line, *text)
 
 
-def _find_replaced(nodes: list[ast.AST]) -> Iterator[tuple[int, str]]:
+def _find_replaced(nodes: list[ast.AST]) -> Iterator[tuple[int, str, str]]:
     """Yield a line and a warning for each method that has the name of an earlier handler."""
     for role in (node for node in nodes if isinstance(node, ast.ClassDef)):
         handler_lines: dict[str, int] = {}
         for method in (node for node in role.body if isinstance(node, ast.FunctionDef)):
             if earlier := handler_lines.pop(method.name, None):
                 problem = f"{role.name}.{method.name} replaces the handler of that name on line"
-                yield method.lineno, f"{problem} {earlier}, which never runs; rename one of them"
+                yield method.lineno, f"{problem} {earlier}, which never runs", "rename one of them"
             if any(name_callee(each) == "upon" for each in method.decorator_list):
                 handler_lines[method.name] = method.lineno
 
 
 def _find_unhandled(
     module: ModuleType, roles: list[type[Role]], nodes: list[ast.AST]
-) -> Iterator[tuple[int, str]]:
+) -> Iterator[tuple[int, str, str]]:
     """Yield a warning for each sent message without a handler, at the first line that builds it."""
     calls = [node for node in nodes if isinstance(node, ast.Call)]
     sent = {name_callee(c.args[0]) for c in calls if name_callee(c) == "send" and c.args}
@@ -66,7 +66,7 @@ def _find_unhandled(
     for call in sorted(calls, key=lambda call: call.lineno):
         if (name := name_callee(call)) in lost:
             lost.remove(name)
-            yield call.lineno, f"no role handles {name}, so it has no effect; add @upon({name})"
+            yield call.lineno, f"no role handles {name}, so it has no effect", f"add @upon({name})"
 
 
 def _list_own_messages(module: ModuleType) -> set[str]:

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import inspect
+from collections.abc import Iterator
 from contextlib import suppress
 from types import ModuleType
 from typing import TYPE_CHECKING
 
-from playground.catalog.idle_members import warn_of_redefined_functions
+from playground.catalog.idle_members import find_redefined_functions
 from playground.catalog.injection import describe_foreign_base
-from playground.catalog.lost_messages import warn_of_lost_messages
+from playground.catalog.lost_messages import find_lost_messages
 from playground.catalog.modules import list_classes, warn_at_line
+from playground.catalog.program_names import is_program
+from playground.catalog.protocol_index import bundled_files
 from playground.protocol import Role
+from playground.protocol.remarks import Remark
 from playground.text.notation import fields_of
 from playground.text.value_types import types_in
 
@@ -19,15 +23,30 @@ if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile
 
 
+def list_mistakes(protocol: ProtocolFile) -> list[Remark]:
+    """Return the remarks about a protocol's definitions. A bundled one and a program have none."""
+    if protocol.name in bundled_files() or is_program(protocol.name):
+        return []
+    return [
+        *_find_addresses(protocol),
+        *find_lost_messages(protocol.module, protocol.roles),
+        *find_redefined_functions(protocol.module, protocol.roles),
+    ]
+
+
 def warn_of_mistakes(protocol: ProtocolFile) -> None:
     """Give every warning about the source of a user's protocol, however that was loaded."""
-    _warn_of_addresses(protocol)
-    warn_of_lost_messages(protocol.module, protocol.roles)
-    warn_of_redefined_functions(protocol.module, protocol.roles)
+    for remark in list_mistakes(protocol):
+        _warn_once(protocol.module, remark)
 
 
-def _warn_of_addresses(protocol: ProtocolFile) -> None:
-    """Warn if nodes or messages hold objects that print as memory addresses, which vary by run."""
+def _warn_once(module: ModuleType, remark: Remark) -> None:
+    """Warn of a remark. The module records it, so that it is not shown again."""
+    remark.warn(vars(module).setdefault("__warningregistry__", {}))
+
+
+def _find_addresses(protocol: ProtocolFile) -> Iterator[Remark]:
+    """Find objects in nodes or messages that print as memory addresses, which vary by run."""
     try:
         field_types = [kind for role in protocol.roles for kind in fields_of(role).values()]
         kinds = list(types_in(*protocol.events.values(), *field_types))
@@ -42,7 +61,8 @@ def _warn_of_addresses(protocol: ProtocolFile) -> None:
                 line = inspect.getsourcelines(kind)[1]
             problem = f"{name} does not print its contents, so runs can't be saved or repeated"
             fix = f"make it a Record, as in class {name}(Record): term: int"
-            warn_at_line(protocol.module, f"{problem}; {fix}", protocol.name, line)
+            file = getattr(protocol.module, "__file__", None) or protocol.name
+            yield Remark("state", file, line, problem, fix)
 
 
 def warn_of_foreign_strategies(module: ModuleType, honest: type[Role]) -> None:

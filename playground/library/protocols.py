@@ -43,7 +43,7 @@ def read_protocol_to_check(given: object) -> ProtocolFile:
     """Like `read_protocol`, but a loaded protocol repeats its warnings, beside the verdict."""
     protocol = read_protocol(given)
     if protocol is given:
-        _warn_of_mistakes(protocol)
+        catalog.warn_of_mistakes(protocol)
     return protocol
 
 
@@ -64,7 +64,7 @@ def _load(given: object, beside: Path, again: bool) -> ProtocolFile:
     program_names.allow(name, folder)
     protocol = catalog.load(name, folder, again)
     if not name.lower().endswith(".py"):  # the catalog warns only of files
-        _warn_of_mistakes(protocol)
+        catalog.warn_of_mistakes(protocol)
     return protocol
 
 
@@ -83,14 +83,8 @@ def _adopt_module(module: ModuleType) -> ProtocolFile:
         if not callable(getattr(module, function, None)):
             raise BadInput(f"{module.__name__} is not a protocol: it defines no {function}()")
     protocol = LibraryProtocol(protocol_index.name_module(module), module)
-    _warn_of_mistakes(protocol)
+    catalog.warn_of_mistakes(protocol)
     return protocol
-
-
-def _warn_of_mistakes(protocol: ProtocolFile) -> None:
-    is_included = protocol.name in protocol_index.bundled_files()
-    if not (is_included or program_names.is_program(protocol.name)):
-        catalog.warn_of_mistakes(protocol)
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ import runpy
 import pytest
 
 from playground.catalog.catalog import names
-from playground.catalog.lost_messages import warn_of_lost_messages
+from playground.catalog.lost_messages import find_lost_messages
 from playground.search import SearchError
 from playground.testing import BadInput, fuzz, load, search
 
@@ -228,7 +228,7 @@ def test_a_message_in_the_type_of_a_field_is_not_lost(feed):
 @pytest.mark.filterwarnings("error")
 def test_no_copy_of_an_included_protocol_gets_a_warning():
     for protocol in map(load, names()):
-        warn_of_lost_messages(protocol.module, protocol.roles)
+        assert not list(find_lost_messages(protocol.module, protocol.roles))
 
 
 @pytest.mark.parametrize("command", ["search", "fuzz", "simulate"])
