@@ -1,104 +1,159 @@
-"""Takes values apart by their declared types, for example to forge one part.
+"""The one reader of a protocol's annotations. It also takes values apart by their declared types.
+
+Get a type, called a `kind`, from `fields_of` or `parameters_of`. It is in normal form: aliases,
+`NewType`, `Final`, quotes, type variables and spellings such as `Optional` or `Sequence` are gone.
+So kinds can be hashed and compared, as in `kind == Pid`. Ask about one only with these functions:
+
+    kind                    list_members     class_of    arguments_of    choices_of
+    int                     (int,)           int         ()              ()
+    Annotated[int, ranked]  (itself,)        int         ()              ()     see `has_mark`
+    Pid | None              (Pid, NoneType)  object      ()              ()
+    Literal["a", "b"]       (itself,)        str         ()              ("a", "b")
+    tuple[int, ...]         (itself,)        tuple       (int, ...)      ()
+    Signed[Vote]            (itself,)        Signed      (Vote,)         ()
+    Any                     (Any,)           object      ()              ()
+
+A tuple, a frozenset and a Map always have their arguments. Only `list_members`, `has_mark` and
+`has_type` look into a union; `strip_optional` and `select_member` pick one of its members.
 
 A value alone does not show that an int is a ballot: only the annotation of the field that holds it
-does. So these functions pass a value's declared type, its `kind`, along with it, and derive the
-kind of each part from the kind of the whole.
+does. So `list_parts` derives the kind of each part of a value from the kind of the whole.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import lru_cache
-from types import NoneType, UnionType
-from typing import (
-    Annotated,
-    Any,
-    Literal,
-    Never,
-    TypeVar,
-    Union,
-    get_args,
-    get_origin,
-    get_type_hints,
-)
+from types import NoneType
+from typing import Any, Literal, Never, get_args, get_origin
 
+from playground.protocol import normal_types
+from playground.protocol.normal_types import list_members as list_members
 from playground.protocol.roles import Role
 from playground.values import Map, names_of
 
 
-def fields_of(kind: type[Any]) -> Mapping[str, Any]:
-    """Return the fields of an event, record or role, with their types."""
-    known: Any = kind  # mypy confuses a Role's __hash__ with that of its class
-    return _fields_of(known)
-
-
 @lru_cache(maxsize=1024)
-def _fields_of(kind: Any) -> Mapping[str, Any]:
-    names = kind.names() if issubclass(kind, Role) else names_of(kind)
-    hints = get_type_hints(kind, include_extras=True) if names else {}
-    declared = {name: hints[name] for name in names or ()}
-    return {name: Any if isinstance(hint, TypeVar) else hint for name, hint in declared.items()}
+def fields_of(kind: Any) -> Mapping[str, Any]:
+    """Return the fields of an event, record, named tuple or role with their kinds, and none for
+    any other type. Those of `Signed[Vote]` have the argument in place of the type variable.
+    """
+    cls = class_of(kind)
+    names = cls.names() if issubclass(cls, Role) else names_of(cls)
+    if issubclass(cls, tuple):
+        names = getattr(cls, "_fields", None)
+    declared = normal_types.read_inherited(strip_marks(kind)) if names else {}
+    return {name: declared.get(name, Any) for name in names or ()}
+
+
+@lru_cache(maxsize=256)
+def parameters_of(function: Callable[..., Any]) -> Mapping[str, Any]:
+    """Return the kinds of a function's annotated parameters, and of its result as "return"."""
+    return normal_types.read_own(function)
+
+
+def read_type(annotation: Any) -> Any:
+    """Return the kind that an annotation stands for."""
+    return normal_types.normalise(annotation, normal_types.Scope())
+
+
+def class_of(kind: Any) -> type[Any]:
+    """Return the class of a kind's values, which is `object` for Any and for a union."""
+    plain = strip_marks(kind)
+    if choices := choices_of(plain):
+        return type(choices[0]) if len(set(map(type, choices))) == 1 else object
+    cls = get_origin(plain) or plain
+    is_class = isinstance(cls, type) and cls is not Any
+    return cls if is_class and len(list_members(plain)) == 1 else object
+
+
+def arguments_of(kind: Any) -> tuple[Any, ...]:
+    """Return the arguments of a collection or a generic record, such as a Map's key and value."""
+    plain = strip_marks(kind)
+    return () if choices_of(plain) or len(list_members(plain)) > 1 else get_args(plain)
+
+
+def choices_of(kind: Any) -> tuple[Any, ...]:
+    """Return the values of a Literal, and none for any other kind."""
+    plain = strip_marks(kind)
+    return get_args(plain) if get_origin(plain) is Literal else ()
+
+
+def has_mark(kind: Any, mark: str) -> bool:
+    """Check whether a kind, or a member of a union, has a mark such as `ranked` or "pid"."""
+    return any(mark in normal_types.split_marks(member)[1] for member in list_members(kind))
+
+
+def strip_marks(kind: Any) -> Any:
+    """Return `int` for `Annotated[int, ranked]`, and `str` for `Pid`."""
+    return normal_types.split_marks(kind)[0]
+
+
+def strip_optional(kind: Any) -> Any:
+    """Return `X` for `X | None`. Any other kind is returned unchanged."""
+    members = [member for member in list_members(kind) if member is not NoneType]
+    return members[0] if len(members) == 1 else kind
 
 
 def has_type(value: Any, kind: Any) -> bool:
-    """Check shallowly whether a value has this type."""
-    origin = get_origin(kind)
-    args = get_args(kind)
-    if origin is Annotated:
-        return has_type(value, args[0])
-    if origin is Literal:
-        return value in args
-    if origin in (Union, UnionType):
-        return any(has_type(value, arm) for arm in args)
-    if kind in (None, NoneType):
-        return value is None
-    if origin is tuple and Ellipsis not in args and isinstance(value, tuple):
+    """Check shallowly whether a value is of this kind."""
+    return any(_is_instance(value, member) for member in list_members(kind))
+
+
+def _is_instance(value: Any, kind: Any) -> bool:
+    if choices := choices_of(kind):
+        return value in choices
+    cls = class_of(kind)
+    args = arguments_of(kind)
+    if cls is tuple and Ellipsis not in args and isinstance(value, tuple):
         return len(value) == len(args)
-    return kind is Any or isinstance(value, origin or kind)
+    return isinstance(value, cls)
 
 
 def select_member(value: Any, kind: Any) -> Any:
-    """Return the member of a union that the value belongs to, or Never if there is none. Any other
-    type is returned unchanged.
+    """Return the member of a union that the value belongs to, with its marks, or Never if there is
+    none. Any other kind is returned unchanged.
     """
-    if get_origin(kind) not in (Union, UnionType):
+    members = list_members(kind)
+    if len(members) == 1:
         return kind
-    return next((arm for arm in get_args(kind) if has_type(value, arm)), Never)
+    return next((member for member in members if _is_instance(value, member)), Never)
 
 
 def strip_type(value: Any, kind: Any) -> Any:
-    """Return the type that applies to a value, without the unions and annotations around it."""
-    kind = select_member(value, kind)
-    return strip_type(value, get_args(kind)[0]) if get_origin(kind) is Annotated else kind
+    """Return the kind that applies to a value, without the union and the marks around it."""
+    return strip_marks(select_member(value, kind))
 
 
 def list_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any, Any]]:
-    """Yield (place, part, declared type) for the direct parts of a value. The place is an index, a
-    member, a key or a field name.
+    """Yield (place, part, kind) for the direct parts of a value. The place is an index, a member,
+    a key or a field name.
     """
-    if not isinstance(value, (tuple, frozenset, Map)):
-        for name, declared in fields_of(type(value)).items():
-            yield name, getattr(value, name), declared
-        return
-    args = get_args(strip_type(value, kind))
+    kind = strip_type(value, kind)
+    args = arguments_of(kind)
+    fields = fields_of(kind if class_of(kind) is type(value) else type(value))
     match value:
         case tuple():
             kinds = args[:1] * len(value) if Ellipsis in args else args  # as in tuple[int, ...]
-            yield from zip(range(len(value)), value, kinds, strict=False)
+            yield from zip(range(len(value)), value, fields.values() or kinds, strict=False)
         case frozenset() if args:
             yield from ((member, member, args[0]) for member in value)
         case Map() if args:
-            yield from ((key, held, args[1]) for key, held in value.items())
+            yield from ((key, held, args[-1]) for key, held in value.items())
+        case _:
+            yield from ((name, getattr(value, name), part) for name, part in fields.items())
 
 
 def replace_part(whole: Any, place: Any, new: Any) -> Any:
     """Return a copy of a value with a new part at a place that `list_parts` names."""
     match whole:
         case tuple():
-            return (*whole[:place], new, *whole[place + 1 :])
+            parts = (*whole[:place], new, *whole[place + 1 :])
+            return getattr(whole, "_make", tuple)(parts)  # a named tuple keeps its class
         case frozenset():
             return whole - {place} | {new}
         case Map():
             return whole | {place: new}
-    fields = {name: getattr(whole, name) for name in fields_of(type(whole))}
-    return type(whole)(**{**fields, place: new})
+    cls: Any = type(whole)
+    fields = {name: getattr(whole, name) for name in fields_of(cls)}
+    return cls(**{**fields, place: new})
