@@ -149,6 +149,10 @@ def refuse_result(problem: str) -> TypeError:
     return error
 
 
+def is_refused_result(error: BaseException) -> bool:
+    return "_is_plain" in vars(error)
+
+
 def find_line(error: BaseException) -> tuple[str, int]:
     """Return the file and line of the innermost frame in a protocol's file, or ("", 0)."""
     found = [
@@ -200,7 +204,7 @@ def _describe_error(error: BaseException) -> str:
             return "an expected entry is missing"
         case ValueError() if "to unpack" in problem:
             return "a value has the wrong number of parts"
-        case TypeError() | AttributeError() if "_is_plain" not in vars(error):
+        case TypeError() | AttributeError() if not is_refused_result(error):
             return "a value is missing or has the wrong type"
         case ZeroDivisionError():
             return "it would divide by zero"

@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-import sys
 from abc import ABC
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from inspect import cleandoc, unwrap
-from types import FrameType
+from inspect import cleandoc
 from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
 from playground.protocol.accidents.calls import supervise
-from playground.protocol.containment import bounded, in_plain_words, point_at, refuse_result
+from playground.protocol.containment import bounded, in_plain_words
 from playground.protocol.events import Output, Pid
 from playground.protocol.execution import pair_layers
 from playground.protocol.labels import describe_distinctly, describe_in_full
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
+from playground.protocol.non_verdicts import review_result
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
 from playground.protocol.roles import Role, stack
 from playground.values import Instant
@@ -196,10 +195,9 @@ class Property:
         """Call `check`. Raises TypeError for a result that is not the verdict it seems to be."""
         # The check is both the owner of the supervised code and the function to call.
         verdict = supervise(self.check, self.check, *arguments)
-        if verdict is True or not (what := _describe_non_verdict(verdict)):
-            return verdict
-        error = refuse_result(f'{what}; return True, False or a Clash("what is wrong")')
-        raise point_at(error, self.check, _find_return_line(self.check, arguments))
+        if verdict is not True and verdict is not False and not isinstance(verdict, Clash):
+            review_result(self.name, self.check, arguments, verdict)
+        return verdict
 
     def why(self, verdict: Verdict) -> str:
         """Explain a false verdict by its Clash, or else by the first line of the docstring. The
@@ -239,40 +237,6 @@ def _whole_nodes(system: System) -> Iterator[Role]:
     while at < len(parts):
         yield parts[at]
         at += sum(1 for _ in stack(parts[at]))  # the node itself and its layers
-
-
-def _describe_non_verdict(result: object) -> str:
-    """Name a result that would be true, or false, whatever the check has found; else return ""."""
-    match result:
-        case None:
-            return "None"
-        case str() if result:  # this spares a Clash, which is a string but false
-            return f"the text {result!r}, which counts as true"
-        case Iterator():
-            return "a generator, which counts as true without all() or any() around it"
-        case [bool() | Clash(), _] | [_, bool() | Clash()]:  # as in `return ok, "reason"`
-            return "a pair, which counts as true"
-    return ""
-
-
-def _find_return_line(check: Callable[..., object], arguments: Sequence[Any]) -> int:
-    """Call a check again, and return the line at which it returns; 0 if that is unknown."""
-    code = getattr(unwrap(check), "__code__", None)
-    line = 0
-    outer = sys.getprofile()
-
-    def note(frame: FrameType, event: str, _: object) -> None:
-        nonlocal line
-        if event == "return" and frame.f_code is code:
-            line = frame.f_lineno
-
-    if outer is None:  # a thread has only one profiler
-        sys.setprofile(note)
-        try:
-            check(*arguments)
-        finally:
-            sys.setprofile(None)
-    return line
 
 
 def _decorator(

@@ -1,0 +1,46 @@
+"""Limits the total work of many calls of protocol code, by a count that no machine changes."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from types import FrameType
+from typing import Any, TypeVar
+
+from playground.protocol.containment import is_protocol_module
+
+T = TypeVar("T")
+
+
+class OutOfLines(BaseException):
+    """A meter has run out. This is no Exception, which the protocol's code might catch."""
+
+
+class Meter:
+    """Counts the lines that run in a protocol's files. A call of other code counts as one line."""
+
+    def __init__(self, lines: int) -> None:
+        self._lines_left = lines
+
+    def call(self, function: Callable[..., T], *arguments: Any) -> T:
+        """Call a function. Raises OutOfLines, even if the function itself has caught that."""
+        outer = sys.gettrace()
+        sys.settrace(self._enter)
+        try:
+            return function(*arguments)
+        finally:
+            sys.settrace(outer)
+            self._charge()
+
+    def _enter(self, frame: FrameType, _event: str, _argument: object) -> Any:
+        self._charge()
+        return self._count if is_protocol_module(str(frame.f_globals.get("__name__"))) else None
+
+    def _count(self, _frame: FrameType, _event: str, _argument: object) -> Any:
+        self._charge()
+        return self._count
+
+    def _charge(self) -> None:
+        self._lines_left -= 1
+        if self._lines_left < 0:
+            raise OutOfLines

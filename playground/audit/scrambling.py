@@ -1,0 +1,148 @@
+"""Changes a value at random, but keeps its type.
+
+The type matters: `log != [2, 1]` cannot be false for a tuple, and that is the slip to be found. For
+the same reason, a text is never taken from the property, which may have misspelt it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import Enum
+from fractions import Fraction
+from random import Random
+from typing import Any
+
+from playground.audit.examples import (
+    Examples,
+    Place,
+    is_collection,
+    list_fields,
+    list_items,
+    place_items,
+    with_field,
+    with_items,
+)
+from playground.values import names_of
+
+MAX_NUMBER = 1_000_000
+"""A property may build a range up to a number, which no count of lines would stop."""
+
+MAX_COPIES = 6
+"""Enough for a quorum of a small cluster."""
+
+
+class Scrambler:
+    """Scrambles values with the examples of a trial, and with the `numbers` of a property's code.
+
+    lacks_examples  some value could not be changed, because its type is unknown: it was always
+                    None or empty, or is an object without fields
+    """
+
+    def __init__(self, examples: Examples, numbers: Sequence[float]) -> None:
+        self.random = Random(0)
+        self.lacks_examples = False
+        self._examples = examples
+        self._numbers = numbers
+
+    def toss(self, chance: float) -> bool:
+        return self.random.random() < chance
+
+    def scramble(self, place: Place, value: Any) -> Any:
+        """Return an example of the place, or a variation of one or of the value."""
+        examples = self._examples.at(place)
+        if examples and self.toss(0.5):
+            value = self.random.choice(examples)
+            if self.toss(0.5):
+                return value
+        value = self._vary(place, value)
+        while self.toss(0.3):
+            value = self._vary(place, value)
+        return value
+
+    def _vary(self, place: Place, value: Any) -> Any:
+        match value:
+            case None:
+                others = [each for each in self._examples.at(place) if each is not None]
+                return self.random.choice(others) if others else self._give_up(value)
+            case bool():
+                return not value
+            case Enum():
+                return self.random.choice(list(type(value)))
+            case int() | float() | Fraction():
+                return self._vary_number(value)
+            case str():
+                return self._vary_text(place, value)
+            case _ if is_collection(value):
+                return self._vary_collection(place, value)
+            case _ if isinstance(value, tuple) or names_of(type(value)) is not None:
+                return self._vary_record(place, value)
+        return self._give_up(value)
+
+    def _give_up(self, value: Any) -> Any:
+        self.lacks_examples = True
+        return value
+
+    def _vary_number(self, number: Any) -> Any:
+        kind = type(number)
+        if self.toss(0.6):
+            return kind(number + self.random.choice((-1, -1, 1, 1, 2, -2, 5)))
+        known = self._numbers if self._numbers and self.toss(0.5) else self._examples.at(kind)
+        near = self.random.choice([0, 100, -100, *known]) + self.random.choice((-1, 0, 0, 1))
+        return kind(near) if abs(near) <= MAX_NUMBER else number
+
+    def _vary_text(self, place: Place, text: str) -> str:
+        if self.toss(0.15):
+            return type(text)(f"{text}'")
+        alike = [each for each in self._examples.at(place) if isinstance(each, str)]
+        known = alike if len(alike) > 1 and self.toss(0.6) else self._examples.at(type(text))
+        return self.random.choice(known or [text])
+
+    def _vary_record(self, place: Place, record: Any, index: int | None = None) -> Any:
+        """Scramble the field at `index`, or any one."""
+        fields = list_fields(place, record)
+        if not fields:
+            return record
+        if index is None:
+            index = self.random.randrange(len(fields))
+        return with_field(record, index, self.scramble(*fields[index]))
+
+    def _vary_collection(self, place: Place, collection: Any) -> Any:
+        items = list_items(collection)
+        item_place = place_items(place)
+        if not self._examples.at(item_place):
+            return self._give_up(collection)
+        edits = (self._add_item, self._add_copies, self._change_item, self._drop_items, self._swap)
+        edit = self.random.choice(edits if items else edits[:2])
+        edit(item_place, items)
+        return with_items(collection, items)
+
+    def _add_item(self, place: Place, items: list[Any]) -> None:
+        example = self.random.choice(self._examples.at(place))
+        self._insert(items, self.scramble(place, example))
+
+    def _add_copies(self, place: Place, items: list[Any]) -> None:
+        """Add items that differ in one field only, as the votes of a quorum do."""
+        model = self.scramble(place, self.random.choice(self._examples.at(place)))
+        field_count = len(list_fields(place, model))
+        index = self.random.randrange(field_count) if field_count else None
+        for _ in range(self.random.randint(2, MAX_COPIES)):
+            if index is None or is_collection(model):
+                self._insert(items, self.scramble(place, model))
+            else:
+                self._insert(items, self._vary_record(place, model, index))
+
+    def _change_item(self, place: Place, items: list[Any]) -> None:
+        at = self.random.randrange(len(items))
+        items[at] = self._vary(place, items[at])
+
+    def _drop_items(self, _place: Place, items: list[Any]) -> None:
+        start = self.random.randrange(len(items))
+        end = start + 1 if self.toss(0.5) else len(items)
+        del items[start:end]
+
+    def _swap(self, _place: Place, items: list[Any]) -> None:
+        self._insert(items, items.pop(self.random.randrange(len(items))))
+
+    def _insert(self, items: list[Any], item: Any) -> None:
+        at = len(items) if self.toss(0.5) else self.random.randint(0, len(items))
+        items.insert(at, item)
