@@ -1,33 +1,169 @@
-"""A few short runs of a protocol in this process, which supply the guards with states."""
+"""A few short runs of a protocol in this process, which supply the guards with states.
+
+A search may run the handlers in other processes, so these runs also give the guards a chance to see
+them at work. They are seeded, and limited in steps and in lines of protocol code, so the trial is
+the same on every machine. The first run has no faults, and fires a timer only when nothing else can
+happen. The others are random, with the crashes, losses and duplicates that the model allows.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
-from typing import NamedTuple
+from dataclasses import dataclass, field
+from functools import partial
+from random import Random
 
-from playground.core import Envelope, World
+from playground.audit.inventory import Inventory
+from playground.core import (
+    Action,
+    Ask,
+    CannotStep,
+    Crash,
+    Drop,
+    Duplicate,
+    Elapse,
+    Envelope,
+    Fire,
+    NotEnabled,
+    Recover,
+    Step,
+    World,
+    enabled_actions,
+    perform,
+)
+from playground.core.crash_bounds import crashable_nodes
+from playground.core.monitor import Monitor
+from playground.protocol.containment import bounded, is_accident
 from playground.session.session import Session
-from playground.session.simulate import workload
-from playground.text.errors import BadInput
 
-RUNS = 4
-STEPS = 60
+MAX_RUNS = 12
+MAX_STEPS = 200
+"""The steps of all runs together. A protocol with short runs thus gets more of them."""
+
+MAX_RUN_STEPS = 50
+MAX_FAULTS = 2
+"""The faults of one run. With more, few runs would get far."""
+
+FAULT_CHANCE = 0.1
+TIMER_CHANCE = 0.2
+"""The chance that timers compete for a step with the messages and inputs."""
 
 
-class Trial(NamedTuple):
+@dataclass
+class Trial:
     """The worlds that the runs passed through, from the first on, and the messages they sent."""
 
-    worlds: list[World]
-    sent: list[Envelope]
+    worlds: list[World] = field(default_factory=list)
+    sent: list[Envelope] = field(default_factory=list)
+    inventory: Inventory = field(default_factory=Inventory)
 
 
-def make_trial(session: Session) -> Trial:
-    trial = Trial([], [])
-    for seed in range(RUNS):
-        run = Session(session.protocol, session.setup, session.world.rules.model)
-        for line in (*workload(run), f"seed {seed} random {STEPS}"):
-            with suppress(BadInput):
-                run.say(line)
-        trial.worlds.extend(run.history.at(n).world for n in range(run.state.step + 1))
-        trial.sent.extend(flight.envelope for step in run.past() for flight in step.sent)
+def make_trial(session: Session, extra: Sequence[Action] = ()) -> Trial:
+    """Run the workload from the session's start, which changes nothing in the session.
+
+    `extra` are further inputs and faults to try, such as forgeries. A handler that raises ends its
+    run. One that loops ends the trial, which always has the first world.
+    """
+    trial = Trial()
+    with suppress(Exception):  # it is for the search to report what the protocol's code raises
+        bounded(partial(_make_runs, trial, session, extra))
     return trial
+
+
+def _make_runs(trial: Trial, session: Session, extra: Sequence[Action]) -> None:
+    start = session.history.at(0).world
+    trial.worlds.append(start)
+    trial.sent.extend(start.network)
+    for held in (*start.nodes.values(), *(envelope.message for envelope in trial.sent)):
+        trial.inventory.add(held)
+    asks = [action for action in extra if isinstance(action, Ask)] or _list_asks(session)
+    faults = [action for action in extra if not isinstance(action, Ask)]
+    monitor = Monitor(session.properties, start.rules.observed)
+    for seed in range(MAX_RUNS):
+        steps = min(MAX_RUN_STEPS, MAX_STEPS - len(trial.worlds))
+        if steps <= 0:
+            return
+        run = _Run(trial, start, asks, faults, seed)
+        try:
+            run.take_steps(steps)
+            monitor.first(run.world)  # a property may have hidden state too
+        except CannotStep as error:
+            if is_accident(error):
+                return
+
+
+def _list_asks(session: Session) -> list[Ask]:
+    workload = session.protocol.workload(session.nodes)
+    return [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
+
+
+class _Run:
+    def __init__(
+        self, trial: Trial, start: World, asks: list[Ask], faults: list[Action], seed: int
+    ) -> None:
+        self.world = start
+        self._trial = trial
+        self._asks = [*asks]
+        self._extra_faults = faults
+        self._random = Random(seed)
+        self._is_calm = seed == 0
+        self._faults_left = 0 if self._is_calm else MAX_FAULTS
+
+    def take_steps(self, steps: int) -> None:
+        for _ in range(steps):
+            action = self._choose_action()
+            if action is None:
+                return
+            if action in self._asks:
+                self._asks.remove(action)
+            with suppress(NotEnabled):
+                self._record(action, perform(self.world, action))
+
+    def _choose_action(self) -> Action | None:
+        """Choose the next action. A run that has come to rest goes on with a fault."""
+        actions = self._list_actions()
+        is_fault_due = not actions or self._random.random() < FAULT_CHANCE
+        if self._faults_left and is_fault_due and (kinds := self._list_faults()):
+            self._faults_left -= 1
+            return self._random.choice(self._random.choice(kinds))
+        if self._is_calm or self._random.random() > TIMER_CHANCE:
+            actions = [each for each in actions if not isinstance(each, Fire | Elapse)] or actions
+        return self._random.choice(actions) if actions else None
+
+    def _list_actions(self) -> list[Action]:
+        world = self.world
+        busy = world.down | world.choosing
+        actions = [*enabled_actions(world), *(ask for ask in self._asks if ask.pid not in busy)]
+        if world.rules.model.recovery:
+            actions += map(Recover, sorted(world.down))
+        return actions
+
+    def _list_faults(self) -> list[Sequence[Action]]:
+        """Return the possible faults by kind, so that each kind can be equally likely."""
+        world = self.world
+        model = world.rules.model
+        kinds: list[Sequence[Action]] = [self._extra_faults]
+        if (model.declares_crashes or model.byzantine) and not world.down:
+            kinds.append([*map(Crash, sorted(crashable_nodes(world, 1)))])
+        if "lossy" in model.links:
+            kinds.append([*map(Drop, world.network.heads())])
+        if "duplicating" in model.links:
+            kinds.append([*map(Duplicate, world.network.heads())])
+        return [kind for kind in kinds if kind]
+
+    def _record(self, action: Action, done: Step) -> None:
+        self.world = done.world
+        trial = self._trial
+        trial.worlds.append(done.world)
+        if not done.node_steps:  # no handler ran, so what was sent is a duplicate or a forgery
+            if isinstance(action, Crash):
+                trial.inventory.add(done.world.nodes[action.pid])
+            return
+        trial.sent.extend(done.sent)
+        for node_step in done.node_steps:
+            trial.inventory.add(node_step.after)
+            if node_step.event is not None:
+                trial.inventory.add(node_step.event)
+        for envelope in done.sent:
+            trial.inventory.add(envelope.message)

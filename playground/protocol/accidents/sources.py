@@ -35,14 +35,18 @@ def read_files(owner: object) -> frozenset[str]:
         file = vars(module).get("__file__")
         if not file or file in files:
             continue
-        is_installed = any(folder in file for folder in _INSTALLATION_FOLDERS)
-        if is_installed and _name_package(module) not in packages:
+        if is_installed(file) and _name_package(module) not in packages:
             continue
         files.add(file)
         read_file(file)
         todo += {home for value in [*vars(module).values()] for home in _find_home(value)}
         todo += _list_imported(module, texts[file])
     return frozenset(files)
+
+
+def is_installed(file: str) -> bool:
+    """Return whether a file belongs to an installed package."""
+    return any(folder in file for folder in _INSTALLATION_FOLDERS)
 
 
 def read_file(file: str) -> None:

@@ -1,0 +1,201 @@
+"""Finds state outside the fields of nodes, by comparing all that a protocol's code can reach.
+
+A search takes two worlds with equal fields for the same, and tries a handler only once on each
+state of a node. Anything else that a handler changes is shared by all nodes and all branches of the
+search, and survives a crash. So the verdict holds only if no step depends on it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from types import FunctionType, ModuleType
+from typing import Any, NamedTuple
+
+from playground.audit.cached_results import find_changed_result
+from playground.audit.contents import (
+    ATOMS,
+    CACHED_FUNCTION,
+    MAX_PARTS,
+    Contents,
+    is_own,
+    read_contents,
+)
+from playground.audit.trial import Trial
+from playground.audit.variables import (
+    Scope,
+    find_definition,
+    list_names_used,
+    list_reached,
+    locate_member,
+    make_scope,
+)
+from playground.protocol import Role
+from playground.protocol.remarks import Remark, note_remark
+from playground.session.session import Session
+
+MAX_TOTAL_PARTS = 30_000
+"""The parts that a snapshot reads before it looks only at the surface of further variables."""
+
+SURFACE_PARTS = 20
+
+_SHARED = "all nodes and runs share it, and no crash resets it"
+_REMEDY = "if a step depends on it, keep it in a field of a role"
+
+
+class Reading(NamedTuple):
+    """What a variable held, as far as `limit` parts show it."""
+
+    scope: Scope
+    name: str
+    value: Any
+    limit: int
+    contents: Contents
+
+
+class Snapshot:
+    """The contents of every variable that a protocol can reach.
+
+    readings  by the identity of the variable's scope, and its name
+    scopes    the user's modules and classes with the names that they had, by identity
+    used      the names that occur in the user's functions
+    """
+
+    def __init__(self) -> None:
+        self.readings: dict[tuple[int, str], Reading] = {}
+        self.scopes: dict[int, tuple[Scope, list[str]]] = {}
+        self.used: set[str] = set()
+        self._functions: set[FunctionType] = set()
+        self._todo: list[tuple[Scope, str]] = []
+        self._parts = 0
+
+    def add(self, root: object) -> None:
+        """Read the variables that a module, class or function leads to."""
+        self._follow(root)
+        for scope, name in self._todo:  # the list grows during the loop
+            with suppress(Exception):  # nothing that a user's object does may end a search
+                self._read(scope, name)
+        self._todo.clear()
+
+    def _read(self, scope: Scope, name: str) -> None:
+        key = id(scope.variables), name
+        if key in self.readings:
+            return
+        limit = MAX_PARTS if self._parts < MAX_TOTAL_PARTS else SURFACE_PARTS
+        value = scope.variables[name]
+        contents = read_contents(value, limit)
+        self._parts += contents.size
+        self.readings[key] = Reading(scope, name, value, limit, contents)
+        for code in (type(value), *contents.code):
+            self._follow(code)
+
+    def _follow(self, code: Any) -> None:
+        if type(code) is FunctionType and code not in self._functions and is_own(code):
+            self._functions.add(code)
+            names = [*list_names_used(code.__code__)]
+            self.used.update(names)
+            self._todo += list_reached(code, names)
+        elif issubclass(type(code), type | ModuleType) and id(code) not in self.scopes:
+            for holder in code.__mro__ if isinstance(code, type) else [code]:
+                if id(holder) not in self.scopes and is_own(holder):
+                    self.add_scope(holder)
+
+    def add_scope(self, holder: ModuleType | type) -> None:
+        scope = make_scope(holder)
+        names = scope.list_names()
+        self.scopes[id(holder)] = scope, names
+        self._todo += [(scope, name) for name in names]
+
+    def add_fields(self, node: Role) -> None:
+        """Read the fields of a node, which may hold an object that can change."""
+        scope = make_scope(type(node))._replace(variables=vars(node))
+        self._todo += [(scope, name) for name in node.names()]
+        self.add(type(node))
+
+
+def take_snapshot(session: Session) -> Snapshot:
+    """Read everything that the session's protocol can reach."""
+    snapshot = Snapshot()
+    snapshot.add_scope(session.protocol.module)
+    for node in session.history.at(0).world.nodes.values():
+        snapshot.add_fields(node)
+    return snapshot
+
+
+def find_changes(session: Session, before: Snapshot) -> list[Remark]:
+    """Return a remark for each variable that has changed since the snapshot, or cannot be compared.
+
+    The remarks are also noted, because a variable may not change again in a later search.
+    """
+    remarks: dict[object, Remark] = {}
+    for reading in before.readings.values():
+        with suppress(Exception):  # nothing that a user's object does may end a search
+            if remark := _review(reading, before):
+                # An object may have several names, and gets one remark.
+                is_atom = type(reading.value) in ATOMS
+                remarks.setdefault(remark if is_atom else id(reading.value), remark)
+    found = [*remarks.values(), *_find_new_variables(before)]
+    for remark in found:
+        note_remark(remark)
+    return found
+
+
+def _review(reading: Reading, before: Snapshot) -> Remark | None:
+    scope = reading.scope
+    name = reading.name
+    now = read_contents(scope.variables.get(name), reading.limit)
+    path = reading.contents.find_difference(now)
+    if path is not None:
+        return _report_change(scope, name, path[:1])
+    if now.opaque and name in before.used:
+        kind = type(now.opaque[0])
+        problem = f"the code uses {scope.prefix}{name}, whose {kind.__name__} a search cannot read"
+        return _make_remark(scope, name, f"{problem}: {_SHARED}")
+    for cached in now.code:
+        if type(cached) is CACHED_FUNCTION and find_changed_result(cached):
+            problem = f"{scope.prefix}{name} has cached a result that differs from a fresh one"
+            return _make_remark(scope, name, f"{problem}: {_SHARED}")
+    return None
+
+
+def _find_new_variables(before: Snapshot) -> Iterator[Remark]:
+    for scope, names in before.scopes.values():
+        for name in scope.list_names():
+            is_import = type(scope.variables.get(name)) is ModuleType
+            if name not in names and not is_import:
+                yield _report_change(scope, name, ())
+
+
+def _report_change(scope: Scope, name: str, path: tuple[str, ...]) -> Remark:
+    """Describe a change of a variable, in the part to which the names in `path` lead."""
+    if scope.role and name in scope.role.names():
+        return _report_field(scope.role, name)
+    part = "".join(f"{each} in " for each in path)
+    problem = f"{part}{scope.prefix}{name} changed while the protocol ran: {_SHARED}"
+    return _make_remark(scope, name, problem)
+
+
+def _report_field(owner: type, field: str) -> Remark:
+    what = f"a value in {owner.__name__}.{field}"
+    problem = f"{what} changed in place, and with it every earlier state that holds it"
+    remedy = "use an immutable value, such as a Record or a tuple, and assign a new one"
+    return Remark("state", *locate_member(owner, field), problem, remedy)
+
+
+def _make_remark(scope: Scope, name: str, problem: str) -> Remark:
+    line = find_definition(scope.file, scope.prefix + name)
+    return Remark("state", scope.file, line, problem, _REMEDY)
+
+
+def find_mutated(trial: Trial) -> list[Remark]:
+    """Return a remark for each field with an object that a step of the trial changed in place."""
+    remarks: dict[tuple[type, str], Remark] = {}
+    for value, owner, field, contents in trial.inventory.held:
+        if contents is None or (owner, field) in remarks:
+            continue
+        with suppress(Exception):  # nothing that a user's object does may end a search
+            if contents.find_difference(read_contents(value)) is not None:
+                remarks[owner, field] = _report_field(owner, field)
+    for remark in remarks.values():
+        note_remark(remark)
+    return [*remarks.values()]
