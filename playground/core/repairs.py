@@ -94,7 +94,8 @@ def list_fault_ends(world: World) -> tuple[Heal | Recover, ...]:
 def is_allowed(repair: Repair, world: World, past: Past) -> bool:
     """Check that the model has a recovery, and that a client has a reason for a repetition."""
     if isinstance(repair, Repeat):
-        return repair in list_repeats(past.requests, world, past.has_failed_node)
+        due = list_repeats(past.requests, world, past.has_failed_node)
+        return any(each.owner == repair.owner for each in due)
     return world.rules.model.recovery or not isinstance(repair, Recover)
 
 

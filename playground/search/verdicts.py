@@ -56,13 +56,13 @@ def name_cause(
 
     They try one fair order of events, which may reach the goal from a cycle, or be too long to
     decide. Then what the search or the fuzzer has `shown` stands. So does a `release` that it has
-    found, if that order misses the goal after all repairs. Raises Stopped at the deadline.
+    found, if no allowed repair helps in that order. Raises Stopped at the deadline.
     """
     # A session judges no goal before its first event, but a dead end may begin there.
     foreseeing = end.foresee() if end.state.step else foresee_from(end.state, end.properties)
     outlook = run_until_deadline(foreseeing)
     stall = outlook.stalls.get(goal.name)
-    if release and stall and not stall.until:
+    if release and stall and not (stall.until and stall.until.is_allowed):
         outlook = outlook._replace(stalls={goal.name: Stall("blocked", until=release)})
     rows = list_rows(end, end.state, outlook)
     played = next((row.verdict for row in rows if row.name == goal.name), None)

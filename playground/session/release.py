@@ -62,10 +62,18 @@ class Trials:
         for repairs in self._list_candidates():
             if (yield from self.reaches(goal, repairs)):
                 needed = yield from self._keep_needed(goal, repairs)
-                world = self._state.world
-                past = self._state.summarise_past()
-                return Release(world, needed, all(is_allowed(each, world, past) for each in needed))
+                return Release(self._state.world, needed, (yield from self._are_allowed(needed)))
         return None
+
+    def _are_allowed(self, repairs: tuple[Repair, ...]) -> Computation[bool]:
+        """Check repairs as `judge_run` does: a client needs its reason to ask again once the run
+        has settled, since a request that is open now may yet be answered or refused.
+        """
+        others = tuple(each for each in repairs if not isinstance(each, Repeat))
+        future = yield from self.run(others)
+        settled = future.state if future else self._state
+        past = settled.summarise_past()
+        return all(is_allowed(each, settled.world, past) for each in repairs)
 
     def _list_candidates(self) -> Iterator[tuple[Repair, ...]]:
         """Yield the sets of repairs to try: first those that leave the faults in place, then those

@@ -79,6 +79,56 @@ def test_asking_twice_is_no_excuse_without_a_failure(tmp_path):
     assert describe_cause(stall) == "unless p2 repeats its request"
 
 
+COUNTING = '''"""A restarted client reuses a number, so the server confirms what it has not done."""
+from playground.protocol import *
+from playground.protocol.replies import answers
+
+class Tap(Input): pass
+class Count(Message): number: int
+class Done(Message): pass
+@answers(Tap)
+class Counted(Output): pass
+
+class Client(Role):
+    number: int = 0
+    taps: int = stable(0)
+
+    @upon(Tap)
+    def tap(self):
+        self.number += 1
+        self.taps = min(self.taps + 1, 2)
+        self.send(Count(self.number), to="s")
+
+    @upon(Done)
+    def done(self, src): self.output(Counted())
+
+class Server(Role):
+    highest: int = 0
+
+    @upon(Count)
+    def count(self, src, number):
+        self.highest = max(self.highest, number)
+        self.send(Done(), to=src)
+
+def setup(): return [Server("s"), Client("c")]
+def model(nodes): return Model(groups={Server: 0, Client: 1})
+def workload(nodes): return [("c", Tap(), Tap())]
+
+@eventually(lasting=False)
+def counted(system): return system.all(Server)[0].highest >= system.all(Client)[0].taps
+'''
+
+
+def test_play_promises_no_repetition_of_a_request_that_will_be_answered(tmp_path):
+    (tmp_path / "counting.py").write_text(COUNTING, "utf-8")
+    protocol = load(str(tmp_path / "counting.py"))
+    first_tap = "ask c Tap; deliver Count c>s; deliver Done s>c"
+    session = play(protocol, f"{first_tap}; crash c; recover c; ask c Tap")
+    assert judge(session, protocol.property("counted")).is_bug
+    stall = run_to_end(session.foresee()).stalls["counted"]
+    assert describe_cause(stall) == "unless c repeats its request"
+
+
 def test_a_repair_that_the_trials_miss_is_found_by_the_search(tmp_path, monkeypatch):
     monkeypatch.setattr(module._Trial, "settle", lambda *_: False)
     protocol = Locks("server").load(tmp_path)
@@ -135,6 +185,7 @@ def test_a_run_is_judged_alike_from_each_of_its_states_and_by_play(tmp_path, sub
         if ruling.release:  # `play` tries one order of events, and may name no cause
             assert stall and not stall.despite
             assert not stall.until or stall.until.recovers == ruling.release.recovers
+            assert not stall.until or stall.until.is_allowed
 
 
 @pytest.mark.parametrize(
