@@ -1,10 +1,7 @@
 """Advice on the declarations that exempt a protocol from a failure.
 
-An exemption makes a failure pass, and fixes nothing. So one is suggested only where the protocol
-leaves it open whether it is meant to handle the run, and always with what it would give up.
-
-Most models leave nothing open. A loss happens only on links that are declared lossy, and without
-recovery every crash that the model allows is a permanent one.
+An exemption makes a failure pass, and fixes nothing. So none is suggested for a fault that the
+model allows, and any other comes with what it would give up.
 """
 
 from __future__ import annotations
@@ -14,6 +11,7 @@ from contextlib import suppress
 
 from playground.catalog.changes import runs_change
 from playground.core import Action, CannotStep, Recover, World
+from playground.core.assumptions import find_dispensable
 from playground.model_checker.errors import SearchError, Stopped
 from playground.model_checker.liveness.refusals import may_be_refused
 from playground.model_checker.timekeeping import run_until_deadline
@@ -36,8 +34,7 @@ def advise_on_recovery(world: World, actions: Iterable[Action]) -> Iterator[str]
     if recovered and not _expects_recovery(world):
         yield (
             f"{recovered[0]} recovers, but no role has a stable field. Keep what must survive a "
-            "crash in stable fields. Only if crashed nodes never return, declare recovery=False in "
-            "the model; that gives up every promise after a restart."
+            "crash in stable fields. The model has recovery=True, which is the default."
         )
 
 
@@ -50,22 +47,14 @@ def _expects_recovery(world: World) -> bool:
 
 
 def advise_on_waiting(end: Session, goal: Property) -> Iterator[str]:
-    """Describe the choice if a goal waits only for a recovery. A model with recovery allows that
-    design, unless its `resilience` says that the other nodes suffice.
-    """
-    model = end.world.rules.model
-    if not (model.recovery and end.world.down) or model.resilience:
+    """Say why a goal that waits only for a recovery counts as a bug."""
+    if not (end.world.down and end.world.rules.model.recovery):
         return
     with suppress(Stopped):
         stall = run_until_deadline(end.foresee()).stalls.get(goal.name)
-        if stall and stall.until and stall.until.recovers:
-            # `unless` replaces the excuses that the goal has.
-            excuses = ", ".join(f'"{each}"' for each in sorted({*goal.excuses, "permanent crash"}))
-            yield (
-                f"If the protocol should work without {join_words(stall.until.recovers)}, fix it. "
-                f"If it waits by design, declare {goal.name} = {goal.name}.unless({excuses}); that "
-                "gives up the goal whenever any node stays down, and hides every bug of that kind."
-            )
+        awaited = stall.until.recovers if stall and stall.until else []
+        if awaited and find_dispensable(end.world).issuperset(awaited):
+            yield f"A majority is running without {join_words(awaited)}, so the wait is a failure."
 
 
 def advise_on_refusals(end: Session, goal: Property) -> Iterator[str]:

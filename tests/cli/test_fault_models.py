@@ -222,4 +222,5 @@ def kept(s): return all(n.flag or (n.pid, True) not in s.seen(flags) for n in s.
 @pytest.mark.parametrize("provision", ["", "term: int = stable(0)", "def recover(self): pass"])
 def test_a_recovery_without_any_provision_gets_a_hint(cli, tmp_path, command, provision):
     ran = cli(*command, write(tmp_path, FORGETFUL.replace("# more", provision)))
-    assert ran.status == 1 and ("recovery=False" in ran.out) == (not provision)
+    assert ran.status == 1 and ("no role has a stable field" in ran.out) == (not provision)
+    assert "recovery=False" not in ran.out

@@ -1,4 +1,6 @@
-"""A report suggests an exemption only where the model leaves room for it, and names its price."""
+"""A report suggests no exemption for a fault that the model allows."""
+
+import re
 
 import pytest
 
@@ -49,24 +51,22 @@ def load_copies(folder, options="", more=""):
     return load(str(folder / "copies.py"))
 
 
-def test_a_goal_that_waits_for_a_recovery_gets_the_exemption_with_its_price(tmp_path):
-    declaration = 'stored = stored.unless("permanent crash")'
-    (hint,) = fuzz(load_copies(tmp_path), 8_000).violation.hints()
-    assert f"{declaration}; that gives up the goal whenever any node stays down" in hint
-    assert fuzz(load_copies(tmp_path, more=declaration), 8_000).violation is None
+@pytest.mark.parametrize("options", ["", "resilience=2"])
+def test_a_wait_for_a_minority_is_explained_without_an_exemption(tmp_path, options):
+    (hint,) = fuzz(load_copies(tmp_path, options), 8_000).violation.hints()
+    assert re.fullmatch(r"A majority is running without s\d, so the wait is a failure\.", hint)
 
 
-def test_the_exemption_keeps_the_excuses_that_a_goal_has(tmp_path):
-    protocol = load_copies(tmp_path, more='stored = stored.unless("traitor")')
-    assert 'stored.unless("permanent crash", "traitor")' in str(fuzz(protocol, 8_000))
+def test_a_goal_that_waits_by_design_can_be_exempted(tmp_path):
+    protocol = load_copies(tmp_path, more='stored = stored.unless("permanent crash")')
+    assert fuzz(protocol, 8_000).violation is None
 
 
-@pytest.mark.parametrize("options", ["recovery=False", "resilience=2"])
-def test_no_exemption_is_suggested_for_a_crash_that_the_model_tolerates(tmp_path, options):
-    assert fuzz(load_copies(tmp_path, options), 8_000).violation.hints() == []
+def test_no_recovery_is_mentioned_if_the_model_has_none(tmp_path):
+    assert fuzz(load_copies(tmp_path, "recovery=False"), 8_000).violation.hints() == []
 
 
-def test_no_exemption_is_suggested_if_a_recovery_would_not_help(tmp_path):
+def test_no_recovery_is_mentioned_if_it_would_not_help(tmp_path):
     sulks = """
 class Sulky(Server):
     def recover(self): self.is_sulking = True
