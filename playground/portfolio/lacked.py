@@ -5,29 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import NamedTuple
 
-from playground.core import (
-    Action,
-    Ask,
-    Corrupt,
-    Crash,
-    Drop,
-    Duplicate,
-    Elapse,
-    Fire,
-    Forge,
-    Heal,
-    Recover,
-    SetClock,
-    World,
-)
+from playground.core import Action, Ask, Heal, World
 from playground.core.crash_bounds import total_crashes
 from playground.fuzz.finding import Finding
-from playground.model_checker.caveats import do_losses_matter
 from playground.model_checker.result import SkippedCheck
 from playground.model_checker.scope import name_input, spell_count
 from playground.nouns import add_article
+from playground.portfolio.used_bounds import count_used
 from playground.protocol.detector import Oracle
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
@@ -37,14 +22,16 @@ GOAL_CHECK = "a check of the goals"
 OTHER_INPUT = "a different input"
 """What a run has if it keeps to all bounds, but its inputs have other nodes or values."""
 
-
-class _Bound(NamedTuple):
-    """The most actions of a kind that a search had. None stands for any number."""
-
-    kind: type[Action]
-    most: int | None
-    singular: str
-    plural: str = ""
+FAULT_NOUNS = {
+    "corrupt": ("traitor",),
+    "forgeries": ("forged message",),
+    "crashes": ("crash", "crashes"),
+    "recoveries": ("recovery", "recoveries"),
+    "timers": ("timeout",),
+    "drops": ("lost message",),
+    "duplicates": ("duplicate",),
+}
+"""What each bound counts, with its plural if that is irregular."""
 
 
 def list_lacked(search: SearchOutcome, found: Finding) -> list[str]:
@@ -85,37 +72,27 @@ def _compare_inputs(options: SearchOptions, asks: Sequence[Ask]) -> Iterator[str
 def _compare_faults(
     start: World, options: SearchOptions, run: Sequence[Action], is_goal: bool
 ) -> Iterator[str]:
-    used = Counter(type(action) for action in run)
-    for bound in _list_bounds(start, options, used, is_goal):
-        if bound.most is not None and used[bound.kind] > bound.most:
-            yield _name_excess(used[bound.kind], bound.most, bound.singular, bound.plural)
-    if used[SetClock] > options.drifts:
-        yield "clock drift"
-    if used[Heal]:
-        yield "the end of the partition"
-    duration = sum(action.by for action in run if isinstance(action, Elapse))
-    if options.horizon is not None and duration > options.horizon:
-        yield f"more than {options.horizon} time units"
-
-
-def _list_bounds(
-    start: World, options: SearchOptions, used: Counter[type[Action]], is_goal: bool
-) -> Iterator[_Bound]:
-    """Yield the bounds to compare. Forgeries go without saying once a traitor has been named, and
-    so do recoveries after too many crashes.
+    """Name the faults that the run has more of than the search. Forgeries go without saying once a
+    traitor has been named, and so do recoveries after too many crashes.
     """
-    yield _Bound(Corrupt, 0, "traitor")
-    if not used[Corrupt]:
-        yield _Bound(Forge, options.forgeries, "forged message")
+    used = count_used(start, run, is_goal)
+    used["corrupt"] = len(used["corrupt"])
     crashes = total_crashes(options.crashes)
-    yield _Bound(Crash, crashes, "crash", "crashes")
-    if used[Crash] <= crashes:
-        yield _Bound(Recover, options.recoveries or 0, "recovery", "recoveries")
-    if start.time is None:  # with clocks, the horizon bounds the timeouts
-        yield _Bound(Fire, options.timers, "timeout")
-    if do_losses_matter(start, liveness=is_goal):
-        yield _Bound(Drop, options.drops, "lost message")
-    yield _Bound(Duplicate, options.duplicates, "duplicate")
+    bounds = vars(options) | {
+        "corrupt": 0,
+        "forgeries": None if used["corrupt"] else options.forgeries,
+        "crashes": crashes,
+        "recoveries": None if used["crashes"] > crashes else options.recoveries or 0,
+    }
+    for name, nouns in FAULT_NOUNS.items():
+        if bounds[name] is not None and used.get(name, 0) > bounds[name]:
+            yield _name_excess(used[name], bounds[name], *nouns)
+    if used["drifts"] > options.drifts:
+        yield "clock drift"
+    if Heal() in run:
+        yield "the end of the partition"
+    if options.horizon is not None and used.get("horizon", 0) > options.horizon:
+        yield f"more than {options.horizon} time units"
 
 
 def _name_excess(used: int, most: int, one: str, many: str = "") -> str:

@@ -23,15 +23,15 @@ from playground.model_checker.caveats import do_losses_matter
 from playground.protocol import Choice, Map, Pid
 
 
-def count_used(start: World, run: Sequence[Action]) -> dict[str, Any]:
+def count_used(start: World, run: Sequence[Action], is_goal: bool = False) -> dict[str, Any]:
     """Return the least bounds that allow a run, by their names in `SearchOptions`."""
-    used = Counter(type(action) for action in run if not is_choice(action))
+    used = Counter(type(action) for action in run if not _is_choice(action))
     duration = sum(action.by for action in run if isinstance(action, Elapse))
     timing = {"timers": used[Fire]} if start.time is None else {"horizon": duration}
     return timing | {
         "crashes": used[Crash],
         "recoveries": used[Recover],
-        "drops": used[Drop] if do_losses_matter(start, liveness=False) else 0,
+        "drops": used[Drop] if do_losses_matter(start, liveness=is_goal) else 0,
         "duplicates": used[Duplicate],
         "forgeries": used[Forge],
         "drifts": used[SetClock],
@@ -39,7 +39,7 @@ def count_used(start: World, run: Sequence[Action]) -> dict[str, Any]:
     }
 
 
-def is_choice(action: Action) -> bool:
+def _is_choice(action: Action) -> bool:
     """Check for a node's choice, which fires like a timer but is no timeout."""
     return isinstance(action, Fire) and isinstance(action.timer.bare, Choice)
 

@@ -6,10 +6,13 @@ import shlex
 import pytest
 
 from playground.catalog.catalog import names
+from playground.core import Fire
 from playground.model_checker.errors import Stopped
 from playground.portfolio import random_runs
 from playground.portfolio.check import check_protocol
+from playground.portfolio.lacked import list_exceeded
 from playground.portfolio.report import answer_request
+from playground.protocol import Choice, Timer
 from playground.search import search
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
@@ -40,6 +43,12 @@ def test_a_find_says_what_the_search_lacked(cli, tmp_path, bug, model, lacked):
     report = cli("search", path, "--json").json
     assert (report["verdict"], report["complete"]) == ("violation", False)
     assert report["violation"]["bug"] and report["fuzz"]["lacked"] == [lacked]
+
+
+@pytest.mark.parametrize(("timer", "lacked"), [(Timer(), ["a timeout"]), (Choice(), [])])
+def test_a_choice_is_no_timeout_that_the_search_lacked(tmp_path, timer, lacked):
+    start = Session(load(counter(tmp_path, "False"))).world
+    assert list_exceeded(start, SearchOptions(timers=0), [Fire("a", timer)]) == lacked
 
 
 def test_a_paxos_that_ignores_reported_values_lacks_a_second_proposal(cli, tmp_path):

@@ -17,7 +17,7 @@ from playground.core import (
 )
 from playground.core.crash_bounds import total_crashes
 from playground.portfolio.lacked import OTHER_INPUT, list_exceeded
-from playground.portfolio.used_bounds import count_by_role, count_used, is_choice, list_crashed
+from playground.portfolio.used_bounds import count_by_role, count_used, list_crashed
 from playground.portfolio.way.question import Question
 from playground.protocol.detector import Oracle
 from playground.search.auto_report import AutoAttempt
@@ -46,7 +46,7 @@ def find_needs(question: Question, found: SearchOutcome) -> RaisedPath:
 def _describe_path(
     question: Question, found: SearchOutcome, are_reports_inputs: bool, is_repeated: bool
 ) -> RaisedPath:
-    run = [action for action in found.actions if not is_choice(action)]
+    run = found.actions
     # Each part is compared by itself, or a fault would hide that the inputs differ.
     parts = [a for a in run if isinstance(a, Ask)], [a for a in run if not isinstance(a, Ask)]
     world = question.session.world
