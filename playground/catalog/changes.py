@@ -29,6 +29,7 @@ from playground.protocol import Role
 from playground.protocol.accidents.sources import parse_python
 from playground.protocol.aliases import UNREACHED_NAME
 from playground.protocol.roles import kinds
+from playground.protocol.typed_values import annotations_of
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 
@@ -159,6 +160,7 @@ def _find_changed_fields(role: Any, changes: Sequence[Any]) -> dict[str, Any]:
     for change in reversed(changes):  # so that the first change has the last word
         for name, declared in _list_effective_fields(role, change):
             fields[name] = copy(declared)
+            fields[name].type = annotations_of(change)[name]  # quoted names are of its module
             fields[name].kw_only = True  # it may now come before a field without a default
     return fields
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 from types import NoneType
-from typing import TYPE_CHECKING, Any, get_args
+from typing import TYPE_CHECKING, Any
 
 from playground.catalog.arguments import as_notation
 from playground.catalog.modules import report_errors
@@ -20,8 +20,8 @@ from playground.protocol import Nodes, Role
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.execution import with_fields
 from playground.protocol.given import GivenStates, ShortForm, Stated, Unreachable
+from playground.protocol.typed_values import fields_of, list_members
 from playground.text.errors import BadInput, describe_unknown, suggest_choice
-from playground.text.notation import fields_of
 from playground.text.spellings import NONE_WORDS, read_value
 
 if TYPE_CHECKING:
@@ -121,7 +121,7 @@ def _read_variable(protocol: ProtocolFile, nodes: Mapping[str, Role], name: str,
 
 def _parse_text(protocol: ProtocolFile, typed: str, kind: Any, form: ShortForm | None) -> Any:
     """Read a stated value. Where there may be none, a word such as `none` is no string."""
-    if typed.strip().lower() in NONE_WORDS and NoneType in get_args(kind):
+    if typed.strip().lower() in NONE_WORDS and NoneType in list_members(kind):
         return None
     return read_value(typed, kind, protocol.classes, form)
 

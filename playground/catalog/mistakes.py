@@ -47,12 +47,8 @@ def _warn_once(module: ModuleType, remark: Remark) -> None:
 
 def _find_addresses(protocol: ProtocolFile) -> Iterator[Remark]:
     """Find objects in nodes or messages that print as memory addresses, which vary by run."""
-    try:
-        field_types = [kind for role in protocol.roles for kind in fields_of(role).values()]
-        kinds = list(types_in(*protocol.events.values(), *field_types))
-    except (NameError, TypeError, AttributeError):  # types that only a type checker understands
-        return
-    for kind in kinds:
+    field_types = [kind for role in protocol.roles for kind in fields_of(role).values()]
+    for kind in types_in(*protocol.events.values(), *field_types):
         is_own_class = isinstance(kind, type) and kind.__module__ == protocol.module.__name__
         if is_own_class and kind.__repr__ is object.__repr__ and not kind.__subclasses__():
             name = kind.__name__

@@ -25,7 +25,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from pathlib import Path
 from types import ModuleType
-from typing import Any, TypeVar, get_type_hints
+from typing import Any, TypeVar
 
 from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
@@ -66,6 +66,7 @@ from playground.protocol.pictures import Picture
 from playground.protocol.roles import kinds
 from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
+from playground.protocol.typed_values import parameters_of
 from playground.text.errors import BadInput, Place, describe_unknown
 from playground.text.notation import fields_of, to_snake_case
 from playground.text.property_names import find_property
@@ -369,7 +370,7 @@ class ProtocolFile:
         settings, _ = split_setup(self, arguments)
         given = {name: value for name, value in settings.items() if name != "bug"}
         with report_errors(self.module, "setup"):
-            hints = get_type_hints(self.module.setup, include_extras=True)
+            hints = parameters_of(self.module.setup)
         for name, argument in given.items():
             if name not in self.parameters:
                 known = [*self.parameters, "bug"] if self.bugs else [*self.parameters]

@@ -11,12 +11,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from itertools import chain, cycle
-from types import UnionType
-from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
+from typing import Any, NamedTuple
 
 from playground.protocol import Instant, ranked
 from playground.protocol.events import deadline, moment
-from playground.protocol.typed_values import fields_of, has_type
+from playground.protocol.typed_values import (
+    arguments_of,
+    class_of,
+    fields_of,
+    has_mark,
+    list_members,
+    make_type_check,
+)
 from playground.values import Map
 
 TIME_ORIGIN = Instant(0)
@@ -47,21 +53,21 @@ class _Shape:
     """What a declared type says about marks. Shapes are compared by identity."""
 
     def __init__(self, kind: Any) -> None:
-        self.marks: tuple[Any, ...] = ()
-        if get_origin(kind) is Annotated:
-            self.marks = get_args(kind)[1:]
-            kind = get_args(kind)[0]
-        args = get_args(kind)
-        is_union = get_origin(kind) in (Union, UnionType)
-        self.is_time = moment in self.marks or deadline in self.marks
-        self.members = [(arg, _Shape(arg)) for arg in args] if is_union else []
-        self.parts = [] if is_union else [_Shape(arg) for arg in args if arg is not Ellipsis]
+        self.kind = kind
+        self.cls = class_of(kind)
+        members = list_members(kind)
+        is_union = len(members) > 1
+        self.members = [(make_type_check(each), _Shape(each)) for each in members if is_union]
+        self.parts = [_Shape(arg) for arg in arguments_of(kind) if arg is not Ellipsis]
+        self.is_ranked = has_mark(kind, ranked)
+        self.is_deadline = has_mark(kind, deadline)
+        self.is_time = self.is_deadline or has_mark(kind, moment)
 
     def select(self, value: Any) -> _Shape:
         """Return the shape that applies to a value, which for a union is that of one member."""
-        if not self.members or (self.marks and not isinstance(value, COLLECTIONS)):
+        if not self.members:
             return self
-        return next((shape for kind, shape in self.members if has_type(value, kind)), UNDECLARED)
+        return next((shape for fits, shape in self.members if fits(value)), UNDECLARED)
 
 
 UNDECLARED = _Shape(Any)
@@ -73,7 +79,7 @@ def survey(value: Any, shape: _Shape = UNDECLARED) -> Contents:
         return UNMARKED
     shape = shape.select(value)
     if isinstance(value, int):
-        return Contents(frozenset([value])) if value > 0 and ranked in shape.marks else UNMARKED
+        return Contents(frozenset([value])) if value > 0 and shape.is_ranked else UNMARKED
     return TIME if shape.is_time else _survey_parts(value, shape)
 
 
@@ -99,7 +105,7 @@ def normalise(
         return numbers[value]
     shape = shape.select(value)
     if shape.is_time:
-        return max(value - now, 0) if deadline in shape.marks else value - now
+        return max(value - now, 0) if shape.is_deadline else value - now
     # Passing only what applies to this value lets worlds share the cached result.
     own_numbers = tuple((number, numbers[number]) for number in contents.numbers)
     return _normalise_parts(value, own_numbers, now if contents.has_times else None, shape)
@@ -122,10 +128,11 @@ def _list_parts(value: Any, shape: _Shape) -> Iterable[tuple[Any, _Shape]]:
 
     A collection whose type does not declare its parts has none.
     """
-    if isinstance(value, COLLECTIONS):
+    if shape.cls in COLLECTIONS and isinstance(value, COLLECTIONS):
         parts = chain.from_iterable(value.items()) if isinstance(value, Map) else value
         return zip(parts, cycle(shape.parts))
-    kind: Any = type(value)
+    is_generic = shape.parts and shape.cls is type(value)  # as a `Signed[Ballot]` is
+    kind: Any = shape.kind if is_generic else type(value)
     return [(getattr(value, name), field) for name, field in _list_fields(kind)]
 
 

@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterator, Sequence
 from enum import Enum
 from itertools import combinations, islice
 from string import ascii_uppercase
-from typing import Annotated, Any, Literal, get_args, get_origin
+from typing import Any
 
 from playground.core import Ask
 from playground.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
@@ -26,8 +26,14 @@ from playground.protocol.detector import Oracle
 from playground.protocol.membership import NewView
 from playground.protocol.replies import payload_field
 from playground.protocol.services import OBJECTS, Call, Client, reads, understood
+from playground.protocol.typed_values import (
+    choices_of,
+    class_of,
+    fields_of,
+    strip_marks,
+    strip_optional,
+)
 from playground.session.session import Session
-from playground.text.notation import fields_of
 from playground.text.value_types import types_in
 from playground.values import fixed
 
@@ -101,7 +107,7 @@ def _spread_over_keys(request: AskTemplate) -> AskTemplate:
 
     def spread(template: Template) -> Template:
         match template.fields.get("key"):  # a single key, in a field that takes any text
-            case [str(key)] if fields_of(template.kind)["key"] is str:
+            case [str(key)] if strip_optional(fields_of(template.kind)["key"]) is str:
                 keys = [key, f"{key}1", f"{key}2"]
                 return Template(template.kind, {**template.fields, "key": keys})
         return template
@@ -139,7 +145,7 @@ def _swap_operation(example: Input, examples: list[Input], domains: _Domains) ->
     for name, kind in fields_of(type(example)).items():
         used = [getattr(each, name) for each in alike]
         unused = [option for option in _enumerate_values(kind) if option not in used]
-        if unused and kind is not bool and name != _payload_name(example):
+        if unused and strip_optional(kind) is not bool and name != _payload_name(example):
             yield Template(type(example), {**unchanged, name: unused})
         elif has_one_field and (sets := domains.list_similar_sets(getattr(example, name))):
             yield Template(type(example), {name: sets})
@@ -166,7 +172,7 @@ class _Domains:
         self._examples = examples
         self._non_payloads = _collect_non_payloads(examples)
         kinds = types_in(*session.protocol.classes.values())
-        self._literals = [get_args(kind) for kind in kinds if get_origin(kind) is Literal]
+        self._literals = [choices for kind in kinds if (choices := choices_of(kind))]
         earlier = [request.input for request in session.state.requests]
         used = {getattr(each, name) for each in (*examples, *earlier) for name in each.names()}
         unused_names = [n for n in VALUE_NAMES if n not in used and n not in self._roles]
@@ -228,17 +234,16 @@ class _Domains:
             return
         fields: dict[str, Sequence[Any]] = {}
         for name, field_type in fields_of(kind).items():
-            known_keys = [
-                key for key in self._non_payloads.get(name, ()) if type(key) is field_type
-            ]
-            fields[name] = known_keys or self._values_of_type(field_type)
+            fields[name] = self._suggest_values(name, strip_optional(field_type))
         if all(fields.values()):
             yield Template(kind, fields)
 
-    def _values_of_type(self, kind: Any) -> Sequence[Any]:
-        if get_origin(kind) is Annotated:
-            base, *marks = get_args(kind)
-            return list(self._roles) if "pid" in marks else self._values_of_type(base)
+    def _suggest_values(self, name: str, kind: Any) -> Sequence[Any]:
+        if kind == Pid:
+            return list(self._roles)
+        kind = strip_marks(kind)
+        if known_keys := [key for key in self._non_payloads.get(name, ()) if type(key) is kind]:
+            return known_keys
         if kind in (int, str):
             return [self._numbers if kind is int else self._names]
         return _enumerate_values(kind)
@@ -262,11 +267,11 @@ def _collect_non_payloads(examples: Sequence[Input]) -> dict[str, list[Any]]:
 
 def _enumerate_values(kind: Any) -> Sequence[Any]:
     """Return all values of a Literal, an Enum or bool, and none for any other type."""
-    if get_origin(kind) is Literal:
-        return get_args(kind)
-    if isinstance(kind, type) and issubclass(kind, Enum):
-        return list(kind)
-    return (False, True) if kind is bool else ()
+    kind = strip_optional(kind)
+    cls = class_of(kind)
+    if issubclass(cls, Enum) and not choices_of(kind):
+        return list(cls)
+    return (False, True) if kind is bool else choices_of(kind)
 
 
 def _payload_name(example: Input) -> str:

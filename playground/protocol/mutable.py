@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping, Sequence, Set
 from dataclasses import MISSING, Field
 from functools import partial
-from typing import Any, NoReturn, get_args
+from typing import Any, NoReturn
 
 
 def check_defaults(role: type[Any]) -> None:
@@ -20,7 +20,7 @@ def check_defaults(role: type[Any]) -> None:
             continue
         on_disk = isinstance(declared, Field) and "stable" in declared.metadata
         problem = f"{role.__name__}.{name} can't hold a mutable {type(value).__name__}"
-        message = f"{problem}; {_suggest_replacement(name, annotation, value, on_disk)}"
+        message = f"{problem}; {_suggest_replacement(role, name, value, on_disk)}"
         if isinstance(declared, Field) and declared.default_factory is not MISSING:
             # A factory is harmless as long as setup() passes a value, so it fails only when used.
             declared.default_factory = partial(_refuse, message)
@@ -39,9 +39,9 @@ def _default_value(declared: object) -> Any:
     return _default_value(declared.default) if factory is MISSING else factory()
 
 
-def _suggest_replacement(name: str, annotation: Any, value: object, on_disk: bool) -> str:
+def _suggest_replacement(role: type[Any], name: str, value: object, on_disk: bool) -> str:
     """Explain how to declare and update an immutable field that starts with this value."""
-    items = _format_item_types(annotation)
+    items = _format_item_types(role, name)
     if isinstance(value, bytearray):
         kind = "bytes"
         update = "+= data"
@@ -61,10 +61,12 @@ def _suggest_replacement(name: str, annotation: Any, value: object, on_disk: boo
     return f"declare `{name}: {kind} = {default}` and update it with `self.{name} {update}`{source}"
 
 
-def _format_item_types(annotation: Any) -> str:
+def _format_item_types(role: type[Any], name: str) -> str:
     """Return "str, int" for `dict[str, int]`, or "" unless all are plain, immutable classes."""
-    kinds = get_args(annotation)
-    if all(isinstance(kind, type) and issubclass(kind, Hashable) for kind in kinds):
+    from playground.protocol.typed_values import annotations_of, arguments_of  # it imports roles
+
+    kinds = [kind for kind in arguments_of(annotations_of(role)[name]) if kind is not Ellipsis]
+    if all(isinstance(kind, type) and kind is not Any and kind.__hash__ for kind in kinds):
         return ", ".join(kind.__name__ for kind in kinds)
     return ""
 

@@ -34,6 +34,7 @@ from typing import (
 )
 
 from playground.protocol.events import deadline, moment, ranked
+from playground.protocol.type_checking import find_guarded_names
 from playground.values import Map, names_of
 
 MARKS = ("pid", ranked, moment, deadline)
@@ -45,9 +46,6 @@ _SETS = (frozenset, set, abc.Set, abc.MutableSet)
 _MAPS = (Map, dict, abc.Mapping, abc.MutableMapping)
 _ITERABLES = (abc.Iterable, abc.Collection, abc.Container)
 
-# An annotation may use names that its module imports only under TYPE_CHECKING.
-_USUAL_SOURCES = ("playground.protocol", "typing", "fractions")
-
 
 @dataclass(frozen=True)
 class Scope:
@@ -56,11 +54,13 @@ class Scope:
     owner      the class, function or alias in which the annotation is written
     variables  the types, in normal form, for which type variables stand
     expanding  the aliases and quoted annotations that enclose it, to detect recursion
+    is_strict  an undefined name raises NameError, and does not count as Any
     """
 
     owner: Any = None
     variables: Mapping[Any, Any] = Map()
     expanding: tuple[Any, ...] = ()
+    is_strict: bool = False
 
     def __getitem__(self, name: str) -> Any:
         """Look up a name for `eval`. An unknown one is Any, so the types around it survive."""
@@ -71,20 +71,18 @@ class Scope:
         for names in (parameters, global_names, vars(builtins), members):
             if name in names:
                 return names[name]
-        sources = [sys.modules.get(source) for source in _USUAL_SOURCES]
-        found = (getattr(source, name) for source in sources if hasattr(source, name))
-        return next(found, typing if name == "typing" else Any)
+        guarded = find_guarded_names(module) if module else {}
+        return guarded[name] if self.is_strict else guarded.get(name, Any)
 
 
-def read_own(owner: Any, variables: Mapping[Any, Any] = Map()) -> dict[str, Any]:
+def read_own(scope: Scope) -> dict[str, Any]:
     """Return the types that a function or the body of a class declares, by name."""
     if sys.version_info >= (3, 14):  # annotations are evaluated now, and a name may be missing
         from annotationlib import Format
 
-        written = inspect.get_annotations(owner, format=Format.FORWARDREF)
+        written = inspect.get_annotations(scope.owner, format=Format.FORWARDREF)
     else:
-        written = inspect.get_annotations(owner)
-    scope = Scope(inspect.unwrap(owner) if inspect.isfunction(owner) else owner, variables)
+        written = inspect.get_annotations(scope.owner)
     return {name: normalise(annotation, scope) for name, annotation in written.items()}
 
 
@@ -99,7 +97,7 @@ def read_inherited(kind: Any) -> dict[str, Any]:
             variables.setdefault(get_origin(base), _bind(get_origin(base), arguments))
     declared: dict[str, Any] = {}
     for each in reversed(cls.__mro__):
-        declared |= read_own(each, variables.get(each, {}))
+        declared |= read_own(Scope(each, variables.get(each, {})))
     return declared
 
 
@@ -152,7 +150,9 @@ def _expand_quoted(source: str, scope: Scope) -> Any:
     names: Any = scope
     try:
         annotation = eval(source, {}, names)
-    except Exception:  # any expression may stand there, and Python itself never evaluates it
+    except Exception as error:  # any expression may stand there, and Python never evaluates it
+        if scope.is_strict and isinstance(error, NameError):
+            raise
         return Any
     return normalise(annotation, replace(scope, expanding=(*scope.expanding, source)))
 
@@ -163,7 +163,7 @@ def _expand_alias(alias: Any, args: tuple[Any, ...], scope: Scope) -> Any:
         return Any
     try:
         value = alias.__value__
-    except Exception:  # it is evaluated only now
+    except Exception:  # noqa: BLE001 - the author's expression is evaluated only now
         return Any
     arguments = [normalise(argument, scope) for argument in args]
     variables = dict(zip(alias.__type_params__, arguments, strict=False))
@@ -176,7 +176,7 @@ def _expand_variable(variable: TypeVar, scope: Scope) -> Any:
         return scope.variables[variable]
     try:
         allowed = variable.__constraints__ or [variable.__bound__ or Any]
-    except Exception:  # those of `class Box[T: Bound]` are evaluated only now
+    except Exception:  # noqa: BLE001 - the bound in `class Box[T: Bound]` is evaluated only now
         return Any
     inner = replace(scope, variables={**scope.variables, variable: Any})  # a bound may name it
     return _unite(normalise(each, inner) for each in allowed)

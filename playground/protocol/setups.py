@@ -16,12 +16,13 @@ from collections.abc import Callable, Container, Iterator, Mapping
 from dataclasses import replace
 from inspect import Parameter, signature
 from types import ModuleType
-from typing import Any, NamedTuple, get_type_hints
+from typing import Any, NamedTuple
 
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.model import Model
 from playground.protocol.nodes import Layers, Nodes
 from playground.protocol.roles import Role
+from playground.protocol.typed_values import parameters_of
 from playground.values import Map
 
 
@@ -42,7 +43,7 @@ def with_layers(
     it on itself. `find` resolves a reference to a protocol, such as its name.
     """
     parameters = signature(setup).parameters
-    hints = get_type_hints(setup, include_extras=True)
+    hints = parameters_of(setup)
     values = {name: parameter.default for name, parameter in parameters.items()} | dict(given)
     arguments = dict(given)
     for name in parameters:

@@ -24,6 +24,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import lru_cache
+from inspect import unwrap
 from types import NoneType
 from typing import Any, Literal, Never, get_args, get_origin
 
@@ -33,11 +34,15 @@ from playground.protocol.roles import Role
 from playground.values import Map, names_of
 
 
-@lru_cache(maxsize=1024)
 def fields_of(kind: Any) -> Mapping[str, Any]:
     """Return the fields of an event, record, named tuple or role with their kinds, and none for
     any other type. Those of `Signed[Vote]` have the argument in place of the type variable.
     """
+    return _read_fields(kind)  # mypy would reject a Role's class as the argument of a cache
+
+
+@lru_cache(maxsize=1024)
+def _read_fields(kind: Any) -> Mapping[str, Any]:
     cls = class_of(kind)
     names = cls.names() if issubclass(cls, Role) else names_of(cls)
     if issubclass(cls, tuple):
@@ -48,8 +53,13 @@ def fields_of(kind: Any) -> Mapping[str, Any]:
 
 @lru_cache(maxsize=256)
 def parameters_of(function: Callable[..., Any]) -> Mapping[str, Any]:
-    """Return the kinds of a function's annotated parameters, and of its result as "return"."""
-    return normal_types.read_own(function)
+    """Return the kinds of a function's parameters. Raises NameError for a misspelt type."""
+    return normal_types.read_own(normal_types.Scope(unwrap(function), is_strict=True))
+
+
+def annotations_of(cls: type[Any]) -> Mapping[str, Any]:
+    """Return the kinds of all annotated names of any class, whether they are fields or not."""
+    return normal_types.read_inherited(cls)
 
 
 def read_type(annotation: Any) -> Any:
@@ -97,17 +107,18 @@ def strip_optional(kind: Any) -> Any:
 
 def has_type(value: Any, kind: Any) -> bool:
     """Check shallowly whether a value is of this kind."""
-    return any(_is_instance(value, member) for member in list_members(kind))
+    return any(make_type_check(member)(value) for member in list_members(kind))
 
 
-def _is_instance(value: Any, kind: Any) -> bool:
-    if choices := choices_of(kind):
-        return value in choices
-    cls = class_of(kind)
-    args = arguments_of(kind)
-    if cls is tuple and Ellipsis not in args and isinstance(value, tuple):
-        return len(value) == len(args)
-    return isinstance(value, cls)
+def make_type_check(member: Any) -> Callable[[Any], bool]:
+    """Return `has_type` for one member of a union, as a function fast enough for a search."""
+    if choices := choices_of(member):
+        return choices.__contains__
+    cls = class_of(member)
+    args = arguments_of(member)
+    if cls is tuple and Ellipsis not in args:
+        return lambda value: isinstance(value, tuple) and len(value) == len(args)
+    return lambda value: isinstance(value, cls)
 
 
 def select_member(value: Any, kind: Any) -> Any:
@@ -117,7 +128,7 @@ def select_member(value: Any, kind: Any) -> Any:
     members = list_members(kind)
     if len(members) == 1:
         return kind
-    return next((member for member in members if _is_instance(value, member)), Never)
+    return next((member for member in members if has_type(value, member)), Never)
 
 
 def strip_type(value: Any, kind: Any) -> Any:

@@ -23,13 +23,14 @@ from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
 from playground.protocol.execution import layer_at, place_of
+from playground.protocol.typed_values import fields_of
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text import commands as c
 from playground.text import notation
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.node_names import ANY_NODE, link_text
-from playground.text.notation import TypeMismatch, fields_of
+from playground.text.notation import TypeMismatch
 from playground.text.spellings import read_value
 from playground.text.value_types import describe_type
 from playground.values import naturally, replace, text

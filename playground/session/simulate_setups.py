@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Literal, get_args, get_origin, get_type_hints
 
 from playground.catalog.catalog import ProtocolFile
+from playground.protocol.typed_values import choices_of, parameters_of
 from playground.session.simulate import Plan
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.shell import quote
@@ -42,7 +42,7 @@ def list_values(protocol: ProtocolFile, name: str) -> list[str]:
     if name not in protocol.parameters:
         known = [*protocol.parameters, *(["bug"] if protocol.bugs else [])]
         raise BadInput(describe_unknown(f"setup argument of {protocol.name}", name, known))
-    kind = get_type_hints(protocol.module.setup)[name]
+    kind = parameters_of(protocol.module.setup)[name]
     if kind is bool:
         return ["false", "true"]
-    return [str(value) for value in get_args(kind)] if get_origin(kind) is Literal else []
+    return [str(value) for value in choices_of(kind)]

@@ -5,8 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from pathlib import Path
-from types import UnionType
-from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints
+from typing import Any, TypeVar
 
 import msgspec
 import tomli
@@ -78,13 +77,13 @@ def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> B
     keys = _split_path(where.rstrip("`"))
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
         name = unknown.group(1)
-        known = getattr(_type_at(kind, keys), "__struct_fields__", ())
+        known = _list_allowed(kind, keys)
         sentence = f"unknown key {name!r}; {suggest_choice(name, known)}"
         keys = [*keys, name]
     elif missing := re.fullmatch(r"Object missing required field `(.*)`", sentence):
         sentence = f"the key {missing.group(1)!r} is missing"
     elif value := re.fullmatch(r"Invalid enum value '(.*)'", sentence):
-        choices = [str(c) for c in get_args(_type_at(kind, keys))]
+        choices = _list_allowed(kind, keys)
         sentence = f"{value[1]!r} is not allowed here; {suggest_choice(value[1], choices)}"
     else:
         name = ".".join(str(k) for k in keys) or "the file"
@@ -98,26 +97,20 @@ def _split_path(where: str) -> list[str | int]:
     return [name or int(index) for name, index in steps if index != "..."]
 
 
-def _type_at(kind: Any, keys: list[str | int]) -> Any:
-    """Return the type expected at a key path."""
-    kind = _unwrap_type(kind)
+def _list_allowed(kind: Any, keys: list[str | int]) -> list[str]:
+    """Return the keys of the table, or the values of the Literal, expected at a key path."""
+    from playground.protocol import typed_values as types  # a valid file loads without protocols
+
     for key in keys:
-        if isinstance(kind, type) and issubclass(kind, msgspec.Struct):
-            kind = _unwrap_type(get_type_hints(kind, include_extras=True)[str(key)])
-        else:  # an item of a list, or a value of a table
-            kind = _unwrap_type(get_args(kind)[-1])
-    return kind
-
-
-def _unwrap_type(kind: Any) -> Any:
-    """Strip Annotated and Optional from a type."""
-    if get_origin(kind) is Annotated:
-        return _unwrap_type(get_args(kind)[0])
-    if get_origin(kind) in (Union, UnionType):
+        if args := types.arguments_of(kind):
+            kind = (
+                args[0] if types.class_of(kind) is tuple else args[-1]
+            )  # an item, or a table's value
+        else:
+            kind = types.annotations_of(kind)[str(key)]
         # Of several alternatives, a Literal is the one whose values an error can suggest.
-        arms = [_unwrap_type(a) for a in get_args(kind) if a is not type(None)]
-        return next((a for a in arms if get_origin(a) is Literal), arms[0])
-    return kind
+        kind = max(types.list_members(kind), key=lambda member: len(types.choices_of(member)))
+    return [*map(str, types.choices_of(kind) or getattr(kind, "__struct_fields__", ()))]
 
 
 def _lower_first(sentence: str) -> str:

@@ -17,11 +17,17 @@ from enum import Enum, Flag
 from fractions import Fraction
 from functools import reduce
 from operator import or_
-from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, NewType, TypeVar, Union, get_args, get_origin
-from typing import get_type_hints as _get_type_hints
+from types import NoneType
+from typing import Any
 
 from playground.protocol import Event, Map, Signed, Tagged
+from playground.protocol.typed_values import (
+    arguments_of,
+    choices_of,
+    class_of,
+    list_members,
+    strip_marks,
+)
 from playground.protocol.typed_values import fields_of as fields_of
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
@@ -39,7 +45,7 @@ _NUMBER_PATTERNS = {
 
 
 def parse_value(line: str, kind: Any, known: Classes = Map()) -> Any:
-    """Parse a line as a value of the type annotation `kind`."""
+    """Parse a line as a value of a type in the normal form of `typed_values`."""
     return conform(read(line), kind, known)
 
 
@@ -49,15 +55,11 @@ class TypeMismatch(BadInput):
 
 def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
     """Convert a syntax tree to a value of type `kind`. Raises TypeMismatch."""
-    origin = get_origin(kind)
-    if origin is Annotated:
-        return conform(tree, get_args(kind)[0], known)
-    if isinstance(kind, NewType):
-        return conform(tree, kind.__supertype__, known)
-    if origin in (Union, UnionType):
-        return _conform_union(tree, get_args(kind), known)
-    if origin is Literal:
-        return _conform_literal(tree, get_args(kind))
+    kind = strip_marks(kind)
+    if len(members := list_members(kind)) > 1:
+        return _conform_union(tree, members, known)
+    if choices := choices_of(kind):
+        return _conform_literal(tree, choices)
     if isinstance(tree, BracketedItems):
         return _conform_bracketed(tree, kind, known)
     if isinstance(tree, BareWord) and has_fields(kind):
@@ -83,22 +85,19 @@ def _conform_literal(tree: Tree, choices: tuple[Any, ...]) -> Any:
 
 def _conform_bracketed(tree: BracketedItems, kind: Any, known: Classes) -> Any:
     """Convert to a tuple, a set, a map or a record, whichever the brackets and the type allow."""
-    origin = get_origin(kind)
-    args = get_args(kind)
+    cls = class_of(kind)
+    args = arguments_of(kind)
     match tree:
-        case BracketedItems("(", items, "") if origin is tuple:
+        case BracketedItems("(", items, "") if cls is tuple:
             return _conform_tuple(tree, items, args, known)
-        case BracketedItems("(", items, "") if hasattr(kind, "_fields"):  # a NamedTuple
-            hints = _get_type_hints(kind, include_extras=True)
-            field_types = tuple(hints.get(name, Any) for name in kind._fields)
-            return kind(*_conform_tuple(tree, items, field_types, known))
+        case BracketedItems("(", items, "") if hasattr(cls, "_fields"):  # a NamedTuple
+            return cls(*_conform_tuple(tree, items, tuple(fields_of(kind).values()), known))
         case BracketedItems("(", items, name) if name:
             return _conform_record(tree, name, items, kind, known)
-        case BracketedItems("{", items) if frozenset in (origin, kind):
-            (item_type,) = args or (Any,)
-            return frozenset(conform(item, item_type, known) for item in items)
-        case BracketedItems("{", items) if Map in (origin, kind):
-            return _conform_map(tree, items, args or (Any, Any), known)
+        case BracketedItems("{", items) if cls is frozenset:
+            return frozenset(conform(item, args[0], known) for item in items)
+        case BracketedItems("{", items) if cls is Map:
+            return _conform_map(tree, items, args, known)
     if kind is Any:
         return _guess_value(tree, known)
     raise _make_mismatch(tree, kind)
@@ -134,8 +133,7 @@ def _conform_union(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
 
 def _rank_alternative(kind: Any) -> tuple[bool, bool]:
     """Return a sort key that puts None first, and strings last: they match almost anything."""
-    is_string = kind is str or (get_origin(kind) is Annotated and get_args(kind)[0] is str)
-    return kind is not NoneType, is_string
+    return kind is not NoneType, strip_marks(kind) is str
 
 
 def _conform_tuple(
@@ -160,22 +158,14 @@ def _conform_map(
     return Map(pairs)
 
 
-def _generic_field_types(kind: Any) -> dict[str, Any]:
-    """Return the field types that a generic annotation such as Signed[Prepare] determines."""
-    wanted: Any = get_origin(kind)
-    if not has_fields(wanted):
-        return {}
-    types = dict(zip(wanted.__parameters__, get_args(kind), strict=True))
-    hints = _get_type_hints(wanted, include_extras=True)
-    return {name: types[hint] for name, hint in hints.items() if isinstance(hint, TypeVar)}
-
-
 def _conform_record(
     tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Classes
 ) -> Any:
     """Build the event or record called `name`, which must be a subtype of `kind`."""
     record_class = _find_record_class(tree, name, kind, known)
-    field_types = {**fields_of(record_class), **_generic_field_types(kind)}
+    field_types = {**fields_of(record_class)}
+    if arguments_of(kind):  # `Signed[Prepare]` also determines the body of a `Tagged`
+        field_types |= fields_of(kind)
     if len(field_types) != len(items):
         raise TypeMismatch(f"{name} takes {', '.join(field_types) or 'nothing'}")
     values = {
@@ -189,9 +179,7 @@ def _conform_record(
 
 
 def _find_record_class(tree: Tree, name: str, kind: Any, known: Classes) -> type[Any]:
-    base: Any = get_origin(kind) or kind
-    if base is Any or not isinstance(base, type):
-        base = object
+    base = class_of(kind)
     allowed = {key: each for key, each in known.items() if issubclass(each, base)}
     if has_fields(base):
         allowed.setdefault(base.__name__, base)
@@ -227,7 +215,7 @@ def _conform_atom(tree: BareWord | QuotedString, kind: Any) -> Any:
         word = tree.word
         if len(word) > MAX_LENGTH and re.fullmatch(r"-?[\d./]+", word):
             raise BadInput(f"a number may have at most {MAX_LENGTH} digits")
-        if kind in (NoneType, None) and word in ("-", "None"):
+        if kind is NoneType and word in ("-", "None"):
             return None
         if kind is bool and word in ("true", "false"):
             return word == "true"

@@ -18,16 +18,17 @@ from contextlib import suppress
 from enum import Enum
 from fractions import Fraction
 from types import NoneType
-from typing import Any, Literal, get_args, get_origin, get_type_hints
+from typing import Any
 from unicodedata import normalize
 
 from playground.protocol import Event, Map
 from playground.protocol.given import ShortForm
+from playground.protocol.typed_values import arguments_of, choices_of, class_of, fields_of
 from playground.text.errors import BadInput
-from playground.text.notation import Classes, fields_of, parse_value
+from playground.text.notation import Classes, parse_value
 from playground.text.quotes import ANY_QUOTED_PATTERN, straighten_quotes
 from playground.text.syntax_trees import MAX_DEPTH
-from playground.text.value_types import has_fields, list_alternatives
+from playground.text.value_types import is_composite, list_alternatives
 
 NONE_WORDS = frozenset({"-", "\u2013", "—", "⊥", "none", "(none)", "null", "nil", "nothing"})
 
@@ -113,13 +114,13 @@ def _hide_nested(typed: str) -> str:
 
 def _list_meanings(typed: str, kind: Any, known: Classes) -> Iterator[Any]:
     """Yield the values of a type, which is no union, that a text may mean; the likeliest first."""
-    origin = get_origin(kind) or kind
+    cls = class_of(kind)
     if kind is NoneType:
         if typed.lower() in NONE_WORDS:
             yield None
-    elif origin in (frozenset, Map) or Ellipsis in get_args(kind):
+    elif cls in (frozenset, Map) or Ellipsis in arguments_of(kind):
         yield from _list_collections(typed, kind, known)
-    elif origin is tuple or has_fields(kind) or hasattr(kind, "_fields"):
+    elif cls is tuple or is_composite(kind):
         yield from _list_composites(typed, kind, known)
     elif kind in (int, float, Fraction):
         yield parse_value(typed.strip("\"'").removeprefix("+"), kind)
@@ -131,8 +132,8 @@ def _list_meanings(typed: str, kind: Any, known: Classes) -> Iterator[Any]:
 
 
 def _name_choices(kind: Any) -> dict[str, Any]:
-    if get_origin(kind) is Literal:
-        return {str(choice): choice for choice in get_args(kind)}
+    if choices := choices_of(kind):
+        return {str(choice): choice for choice in choices}
     if isinstance(kind, type) and issubclass(kind, Enum):
         names = {member.name: member for member in kind}
         return names | {f"{kind.__name__}.{name}": member for name, member in names.items()}
@@ -144,8 +145,8 @@ def _fold(word: str) -> str:
 
 
 def _list_collections(typed: str, kind: Any, known: Classes) -> Iterator[Any]:
-    collect = get_origin(kind) or kind
-    args = get_args(kind) or (Any, Any)
+    collect = class_of(kind)
+    args = arguments_of(kind)
     if typed.lower() in EMPTY_WORDS:
         yield collect()
     has_no_order = typed.startswith("{") and collect is tuple
@@ -178,23 +179,14 @@ def _read_member(typed: str, kind: Any, known: Classes) -> Any:
 
 def _list_composites(typed: str, kind: Any, known: Classes) -> Iterator[Any]:
     """Yield the tuples or records whose parts a text gives."""
-    kinds = _list_part_types(kind)
-    is_event = has_fields(kind) and issubclass(kind, Event)
-    if len(kinds) < 2 or is_event or typed.startswith("{"):
+    cls = class_of(kind)
+    kinds = arguments_of(kind) if cls is tuple else [*fields_of(kind).values()]
+    if len(kinds) < 2 or issubclass(cls, Event) or typed.startswith("{"):
         return
     for parts in (split_values(strip_brackets(typed)), *_split_entry(typed, kinds)):
         with suppress(BadInput, TypeError, ValueError):  # a record may validate its fields
             values = [_read_member(*each, known) for each in zip(parts, kinds, strict=True)]
-            yield tuple(values) if get_origin(kind) is tuple else kind(*values)
-
-
-def _list_part_types(kind: Any) -> Sequence[Any]:
-    if has_fields(kind):
-        return [*fields_of(kind).values()]
-    if hasattr(kind, "_fields"):  # a NamedTuple
-        hints = get_type_hints(kind, include_extras=True)
-        return [hints.get(name, Any) for name in kind._fields]
-    return get_args(kind)
+            yield tuple(values) if cls is tuple else cls(*values)
 
 
 def _split_entry(typed: str, kinds: Sequence[Any]) -> Iterator[list[str]]:

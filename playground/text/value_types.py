@@ -1,16 +1,23 @@
-"""Inspects the type annotations of a protocol's fields, and describes them for users."""
+"""Compares the types of a protocol's fields, and describes them for users."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from enum import Enum
 from fractions import Fraction
-from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, NewType, Union, get_args, get_origin
+from types import NoneType
+from typing import Any
 
-from playground.protocol import Event, Layers, Map, Signed
+from playground.protocol import Event, Layers, Map, Pid, Signed
 from playground.protocol import Record as AnyRecord
-from playground.protocol.typed_values import fields_of
+from playground.protocol.typed_values import (
+    arguments_of,
+    choices_of,
+    class_of,
+    fields_of,
+    list_members,
+    strip_marks,
+)
 from playground.values import names_of
 
 TYPE_NAMES = {
@@ -31,16 +38,15 @@ def has_fields(kind: Any) -> bool:
     return isinstance(kind, type) and names_of(kind) is not None
 
 
+def is_composite(kind: Any) -> bool:
+    """Check whether `kind` is a record or a named tuple. It may have arguments: `Signed[Vote]`."""
+    cls = class_of(kind)
+    return has_fields(cls) or hasattr(cls, "_fields")
+
+
 def list_alternatives(kind: Any) -> list[Any]:
-    """Return the members of a union, or else the type itself, without annotations and aliases."""
-    origin = get_origin(kind)
-    if origin is Annotated:
-        return list_alternatives(get_args(kind)[0])
-    if isinstance(kind, NewType):
-        return list_alternatives(kind.__supertype__)
-    if origin in (Union, UnionType):
-        return [each for member in get_args(kind) for each in list_alternatives(member)]
-    return [NoneType if kind is None else kind]
+    """Return the members of a union, or else the type itself, without marks."""
+    return [strip_marks(member) for member in list_members(kind)]
 
 
 def can_be_equal(one: Any, other: Any) -> bool:
@@ -57,13 +63,13 @@ def _overlap(one: Any, other: Any) -> bool:
     """Like `can_be_equal`, for types that are no unions. Empty collections do not count."""
     if Any in (one, other) or one == other:
         return True
-    if get_origin(one) is Literal and get_origin(other) is Literal:
-        return not set(get_args(one)).isdisjoint(get_args(other))
+    if choices_of(one) and choices_of(other):
+        return not set(choices_of(one)).isdisjoint(choices_of(other))
     first = _find_base(one)
     second = _find_base(other)
     if not (issubclass(first, second) or issubclass(second, first)):
         return False
-    args = get_args(one), get_args(other)
+    args = arguments_of(one), arguments_of(other)
     if first not in (tuple, frozenset, Map) or not all(args):
         return True
     if any(Ellipsis in each for each in args):
@@ -73,9 +79,7 @@ def _overlap(one: Any, other: Any) -> bool:
 
 def _find_base(kind: Any) -> type:
     """Return the class of a type's values, with one class for all numbers."""
-    base = type(get_args(kind)[0]) if get_origin(kind) is Literal else get_origin(kind) or kind
-    if not isinstance(base, type):
-        return object
+    base = class_of(kind)
     return float if base is not bool and issubclass(base, int | float | Fraction) else base
 
 
@@ -89,37 +93,33 @@ def types_in(*kinds: Any) -> Iterator[Any]:
     found = list(kinds)
     for kind in found:  # the list grows during the loop
         yield kind
-        nested = [*get_args(kind)]
-        if has_fields(kind):
-            nested += fields_of(kind).values()
-        found += [part for part in nested if part not in found]
+        nested = [*list_members(kind), strip_marks(kind), *arguments_of(kind)]
+        if is_composite(kind):
+            nested += [class_of(kind), *fields_of(class_of(kind)).values()]
+        found += [part for part in dict.fromkeys(nested) if part not in (*found, Ellipsis)]
 
 
 def describe_type(kind: Any) -> str:
     """Describe a type for users, as in "an integer" or "(an integer, a string)"."""
-    origin = get_origin(kind)
-    args = get_args(kind)
-    if origin is Signed:
+    cls = class_of(kind)
+    args = arguments_of(kind)
+    if len(members := list_members(kind)) > 1:
+        return " or ".join(map(describe_type, members))
+    if choices := choices_of(kind):
+        return " or ".join(map(str, choices))
+    if kind == Pid:
+        return "a node"
+    if cls is Signed and args:
         return f"a signed value, as in Signed({describe_type(args[0])}(...), p1)"
-    if kind in (NoneType, None):
-        return "-"
-    if kind in TYPE_NAMES:
-        return TYPE_NAMES[kind]
-    if kind is Any:
-        return "any value"
-    if origin is Annotated:
-        return "a node" if "pid" in args[1:] else describe_type(args[0])
-    if origin is Literal:
-        return " or ".join(map(str, args))
-    if origin in (Union, UnionType):
-        return " or ".join(describe_type(a) for a in args)
-    if origin in (tuple, frozenset, Map):
-        return _describe_collection(origin, args)
-    if isinstance(kind, type) and issubclass(kind, Enum):
-        return " or ".join(member.name for member in kind)
-    if has_fields(kind) and not issubclass(kind, Event):
-        return f"{kind.__name__}({', '.join(fields_of(kind))})"
-    return getattr(kind, "__name__", str(kind))
+    if cls in TYPE_NAMES:
+        return TYPE_NAMES[cls]
+    if cls in (tuple, frozenset, Map):
+        return _describe_collection(cls, args)
+    if issubclass(cls, Enum):
+        return " or ".join(member.name for member in cls)
+    if has_fields(cls) and not issubclass(cls, Event):
+        return f"{cls.__name__}({', '.join(fields_of(cls))})"
+    return {NoneType: "-", object: "any value"}.get(cls, cls.__name__)
 
 
 def _describe_collection(origin: type, args: tuple[Any, ...]) -> str:

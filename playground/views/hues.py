@@ -13,11 +13,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
-from typing import Literal, get_args, get_origin
 
 from playground.catalog.catalog import ProtocolFile
 from playground.protocol import Input
-from playground.text.notation import fields_of
+from playground.protocol.typed_values import choices_of, fields_of, strip_optional
 from playground.text.styled_text import HUES, Cell, Line
 
 PAYLOAD_FIELDS = ("value", "command", "order", "body", "m")
@@ -80,8 +79,8 @@ class Hues:
         """
         inputs = (event for event in protocol.events.values() if issubclass(event, Input))
         for kind in (kind for event in inputs for kind in fields_of(event).values()):
-            choices = [each for each in get_args(kind) if isinstance(each, str)]
-            if get_origin(kind) is Literal and self._values.keys() & choices:
+            choices = [each for each in choices_of(strip_optional(kind)) if isinstance(each, str)]
+            if self._values.keys() & choices:
                 for value in choices:
                     self._values.setdefault(value, HUES[len(self._values) % len(HUES)])
                 self._compile()

@@ -11,7 +11,7 @@ import sys
 from collections.abc import Iterable, Iterator, Sequence
 from inspect import cleandoc, get_annotations
 from types import FunctionType, ModuleType
-from typing import Literal, NamedTuple, get_origin, get_type_hints
+from typing import NamedTuple
 
 from playground.catalog.catalog import Bug
 from playground.catalog.changes import find_unchanged
@@ -19,6 +19,7 @@ from playground.catalog.protocol_index import name_module
 from playground.catalog.rules import Rules, read_rules
 from playground.protocol import Role
 from playground.protocol.roles import kinds
+from playground.protocol.typed_values import choices_of, parameters_of
 from playground.session.session import Session
 from playground.text.english import add_full_stop, join_words
 from playground.text.styled_text import Line, line, make_visible, style_prose
@@ -116,12 +117,12 @@ def collect_lane_sheets(sessions: dict[str, Session], discreet: bool) -> list[Ru
 def _list_unstated_options(session: Session, rules: Rules) -> list[str]:
     """Return the switches of the set-up that differ from their defaults, and that no rule names."""
     stated = " ".join(rules.items)
-    hints = get_type_hints(session.protocol.module.setup)
+    hints = parameters_of(session.protocol.module.setup)
     chosen = session.protocol.convert(session.setup)
     options = []
     for name, parameter in session.protocol.parameters.items():
         value = chosen.get(name, parameter.default)
-        is_switch = hints.get(name) is bool or get_origin(hints.get(name)) is Literal
+        is_switch = hints[name] is bool or choices_of(hints[name])
         is_stated = f"`{name}" in stated or (isinstance(value, str) and f"`{value}`" in stated)
         if is_switch and value != parameter.default and not is_stated:
             options.append(f"`{name}={text(value)}`")

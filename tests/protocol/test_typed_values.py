@@ -5,7 +5,7 @@ from typing import Annotated, Never
 import pytest
 
 from playground.protocol import Map, Record, ranked
-from playground.protocol.typed_values import list_parts, replace_part, strip_type
+from playground.protocol.typed_values import list_parts, read_type, replace_part, strip_type
 
 Round = Annotated[int, ranked]
 
@@ -26,7 +26,7 @@ class Vote(Record):
     ],
 )
 def test_a_part_has_its_declared_type_and_is_replaced_at_its_place(kind, value, part, changed):
-    assert next(list_parts(value, kind)) == part
+    assert next(list_parts(value, read_type(kind))) == part
     assert replace_part(value, part[0], 2) == changed
 
 

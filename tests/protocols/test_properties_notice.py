@@ -20,9 +20,10 @@ from playground.protocol.groups import Installed
 from playground.protocol.logs import Committed, Confirmed
 from playground.protocol.observations import NodeStep
 from playground.protocol.services import Returned
+from playground.protocol.typed_values import fields_of
 from playground.session.session import Session
 from playground.session.verdicts import bugs, is_guaranteed
-from playground.text.notation import fields_of, parse_value
+from playground.text.notation import parse_value
 from playground.values import replace
 from protocols.byzantine.pbft import Executed
 from protocols.timing._clock_reading import Synchronized

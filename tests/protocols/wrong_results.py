@@ -13,7 +13,7 @@ from playground.core.step import Step
 from playground.protocol import Decision, Instant, Map, Output, Property
 from playground.protocol.events import Emit
 from playground.protocol.replies import reply_rule
-from playground.text.notation import fields_of
+from playground.protocol.typed_values import fields_of
 from playground.values import Record, replace
 from tests.protocols.sequences import list_pairs, start
 from tests.protocols.sweeps import PROTOCOLS

@@ -21,11 +21,12 @@ from functools import partial
 from itertools import chain, repeat
 from string import digits
 from types import GenericAlias, NoneType
-from typing import Any, NamedTuple, get_args, get_origin
+from typing import Any, NamedTuple
 
 from playground.protocol import Instant, Map, Pid, Role
 from playground.protocol.events import dotted
 from playground.protocol.given import ShortForm
+from playground.protocol.typed_values import arguments_of, class_of
 from playground.session.playback.doubts import NO_NAMES, Vocabulary, list_nodes
 from playground.session.playback.fields import (
     Field,
@@ -167,7 +168,7 @@ def _list_owners(session: Session, field: Field, count: int) -> list[Pid]:
     pids = naturally(session.world.rules.pids)
     peers = [pid for pid in pids if pid.rstrip(digits) == field.pid.rstrip(digits)]
     others = [pid for pid in pids if pid not in peers]
-    is_by_node = get_args(list_alternatives(field.kind)[0])[0] == Pid
+    is_by_node = arguments_of(list_alternatives(field.kind)[0])[0] == Pid
     for owners in (peers, pids, others) if is_by_node else ():
         if len(owners) == count:
             return owners
@@ -228,8 +229,8 @@ def _list_other_readings(
 def _list_log_readings(session: Session, field: Field, typed: str) -> Iterator[Reading]:
     """Read a list as the entries of a map whose keys are slots, if the field is one."""
     kind = list_alternatives(field.kind)[0]
-    if get_origin(kind) is Map and list_alternatives(get_args(kind)[0]) == [int]:
-        entries = GenericAlias(tuple, (get_args(kind)[1], ...))
+    if class_of(kind) is Map and list_alternatives(arguments_of(kind)[0]) == [int]:
+        entries = GenericAlias(tuple, (arguments_of(kind)[1], ...))
         with suppress(BadInput):
             yield Reading(
                 read_value(typed, entries, session.protocol.classes), entries, _list_slots

@@ -14,16 +14,22 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import cached_property
 from string import digits
 from types import FunctionType
-from typing import Annotated, Any, Literal, NamedTuple, get_args, get_origin
+from typing import Any, NamedTuple
 
 from playground.core import Ask
 from playground.protocol import Pid
 from playground.protocol.roles import kinds
-from playground.protocol.typed_values import list_parts, select_member
+from playground.protocol.typed_values import (
+    arguments_of,
+    choices_of,
+    fields_of,
+    list_parts,
+    select_member,
+    strip_type,
+)
 from playground.session.playback.role_code import find_mentions, list_strings
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown, nearest_name
-from playground.text.notation import fields_of
 from playground.text.value_types import list_alternatives, types_in
 
 NO_NAMES = ("", "none")
@@ -105,13 +111,13 @@ class Vocabulary:
         ]
         events = self._session.protocol.events.values()
         declared = types_in(*(kind for event in events for kind in fields_of(event).values()))
-        choices = [get_args(kind) for kind in declared if get_origin(kind) is Literal]
+        choices = [choices_of(kind) for kind in declared]
         return self.in_code | set(list_strings([held, choices]))
 
     def list_doubts(self, what: str, value: Any, kind: Any) -> Iterator[Doubt]:
         """Yield a doubt for each unknown word in a value. Raises BadInput for an unknown node."""
         for word, word_kind in list_words(value, kind):
-            if _is_node_type(word_kind):
+            if word_kind == Pid:
                 yield from self._doubt_node(word)
             elif self._is_unknown(word, word_kind, is_part=word is not value):
                 yield self._doubt_word(what, word)
@@ -126,7 +132,7 @@ class Vocabulary:
         yield Doubt(problem, word=word)  # it may be the protocol's own word for "nobody"
 
     def _is_unknown(self, word: str, kind: Any, is_part: bool) -> bool:
-        if get_origin(kind) is Literal:
+        if choices_of(kind):
             return False
         if word in NO_NAMES:
             return not is_part and self.words.isdisjoint(NO_NAMES)
@@ -147,22 +153,13 @@ def list_words(value: Any, kind: Any) -> Iterator[tuple[str, Any]]:
     else:
         for place, part, part_kind in list_parts(value, kind):
             if isinstance(value, dict):
-                yield from list_words(place, _find_key_type(kind))
+                yield from list_words(place, arguments_of(strip_type(value, kind))[0])
             yield from list_words(part, part_kind)
-
-
-def _find_key_type(kind: Any) -> Any:
-    maps = (each for each in list_alternatives(kind) if len(get_args(each)) == 2)
-    return next((get_args(each)[0] for each in maps), Any)
-
-
-def _is_node_type(kind: Any) -> bool:
-    return get_origin(kind) is Annotated and "pid" in get_args(kind)[1:]
 
 
 def list_nodes(value: Any, kind: Any) -> list[Pid]:
     """Return the parts of a value that its type declares as names of nodes."""
-    return [word for word, word_kind in list_words(value, kind) if _is_node_type(word_kind)]
+    return [word for word, word_kind in list_words(value, kind) if word_kind == Pid]
 
 
 def check_node_names(session: Session, value: Any, kind: Any) -> None:

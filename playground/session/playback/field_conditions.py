@@ -10,11 +10,12 @@ from contextlib import suppress
 from fractions import Fraction
 from operator import ge, gt, le, lt
 from types import NoneType
-from typing import Any, Literal, get_args, get_origin
+from typing import Any
 
 from playground.protocol import Instant, Map, Output, Pid, Role, System
 from playground.protocol.execution import layer_at, reset_all
 from playground.protocol.given import ShortForm
+from playground.protocol.typed_values import arguments_of, choices_of, class_of, strip_optional
 from playground.session.playback.comparisons import (
     Comparison,
     compare_with,
@@ -198,10 +199,10 @@ def _require_order(session: Session, sign: str, field: Field) -> None:
 
 def _has_order(kind: Any) -> bool:
     """Return whether a type may be a number, or is a tuple that begins with one: a ballot."""
-    args = get_args(kind)
-    if get_origin(kind) is tuple:
+    args = arguments_of(kind)
+    if class_of(kind) is tuple:
         return bool(args) and Ellipsis not in args and _has_order(list_alternatives(args[0])[0])
-    if hasattr(kind, "_fields"):  # a NamedTuple
+    if hasattr(class_of(kind), "_fields"):  # a NamedTuple
         return True
     return kind is Any or (kind is not bool and can_be_equal(kind, int))
 
@@ -249,16 +250,17 @@ def _require_comparable(session: Session, field: Field, kind: Any, other: Field)
 
 def _is_state_and_node(session: Session, *kinds: Any) -> bool:
     """Return whether one of two types is a node, and the other a choice of words that are none."""
-    choices = [a for kind in kinds for a in list_alternatives(kind) if get_origin(a) is Literal]
-    is_node = any(kind in (Pid, Pid | None) for kind in kinds)
-    return is_node and bool(choices) and session.world.nodes.keys().isdisjoint(get_args(choices[0]))
+    choices = [a for kind in kinds for a in list_alternatives(kind) if choices_of(a)]
+    is_node = any(strip_optional(kind) == Pid for kind in kinds)
+    pids = session.world.nodes.keys()
+    return is_node and bool(choices) and pids.isdisjoint(choices_of(choices[0]))
 
 
 def _find_member(session: Session, member: str, whole: Field) -> Condition:
     """Build the condition that a collection has a member: a key of a map, or else a value."""
     kind = list_alternatives(whole.kind)[0]
-    args = get_args(kind)
-    if get_origin(kind) is Map:
+    args = arguments_of(kind)
+    if class_of(kind) is Map:
         with suppress(BadInput):
             return _find_among(session, member, whole, args[0], iter)
         try:
@@ -266,7 +268,7 @@ def _find_member(session: Session, member: str, whole: Field) -> Condition:
         except BadInput as error:
             key = describe_type(args[0])
             raise BadInput(f"{error.sentence}, and a key of it is {key}") from None
-    if get_origin(kind) is frozenset or Ellipsis in args:
+    if class_of(kind) is frozenset or Ellipsis in args:
         return _find_among(session, member, whole, args[0], iter)
     raise BadInput(f"{whole.what} is no set, list or map; compare it with ==")
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import Any, Literal, NamedTuple, get_args, get_origin
+from typing import Any, Literal, NamedTuple
 
 from playground.protocol import Instant, Map, Output, Pid
 from playground.protocol.display import OnDisk, pane_of
@@ -19,13 +19,14 @@ from playground.protocol.execution import layer_at, part_of
 from playground.protocol.given import ShortForm
 from playground.protocol.logs import Slot
 from playground.protocol.roles import Role, stack
+from playground.protocol.typed_values import arguments_of, class_of, fields_of, strip_marks
 from playground.session.playback.doubts import NO_NAMES, check_node_names
 from playground.session.playback.role_code import is_vector
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.node_names import NAME_PATTERN, parse_name
-from playground.text.notation import fields_of, parse_value
+from playground.text.notation import parse_value
 from playground.text.spellings import read_value
 from playground.text.value_types import list_alternatives
 from playground.values import parts_of
@@ -188,19 +189,19 @@ def _describe_field(session: Session, what: str, node: Role, path: Path, name: s
 
 def _locate_entry(session: Session, whole: Field, typed: str) -> Field:
     what = f"{whole.what}[{typed}]"
-    maps = [each for each in list_alternatives(whole.kind) if get_origin(each) is Map]
+    maps = [each for each in list_alternatives(whole.kind) if class_of(each) is Map]
     if not maps:
         raise BadInput(f"{what}: {whole.name} is not a map; compare it as a whole")
     if "][" in typed:
         raise BadInput(f"{what}: only one key can be given; compare the entry as a whole")
-    key_kind, kind = get_args(maps[0])
+    key_kind, kind = arguments_of(maps[0])
     try:
         key = read_value(typed, key_kind, session.protocol.classes)
     except BadInput as error:
         raise BadInput(f"{what}: {error.sentence}") from None
     check_node_names(session, key, key_kind)
     # `Slot` is any int. Only a short form, such as that of a log, shows that the keys are slots.
-    if key_kind == Slot and key < 1 and whole.form:
+    if strip_marks(key_kind) == Slot and key < 1 and whole.form:
         raise BadInput(f"{what}: slots start at 1")
     missing = 0 if whole.is_vector else None
     return whole._replace(what=what, kind=kind, key=Key(key, key_kind, missing), is_vector=False)
@@ -227,7 +228,7 @@ def _split_layer_path(node: Role, name: str, *rest: str) -> Iterator[tuple[Path,
     if not isinstance(getattr(node, name), Map):
         yield (name,), ".".join(rest)
         return
-    kind = get_args(fields_of(type(node))[name])[0]
+    kind, *_ = arguments_of(fields_of(type(node))[name]) or [Any]
     for n in range(1, len(rest)):
         with suppress(BadInput):
             yield (name, parse_value(".".join(rest[:n]), kind)), ".".join(rest[n:])

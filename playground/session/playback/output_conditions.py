@@ -22,6 +22,7 @@ from playground.protocol.events import Emit
 from playground.protocol.labels import describe
 from playground.protocol.observations import NodeStep, OfOutputs, Told, Trace
 from playground.protocol.roles import kinds
+from playground.protocol.typed_values import fields_of
 from playground.session.playback.comparisons import ANY_WORD, list_meanings
 from playground.session.playback.doubts import Doubt, Vocabulary, list_nodes
 from playground.session.playback.fields import normalise
@@ -32,7 +33,6 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.node_names import NAME_PATTERN, parse_name
-from playground.text.notation import fields_of
 from playground.text.spellings import split_pair, split_values, strip_brackets
 from playground.text.syntax_trees import split_at_word
 from playground.values import Record

@@ -13,11 +13,11 @@ from contextlib import suppress
 from functools import lru_cache
 from inspect import getsource, unwrap
 from types import CodeType, FunctionType
-from typing import Any, NamedTuple, get_args, get_origin
+from typing import Any, NamedTuple
 
 from playground.protocol import Map, Output, Pid, Role
 from playground.protocol.execution import reset_all
-from playground.text.notation import fields_of
+from playground.protocol.typed_values import arguments_of, class_of, fields_of
 from playground.text.value_types import list_alternatives
 from playground.values import parts_of
 
@@ -74,14 +74,14 @@ def is_vector(role: Role, name: str) -> bool:
     tells a missing entry from a present one, as a leader does who counts the replies so far.
     """
     kind = list_alternatives(fields_of(type(role))[name])[0]
-    if get_origin(kind) is not Map or list_alternatives(get_args(kind)[1]) != [int]:
+    if class_of(kind) is not Map or list_alternatives(arguments_of(kind)[1]) != [int]:
         return False
     owner: type = type(role)  # mypy confuses a Role's __hash__ with that of its class
     code = _read_methods(owner)
     field = rf"self\.{name}\b"
     if _VECTOR_NAME.fullmatch(name) or re.search(rf"{field}\.get\([^,\n]*, ?0\)", code):
         return True
-    if get_args(kind)[0] != Pid:
+    if arguments_of(kind)[0] != Pid:
         return False
     has_every_entry = bool(getattr(reset_all(role), name))
     needs_entries = rf"{field}(\[|\.get\(|\.values\()|(len\(|\bin ){field}(?!\.items)"

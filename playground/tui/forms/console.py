@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, get_args, get_origin
+from typing import Any
 
 from playground.core import Envelope
 from playground.protocol import Message, Pid, Role, Signed
-from playground.protocol.typed_values import has_type
+from playground.protocol.typed_values import arguments_of, class_of, has_type
 from playground.search.attacks.equivocation import name_messages
 from playground.search.attacks.forger import Forger
 from playground.session.events import StepRecord
@@ -209,8 +209,8 @@ def describe_strategy(strategy: type[Role]) -> str:
 
 def _reusable_signatures(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Texts:
     """Return what each other node has signed that fits into a message of this kind."""
-    signed_types = [each for each in types_in(kind) if Signed in (each, get_origin(each))]
-    bodies = [body for each in signed_types for body in get_args(each) or (Any,)]
+    signed_types = [each for each in types_in(kind) if class_of(each) is Signed]
+    bodies = [body for each in signed_types for body in arguments_of(each) or (Any,)]
     found = Texts()
     for proof in naturally(session.world.spoken):
         if proof.by not in traitors and any(has_type(proof.body, body) for body in bodies):

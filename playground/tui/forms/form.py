@@ -11,10 +11,11 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from playground.protocol import Event, Map, Pid
+from playground.protocol.typed_values import fields_of
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
-from playground.text.notation import Classes, conform, fields_of
+from playground.text.notation import Classes, conform
 from playground.text.spellings import read_value
 from playground.text.syntax_trees import read
 from playground.text.value_types import describe_type

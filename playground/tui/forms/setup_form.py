@@ -7,7 +7,7 @@ import shlex
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, get_type_hints
+from typing import Any
 
 from playground.catalog.arguments import as_notation, convert_argument
 from playground.catalog.catalog import ProtocolFile
@@ -17,6 +17,7 @@ from playground.catalog.idle_members import list_members
 from playground.catalog.modules import report_errors
 from playground.catalog.settings import create_nodes, parse_settings
 from playground.protocol import Layers
+from playground.protocol.typed_values import parameters_of
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.layer_names import name_field
@@ -34,7 +35,7 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
     The command names only non-default values. Raises BadInput if there is nothing to choose.
     """
     with report_errors(protocol.module, "setup"):
-        kinds = get_type_hints(protocol.module.setup)
+        kinds = parameters_of(protocol.module.setup)
     defaults = {name: _format_default(p.default) for name, p in protocol.parameters.items()}
     settings, given_state = split_setup(protocol, current)
     written = {k: v if isinstance(v, str) else as_notation(v) for k, v in settings.items()}

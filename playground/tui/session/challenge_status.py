@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from playground.protocol.typed_values import fields_of
 from playground.text.english import format_count
-from playground.text.notation import fields_of
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import

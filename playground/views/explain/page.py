@@ -9,7 +9,7 @@ import sys
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import MISSING, asdict, dataclass
 from textwrap import dedent
-from typing import Any, Literal, get_args, get_origin, get_type_hints
+from typing import Any, Literal
 
 from playground.catalog import scenarios
 from playground.catalog.catalog import Bug, ProtocolFile
@@ -20,11 +20,11 @@ from playground.catalog.searched import load_searches
 from playground.protocol import Event, Input, Message, Model, Output, Role, Signed, Tagged, Timer
 from playground.protocol.accidents.sources import parse_python
 from playground.protocol.model import Assumption
+from playground.protocol.typed_values import choices_of, fields_of, parameters_of
 from playground.session.session import Session
 from playground.session.simulate import Plan, run
 from playground.text.errors import BadInput
 from playground.text.native import to_json
-from playground.text.notation import fields_of
 from playground.text.property_names import short_titles
 from playground.text.shell import quote, requote
 from playground.text.value_types import describe_type
@@ -312,7 +312,7 @@ def _field_pages(role: type[Role]) -> Iterator[FieldPage]:
 
 
 def _parameters(protocol: ProtocolFile) -> list[Parameter]:
-    hints = get_type_hints(protocol.module.setup, include_extras=True)
+    hints = parameters_of(protocol.module.setup)
     return [
         Parameter(name, describe_type(hints[name]), text(p.default))
         for name, p in protocol.parameters.items()
@@ -345,7 +345,7 @@ def _measure_cost(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Cost:
 
 def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
     """Yield other values to try for the set-up's flags, positive integers and `Literal` choices."""
-    hints = get_type_hints(protocol.module.setup)
+    hints = parameters_of(protocol.module.setup)
     for name, p in protocol.parameters.items():
         kind = hints[name]
         default = p.default
@@ -353,8 +353,8 @@ def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
             yield name, [not default]
         elif isinstance(default, int) and default > 0:
             yield name, [default + 1, default + 2]
-        elif get_origin(kind) is Literal:
-            yield name, [value for value in get_args(kind) if value != default]
+        elif choices := choices_of(kind):
+            yield name, [value for value in choices if value != default]
 
 
 def _scenario_titles(name: str) -> dict[str, str]:
