@@ -3,41 +3,51 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from functools import partial
 from types import CodeType, FunctionType
+from typing import Any, NamedTuple
 
 from playground.protocol import Property
 from playground.protocol.containment import is_protocol_module
 from playground.values import fixed
 
-Constant = str | int | float
+
+class Constants(NamedTuple):
+    texts: list[str]
+    numbers: list[float]
+    classes: list[type]
 
 
-def list_constants(roots: Iterable[object]) -> list[Constant]:
-    """Return the texts and numbers in these functions and classes, and in all that they name."""
-    found: list[Constant] = []
-    visited: dict[int, object] = {}  # holding an object keeps its id from being reused
+def collect_constants(roots: Iterable[object]) -> Constants:
+    """Return the constants in these functions or values, and in the functions that they name."""
+    visited: dict[int, Any] = {}  # holding an object keeps its id from being reused
     todo = list(roots)
     while todo:
         each = todo.pop()
-        if id(each) in visited:
-            continue
-        visited[id(each)] = each
-        if type(each) in (str, int, float):
-            found.append(each)  # type: ignore[arg-type]  # mypy cannot narrow by `type() in`
-        else:
+        if id(each) not in visited:
+            visited[id(each)] = each
             todo += _list_named(each)
-    return list(dict.fromkeys(found))
+    found = visited.values()
+    texts = dict.fromkeys(each for each in found if type(each) is str)
+    numbers = dict.fromkeys(each for each in found if type(each) in (int, float))
+    return Constants([*texts], [*numbers], [each for each in found if isinstance(each, type)])
+
+
+def list_members(cls: type) -> list[object]:
+    """Return the methods and class attributes that protocol code has given to a class."""
+    bases = (base for base in cls.__mro__ if is_protocol_module(base.__module__))
+    members = (member for base in bases for member in vars(base).items())
+    return [value for name, value in members if not name.startswith("__")]
 
 
 def _list_named(holder: object) -> Iterable[object]:
     match holder:
         case FunctionType() if is_protocol_module(str(holder.__module__)):
             return _list_named_by_function(holder)
-        case type() if is_protocol_module(holder.__module__):
-            members = [value for name, value in vars(holder).items() if not name.startswith("__")]
-            return [*holder.__bases__, *members]
         case Property():
             return [holder.check]
+        case partial():
+            return [holder.func, holder.args, holder.keywords]
         case property():
             return [holder.fget]
         case staticmethod() | classmethod():

@@ -24,6 +24,10 @@ class Examples:
         """Return the values of a place. A type is the place of all its values."""
         return self._ordered.get(place, [])
 
+    def has_instance(self, kind: type) -> bool:
+        types = (place for place in self._ordered if isinstance(place, type))
+        return any(issubclass(each, kind) for each in types)
+
     def learn(self, place: Place, value: Any) -> None:
         """Add a value, and all its parts."""
         if not self._add(place, value):
@@ -46,7 +50,9 @@ class Examples:
 
 
 class Entry(tuple[Any, ...]):
-    """A key and its value, or a node and its fact: a tuple whose parts have different places."""
+    """A pair in a collection, such as a key and its value, or a node and its fact. Its parts have
+    different places even if both are texts.
+    """
 
     __slots__ = ()
 
@@ -68,9 +74,8 @@ def place_items(place: Place) -> Place:
 
 
 def list_items(collection: Any) -> list[Any]:
-    if isinstance(collection, Map):
-        return [Entry(pair) for pair in collection.items()]
-    return list(fixed(collection))
+    items = collection.items() if isinstance(collection, Map) else fixed(collection)
+    return [Entry(item) if type(item) is tuple and len(item) == 2 else item for item in items]
 
 
 def with_items(collection: Any, items: list[Any]) -> Any:

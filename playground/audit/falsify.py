@@ -11,38 +11,41 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, redirect_stderr, redirect_stdout, suppress
+from dis import opname
 from io import StringIO
 from pathlib import Path
 from typing import Literal
 from warnings import catch_warnings
 
-from playground.audit.constants import list_constants
+from playground.audit.constants import Constants, collect_constants
 from playground.audit.examples import Examples, Place
 from playground.audit.metering import Meter, OutOfLines
-from playground.audit.scrambled_view import ScrambledView, collect_examples, lacks_events
+from playground.audit.scrambled_view import ScrambledView, collect_examples
 from playground.audit.scrambling import Scrambler
 from playground.audit.trial import Trial
 from playground.catalog.protocol_index import ROOT
 from playground.core import World
 from playground.model_checker.properties.view import track_reads, watch_role
 from playground.protocol import Property, Role
-from playground.protocol.containment import is_protocol_module, is_refused_result
+from playground.protocol.accidents.calls import FULL_SHARE
+from playground.protocol.accidents.watchdog import call_watched
+from playground.protocol.containment import EndlessLoop, is_protocol_module, is_refused_result
 from playground.protocol.non_verdicts import find_function, mute_result_remarks
+from playground.protocol.observations import Trace
 from playground.session.session import Session
+from playground.values import Record
 
-TRIES = 600
+TRIES = 800
 """Only a property that is never false takes them all."""
 
-MAX_LINES = 400_000
-"""The lines that all tries of one property may run."""
+MAX_LINES = 200_000
+MAX_WORK = 15_000
+"""The lines that all tries of one property may run, and the values that they may scramble."""
 
 RATES = (0.15, 0.4, 0.9)
 """The shares of values that a try scrambles. Some violations need most of a state to be in order,
 and others need several values to be wrong at once.
 """
-
-_CONFUSIONS = (TypeError, AttributeError, LookupError, ValueError, ArithmeticError, RuntimeError)
-"""The errors that a senseless state causes. Any other, as from `assert`, is a way to fail."""
 
 _Outcome = Literal["true", "false", "error"]
 
@@ -88,36 +91,62 @@ def _silence() -> Iterator[None]:
         yield
 
 
+def _list_records(p: Property, constants: Constants) -> list[type]:
+    """Return the kinds of record that a property looks for: by name, or in its traces."""
+    traced = (each.kind for each in p.sees if isinstance(each, Trace))
+    events = [kind for kinds in traced if isinstance(kinds, tuple) for kind in kinds]
+    return [kind for kind in (*constants.classes, *events) if issubclass(kind, Record)]
+
+
+def _is_objection(error: BaseException) -> bool:
+    """Tell a property's way to stop a search, such as `assert`, from its confusion by a senseless
+    state, such as a KeyError.
+    """
+    if isinstance(error, SystemExit | EndlessLoop) or is_refused_result(error):
+        return True
+    last = error.__traceback__
+    while last and last.tb_next:
+        last = last.tb_next
+    if last is None or not is_protocol_module(str(last.tb_frame.f_globals.get("__name__"))):
+        return False
+    return opname[last.tb_frame.f_code.co_code[last.tb_lasti]] == "RAISE_VARARGS"
+
+
 class _Attempt:
     """The tries to make one property false. They do not depend on those of other properties."""
 
     def __init__(self, p: Property, worlds: list[World], examples: Examples) -> None:
-        numbers = [each for each in list_constants([p.check]) if not isinstance(each, str)]
+        constants = collect_constants([p.check])
         self._property = p
         self._worlds = worlds
-        self._examples = examples
-        self._scrambler = Scrambler(examples, numbers)
+        self._lacks_records = not all(map(examples.has_instance, _list_records(p, constants)))
+        self._scrambler = Scrambler(examples, constants)
         self._meter = Meter(MAX_LINES)
         self._reads = set[Place]()
         self._roles = {type(part) for world in worlds for part in world.members(Role)}
 
     def is_never_false(self) -> bool:
+        if self._lacks_records:
+            return False
         errors = 0
         for _ in range(TRIES):
             try:
                 outcome = self._try()
-            except OutOfLines:
+            except (OutOfLines, EndlessLoop):
                 return False
             if outcome == "error":
                 errors += 1
-            if outcome == "false" or errors > TRIES // 2 or self._scrambler.lacks_examples:
+            if outcome == "false" or errors > TRIES // 2:
                 return False
-        observed = (each for each in self._property.sees if each in self._reads)
-        return not any(lacks_events(self._examples, each) for each in observed)
+            if self._scrambler.lacks_examples or self._scrambler.work > MAX_WORK:
+                return False
+        return True
 
     def _try(self) -> _Outcome:
         try:
-            views = self._scramble_worlds()
+            views = call_watched(FULL_SHARE, self._scramble_worlds, ())
+        except EndlessLoop:
+            raise
         except Exception:  # noqa: BLE001 - a record may refuse a scrambled field
             return "error"
         with track_reads() as fields:
@@ -144,6 +173,5 @@ class _Attempt:
         try:
             holds = self._meter.call(lambda: bool(self._property(*views)))
         except (Exception, SystemExit) as error:  # noqa: BLE001 - the check is protocol code
-            is_confused = isinstance(error, (*_CONFUSIONS, StopIteration))
-            return "error" if is_confused and not is_refused_result(error) else "false"
+            return "false" if _is_objection(error) else "error"
         return "true" if holds else "false"

@@ -17,7 +17,7 @@ class OutOfLines(BaseException):
 
 
 class Meter:
-    """Counts the lines that run in a protocol's files. A call of other code counts as one line."""
+    """Counts the lines that run in a protocol's files."""
 
     def __init__(self, lines: int) -> None:
         self._lines_left = lines
@@ -33,7 +33,6 @@ class Meter:
             self._charge()
 
     def _enter(self, frame: FrameType, _event: str, _argument: object) -> Any:
-        self._charge()
         return self._count if is_protocol_module(str(frame.f_globals.get("__name__"))) else None
 
     def _count(self, _frame: FrameType, _event: str, _argument: object) -> Any:

@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from fractions import Fraction
 from typing import Any, TypeVar
 
-from playground.audit.constants import list_constants
-from playground.audit.examples import Examples, Place, place_items
+from playground.audit.constants import collect_constants, list_members
+from playground.audit.examples import Examples, Place
 from playground.audit.scrambling import Scrambler
 from playground.audit.trial import Trial
 from playground.core import World
@@ -19,10 +19,13 @@ from playground.core.system import SystemView
 from playground.model_checker.properties.view import ALL_FIELDS
 from playground.protocol import Instant, Map, Pid, Role
 from playground.protocol.execution import with_fields
-from playground.protocol.observations import InFlight, M, Observation, Trace, granted
+from playground.protocol.observations import InFlight, M, Observation, granted
 from playground.values import replace
 
 R = TypeVar("R", bound=Role)
+
+ALIKE_SHARE = 0.35
+"""The share of worlds in which nodes get the same values, as two leaders of one term have."""
 
 _DOWN = "down"
 _TRAITORS = "traitors"
@@ -30,7 +33,7 @@ _CLOCKS = "clocks"
 
 
 def collect_examples(trial: Trial) -> Examples:
-    """Learn the values of the trial, and the texts that the roles' code could assign."""
+    """Learn the values of the trial, and the constants that the roles' code could assign."""
     examples = Examples()
     parts = {id(part): part for world in trial.worlds for part in world.members(Role)}
     for part in parts.values():
@@ -42,19 +45,11 @@ def collect_examples(trial: Trial) -> Examples:
             examples.learn(observation, _read_observation(world, observation))
     for envelope in trial.sent:
         examples.learn(type(envelope.message), envelope.message)
-    for constant in list_constants(dict.fromkeys(map(type, parts.values()))):
-        if not (isinstance(constant, str) and " " in constant):  # that would be a docstring
-            examples.learn(type(constant), constant)
+    roles = dict.fromkeys(map(type, parts.values()))
+    constants = collect_constants(member for role in roles for member in list_members(role))
+    for constant in (*constants.texts, *constants.numbers):
+        examples.learn(type(constant), constant)
     return examples
-
-
-def lacks_events(examples: Examples, observation: Observation[Any]) -> bool:
-    """Check whether the trial has no example of one of the kinds of event in a trace."""
-    if not (isinstance(observation, Trace) and isinstance(observation.kind, tuple)):
-        return False
-    events = examples.at((place_items(observation), 1))
-    plain = [event[-1] if type(event) is tuple else event for event in events]
-    return not all(any(isinstance(event, kind) for event in plain) for kind in observation.kind)
 
 
 def _read_observation(world: World, observation: Observation[Any]) -> Any:
@@ -82,6 +77,8 @@ class ScrambledView(SystemView):
         self._reads = reads
         self._scrambler = scrambler
         self._rate = rate
+        self._is_alike = scrambler.toss(ALIKE_SHARE)
+        self._latest: dict[Place, Any] = {}
         nodes = Map({pid: self._scramble_node(node) for pid, node in world.nodes.items()})
         self._world = replace(world, nodes=nodes)
         self._facts = {each: self._scramble(each, _read_observation(world, each)) for each in sees}
@@ -114,9 +111,11 @@ class ScrambledView(SystemView):
         return list(self.recorded(messages))
 
     def _scramble(self, place: Place, value: Any) -> Any:
-        if place in self._reads and self._scrambler.toss(self._rate):
-            return self._scrambler.scramble(place, value)
-        return value
+        if place not in self._reads or not self._scrambler.toss(self._rate):
+            return value
+        if not (self._is_alike and place in self._latest):
+            self._latest[place] = self._scrambler.scramble(place, value)
+        return self._latest[place]
 
     def _scramble_node(self, node: Role) -> Role:
         role = type(node)

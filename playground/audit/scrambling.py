@@ -1,7 +1,7 @@
 """Changes a value at random, but keeps its type.
 
 The type matters: `log != [2, 1]` cannot be false for a tuple, and that is the slip to be found. For
-the same reason, a text is never taken from the property, which may have misspelt it.
+the same reason, a text in the property is used only if the roles have it too.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from fractions import Fraction
 from random import Random
 from typing import Any
 
+from playground.audit.constants import Constants
 from playground.audit.examples import (
     Examples,
     Place,
@@ -32,17 +33,20 @@ MAX_COPIES = 6
 
 
 class Scrambler:
-    """Scrambles values with the examples of a trial, and with the `numbers` of a property's code.
+    """Scrambles values with the examples of a trial, and with the constants of a property's code.
 
     lacks_examples  some value could not be changed, because its type is unknown: it was always
                     None or empty, or is an object without fields
+    work            the number of values and items that have been handled
     """
 
-    def __init__(self, examples: Examples, numbers: Sequence[float]) -> None:
+    def __init__(self, examples: Examples, constants: Constants) -> None:
         self.random = Random(0)
         self.lacks_examples = False
+        self.work = 0
         self._examples = examples
-        self._numbers = numbers
+        self._numbers = constants.numbers
+        self._texts = [text for text in constants.texts if text in examples.at(str)]
 
     def toss(self, chance: float) -> bool:
         return self.random.random() < chance
@@ -60,6 +64,7 @@ class Scrambler:
         return value
 
     def _vary(self, place: Place, value: Any) -> Any:
+        self.work += 1
         match value:
             case None:
                 others = [each for each in self._examples.at(place) if each is not None]
@@ -91,23 +96,30 @@ class Scrambler:
         return kind(near) if abs(near) <= MAX_NUMBER else number
 
     def _vary_text(self, place: Place, text: str) -> str:
+        if self._texts and type(text) is str and self.toss(0.4):
+            return self.random.choice(self._texts)
         if self.toss(0.15):
             return type(text)(f"{text}'")
         alike = [each for each in self._examples.at(place) if isinstance(each, str)]
         known = alike if len(alike) > 1 and self.toss(0.6) else self._examples.at(type(text))
         return self.random.choice(known or [text])
 
-    def _vary_record(self, place: Place, record: Any, index: int | None = None) -> Any:
-        """Scramble the field at `index`, or any one."""
-        fields = list_fields(place, record)
-        if not fields:
-            return record
-        if index is None:
-            index = self.random.randrange(len(fields))
-        return with_field(record, index, self.scramble(*fields[index]))
+    def _vary_record(self, place: Place, record: Any) -> Any:
+        """Scramble one field, or sometimes all."""
+        indices: Sequence[int] = range(len(list_fields(place, record)))
+        if indices and self.toss(0.7):
+            indices = [self.random.choice(indices)]
+        for index in indices:
+            record = self._scramble_field(place, record, index)
+        return record
+
+    def _scramble_field(self, place: Place, record: Any, index: int) -> Any:
+        field_place, part = list_fields(place, record)[index]
+        return with_field(record, index, self.scramble(field_place, part))
 
     def _vary_collection(self, place: Place, collection: Any) -> Any:
         items = list_items(collection)
+        self.work += len(items)
         item_place = place_items(place)
         if not self._examples.at(item_place):
             return self._give_up(collection)
@@ -122,14 +134,14 @@ class Scrambler:
 
     def _add_copies(self, place: Place, items: list[Any]) -> None:
         """Add items that differ in one field only, as the votes of a quorum do."""
-        model = self.scramble(place, self.random.choice(self._examples.at(place)))
+        model = self._vary(place, self.random.choice(self._examples.at(place)))
         field_count = len(list_fields(place, model))
         index = self.random.randrange(field_count) if field_count else None
         for _ in range(self.random.randint(2, MAX_COPIES)):
             if index is None or is_collection(model):
                 self._insert(items, self.scramble(place, model))
             else:
-                self._insert(items, self._vary_record(place, model, index))
+                self._insert(items, self._scramble_field(place, model, index))
 
     def _change_item(self, place: Place, items: list[Any]) -> None:
         at = self.random.randrange(len(items))
