@@ -44,6 +44,7 @@ from playground.search.outcome import SearchOutcome
 from playground.search.save_run import check_destination, save_counterexample
 from playground.search.second_pass import search_in_two_passes
 from playground.search.traitors import select_forgeries
+from playground.search.unvaried import find_unvaried
 from playground.search.verdicts import (
     format_bounds,
     format_failure,
@@ -252,6 +253,10 @@ def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
         faults = replace(faults, forgeable=select_forgeries(forging))
     verify = _make_verifier(world, checked, liveness, is_selected=request.selected is not None)
     result = _drive(Start(world, faults), verify, request, [protocol.module], forging)
+    if result.forged and not result.violation:
+        honest = forging or Session(protocol, request.setup)
+        unvaried = find_unvaried(honest, result.forged, has_traitors=bool(world.corrupt))
+        result = replace(result, never_varied=unvaried)
     if result.violation or not runs_change(nodes):
         return result
     session = Session(protocol, request.setup)
@@ -332,7 +337,8 @@ def _run_auto(protocol: ProtocolFile, request: _Request) -> Result:
     if found.result.violation is None:
         if found.is_interrupted:
             raise KeyboardInterrupt
-        return _add_doubt(found.result, found.change)
+        result = replace(found.result, never_varied=found.search.never_varied)
+        return _add_doubt(result, found.change)
     # The session's actions include the choice of traitors, so the run starts at its world.
     violation = replace(found.result.violation, trace=found.actions)
     result = replace(found.result, start=session.world, violation=violation)

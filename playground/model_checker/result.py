@@ -37,8 +37,9 @@ from playground.core.crash_bounds import note_reboot
 from playground.model_checker.errors import CoreMismatch, SearchError
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.traces.causality import reorder
+from playground.model_checker.unvaried import UnvariedField, describe_unvaried
 from playground.nouns import format_count
-from playground.protocol import Clash, Pid, Property, Verdict
+from playground.protocol import Clash, Message, Pid, Property, Verdict
 from playground.protocol.properties import LOST_GOAL_HINT
 
 if TYPE_CHECKING:
@@ -227,6 +228,7 @@ class Result:
     headline       the verdict in words, which `search` adds for `str` and `check`
     cut            the further check that was stopped, if the search before it was complete
     walks          the number of random walks that were taken to their end
+    never_varied   the fields that forgeries gave no new value, which `search` adds for a protocol
     """
 
     outcome: Ending
@@ -262,11 +264,17 @@ class Result:
     headline: str = field(default="", repr=False, compare=False)
     cut: str = ""
     walks: int = 0
+    never_varied: tuple[UnvariedField, ...] = ()
 
     @property
     def complete(self) -> bool:
         """Whether every world within the bounds was explored."""
         return self.outcome == "complete"
+
+    @property
+    def forged(self) -> frozenset[Message]:
+        """The messages that the search has forged."""
+        return frozenset(self.behaviour.forged if self.behaviour else ())
 
     @property
     def rate(self) -> float:
@@ -309,6 +317,7 @@ class Result:
             how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
             yield f"{format_count(self.states, 'state')}, {how}; no violation"
             yield from self.caveats()
+            yield from describe_unvaried(self.never_varied)
             return
         if broken.outside:
             yield f"it violates assumptions: {', '.join(broken.outside)}"

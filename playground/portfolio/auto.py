@@ -245,7 +245,8 @@ class _Portfolio:
         sampled = self._random.list_broken_lemmas() if self._random else []
         excused = {each.property.name: each for each in (*sampled, *lemmas, *found.given_up)}
         result = replace(found.result, not_promised=tuple(excused.values()))
-        found = replace(found, auto=series, result=result)
+        forged = frozenset(message for each in self._searches for message in each.forged)
+        found = replace(found, auto=series, result=result, forged=forged)
         if self._goals and self._goals.best and not self._main.violation:
             found = _add_goals(found, self._goals)
         return found

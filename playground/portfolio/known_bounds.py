@@ -30,7 +30,7 @@ from playground.catalog.idle_members import list_members
 from playground.model_checker.result import Bound, Progress, Violation
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
-from playground.protocol import Role
+from playground.protocol import Message, Role
 from playground.protocol.aliases import find_current_name
 from playground.protocol.roles import kinds
 from playground.search.auto_report import AutoAttempt, KnownReport
@@ -83,6 +83,7 @@ class HintedSearches:
         self._queue: list[tuple[Hint, int]] = []  # each with its limit on states
         self.completed: list[AutoAttempt] = []
         self._explored = 0
+        self.forged: set[Message] = set()
         self._violating_hint: Hint | None = None
         self.searches = 0
         self.violation: SearchOutcome | None = None
@@ -114,6 +115,7 @@ class HintedSearches:
         except BadInput:
             return  # the inputs were made for another set-up, and need not make sense in this one
         self._explored += found.result.states
+        self.forged |= found.result.forged
         if self._exercise:
             self._exercise.record(found.result)
             lemmas = (each for each in found.given_up if each.property.lemma)

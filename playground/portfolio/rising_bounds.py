@@ -35,6 +35,7 @@ from playground.model_checker.result import Bound, Progress, Violation
 from playground.portfolio.ladders import Ladder, list_ladders
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
+from playground.protocol import Message
 from playground.search.auto_report import AutoAttempt, AutoReport
 from playground.search.exercise import Exercise
 from playground.search.find import find_violation
@@ -112,6 +113,7 @@ class RisingBounds:
         self.best_rank = _Rank(is_complete=False, height=-inf, states=0)
         self.searches = 0
         self.explored = 0
+        self.forged: set[Message] = set()
         self.can_forge: bool | None = None  # computed when it is first needed
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
@@ -226,6 +228,7 @@ class RisingBounds:
         limited = turn.limit_search(options, limit)
         found = self._find(limited)
         self.explored += found.result.states
+        self.forged |= found.result.forged
         if self.exercise:
             self.exercise.record(found.result)
         return replace(found, options=options)
@@ -374,7 +377,7 @@ class RisingBounds:
             result = replace(result, not_promised=(*self.excused.values(),))
         if stopped and result.stopped == "states":  # the series' own limit, not the user's
             result = replace(result, stopped=stopped)
-        return replace(found, result=result, auto=report)
+        return replace(found, result=result, auto=report, forged=frozenset(self.forged))
 
     def _list_largest_completed(self) -> tuple[AutoAttempt, ...]:
         """Return the completed searches that no other includes, those with most inputs first."""

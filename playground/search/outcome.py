@@ -13,6 +13,8 @@ from playground.core.assumptions import Breach, describe_breaches
 from playground.model_checker.exhaustive.coverage import Line, find_idle_handlers, find_unrun_lines
 from playground.model_checker.packed.space import LARGE_CLUSTER
 from playground.model_checker.result import Result, Violation
+from playground.model_checker.unvaried import UnvariedField
+from playground.protocol import Message
 from playground.search.auto_report import AutoReport
 from playground.search.counterexample import replay_actions
 from playground.search.ending import repair_in_vain
@@ -20,6 +22,7 @@ from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.search.idle_options import list_idle_options
 from playground.search.options import SearchOptions
 from playground.search.saved_scenario import build_scenario
+from playground.search.unvaried import find_unvaried
 from playground.session.given import report_given
 from playground.session.session import Session
 from playground.session.verdicts import Blame
@@ -37,6 +40,7 @@ class SearchOutcome:
     breaches   how the run violates assumptions
     blame      the cause of the violation
     unforged   the message kinds that were never forged, if forging was allowed
+    forged     the messages that the other searches of its series have forged
     options    the options of the search
     is_only_lemma  the run violates a lemma, and no promise
     auto       the series of searches with rising bounds that this one was part of
@@ -53,6 +57,7 @@ class SearchOutcome:
     options: SearchOptions = SearchOptions()
     auto: AutoReport | None = None
     is_only_lemma: bool = False
+    forged: frozenset[Message] = frozenset()
 
     @property
     def outside(self) -> tuple[str, ...]:
@@ -75,6 +80,14 @@ class SearchOutcome:
     def bug(self) -> bool:
         """Whether the property was violated although its assumptions held."""
         return self.blame.bug
+
+    @cached_property
+    def never_varied(self) -> tuple[UnvariedField, ...]:
+        """The fields that forgeries gave no new value, if no violation was found."""
+        if self.result.violation:
+            return ()
+        has_traitors = bool(self.options.corrupt or self.session.world.corrupt)
+        return find_unvaried(self.session, self.forged | self.result.forged, has_traitors)
 
     def never_taken(self) -> tuple[str, ...]:
         """Return the handlers that had no effect in any state."""
@@ -184,6 +197,8 @@ class SearchOutcome:
             yield "cycle", result.cycle
         if self.forging:
             yield "never_forged", list(self.unforged)
+        if self.forging or self.forged:
+            yield "never_varied", [each._asdict() for each in self.never_varied]
         if self.given_up:
             yield "not_promised", [_violation_json(each) for each in self.given_up]
 

@@ -27,6 +27,7 @@ from playground.model_checker.result import (
     format_action,
 )
 from playground.model_checker.scope import ScopeBound
+from playground.model_checker.unvaried import describe_unvaried
 from playground.protocol import Instant, Property
 from playground.search.advice import advise_on_recovery, advise_on_refusals
 from playground.search.auto_report import AutoAttempt, AutoReport
@@ -465,9 +466,11 @@ def _describe_coverage(found: SearchOutcome) -> Iterator[Sentence]:
         "Never reached": [titles[name] for name in found.result.never_reached],
         "Vacuously true, with nothing to check": [titles[name] for name in found.result.unseen],
         "Never forged, so not tested": found.unforged,
-        "Never had an effect": found.never_taken(),
     }
     yield from (Sentence(f"{gap}: {join_words(names)}.") for gap, names in gaps.items() if names)
+    yield from map(Sentence, describe_unvaried(found.never_varied))
+    if idle := found.never_taken():
+        yield Sentence(f"Never had an effect: {join_words(idle)}.")
     yield from describe_unrun_lines(found.never_run())
 
 

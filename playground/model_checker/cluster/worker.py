@@ -54,7 +54,7 @@ class Findings(NamedTuple):
     broken: BrokenProperty | None
     calls: list[tuple[int, Body, Action, Instant | None]]
     effective: set[tuple[type[Role], type[Event]]]
-    forged: set[type[Message]]
+    forged: set[Message]
 
     def add_coverage(self, behaviour: Behaviour) -> None:
         behaviour.effective |= self.effective

@@ -71,7 +71,8 @@ def find_unforged_kinds(behaviour: Behaviour) -> tuple[str, ...]:
     parts = (part for node in honest for part in kinds(node))
     handled = (event for part in parts for event in part.handlers)
     messages = dict.fromkeys(e for e in handled if issubclass(e, Message))
-    return tuple(e.__name__ for e in messages if e not in behaviour.forged)
+    forged = set(map(type, behaviour.forged))
+    return tuple(e.__name__ for e in messages if e not in forged)
 
 
 def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:

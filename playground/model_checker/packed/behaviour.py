@@ -117,7 +117,7 @@ class Behaviour:
 
     calls      the number of (node state, event) pairs handled; one that was forgotten counts again
     effective  the (role, event type) pairs that ever had an effect
-    forged     the message types that could be forged
+    forged     the messages that were forged
     trusting   check only a sample for determinism, because another search has checked the handlers
     bodies     the states of each node, by their numbers
     poll       called between pieces of slow work; it may raise an exception to end the search
@@ -151,7 +151,7 @@ class Behaviour:
         # Repeats the steps that a search has taken before its first state, without this cache.
         self.repeat_prelude: Callable[[], object] = lambda: None
         self.effective: set[tuple[type[Role], type[Event]]] = set()
-        self.forged: set[type[Message]] = set()
+        self.forged: set[Message] = set()
         self.collisions = Collisions()
         self.collisions.check(e.message for e in start.network)
         self._calls = [0] * len(self.pids)  # the computed handler calls of each node

@@ -366,7 +366,7 @@ class MoveGenerator(Layout):
         # `wanted` is the envelope in the action, and `made` the one that arrives if it is accepted.
         for wanted, made, needs in self._forgeries_to[i]:
             if needs <= signatures:
-                self.behaviour.forged.add(type(made.message))
+                self.behaviour.forged.add(made.message)
                 if forgeries_travel:
                     yield Move((Forge(wanted),), self._budget_delta("forgeries"), (made,))
                 else:
@@ -412,7 +412,7 @@ class MoveGenerator(Layout):
     ) -> Iterator[Move]:
         """Yield the moves that deliver a forgery, if the budget allows one."""
         if self._has_budget(bits, "forgeries"):
-            self.behaviour.forged.add(type(e.message))
+            self.behaviour.forged.add(e.message)
             yield from self.arrival_moves(i, bits, e, self._budget_delta("forgeries"), *before)
 
     def _extra_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:

@@ -151,7 +151,7 @@ class UniformStrategy:
         """Take an action, or return False if it would spend its budget without any effect."""
         run = self._run
         if isinstance(action, Forge):  # for the report on coverage
-            run.runner.behaviour.forged.add(type(action.envelope.message))
+            run.runner.behaviour.forged.add(action.envelope.message)
         # Unlimited forgeries or duplicates would pile up in flight. And if the network does not
         # matter, making one before it arrives changes nothing.
         arrives_at_once = self._left[budget] == inf or not self._network_matters

@@ -25,13 +25,14 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
-from types import NoneType, UnionType
-from typing import Any, Union, get_args, get_origin
+from types import NoneType
+from typing import Any
 
 from playground.core import CannotStep, Envelope, Forge, Tick
 from playground.protocol import Message, Pid, Signed
 from playground.protocol.crypto import needed
 from playground.protocol.execution import can_handle, find_handling_layer
+from playground.protocol.typed_values import class_of, list_members
 from playground.search.attacks.rows import (
     FIRST_FIELD,
     KIND,
@@ -209,8 +210,8 @@ class Forger:
         """Yield signatures that can be copied, invented values, and examples of a type."""
         pids = self.world.rules.pids
         # The *arms* of `int | None` are int and NoneType. Any other type is its own only arm.
-        arms = get_args(kind) if get_origin(kind) in (Union, UnionType) else [kind]
-        if any(Signed in (arm, get_origin(arm)) for arm in arms):
+        arms = list_members(kind)
+        if Signed in map(class_of, arms):
             yield from map(to_tree, naturally(self.world.spoken)[-MAX_SIGNATURES:])
         yield from map(to_tree, INVENTED_VALUES)
         for arm in arms:

@@ -12,9 +12,16 @@ import sys
 from collections.abc import Iterable
 from functools import lru_cache
 from types import ModuleType
-from typing import Annotated, Any, get_args, get_origin
+from typing import Any
 
 from playground.protocol.accidents.sources import parse_python
+from playground.protocol.typed_values import (
+    arguments_of,
+    has_mark,
+    list_members,
+    read_type,
+    strip_marks,
+)
 from playground.text.notation import to_snake_case
 from playground.text.value_types import has_fields
 
@@ -50,7 +57,7 @@ class Names:
         modules = (sys.modules.get(name) for name in (record.__module__, *self._modules))
         aliases = (_read_annotations(module).get(kind) for module in modules)
         written = next((each for each in aliases if isinstance(each, ast.Tuple)), None)
-        names = [_name_type(part) for part in get_args(kind)]
+        names = [_name_type(part) for part in arguments_of(kind)]
         for at, part in enumerate(written.elts[: len(names)] if written else ()):
             if isinstance(part, ast.Name):
                 names[at] = TYPE_WORDS.get(part.id) or _to_words(part.id)
@@ -66,8 +73,9 @@ def to_singular(name: str) -> str:
 
 
 def _name_type(kind: Any) -> str:
-    if get_origin(kind) is Annotated:
-        return "node" if "pid" in get_args(kind) else _name_type(get_args(kind)[0])
+    if len(list_members(kind)) == 1 and has_mark(kind, "pid"):
+        return "node"
+    kind = strip_marks(kind)
     name = getattr(kind, "__name__", "")
     return _to_words(name) if has_fields(kind) else TYPE_WORDS.get(name, "value")
 
@@ -87,7 +95,7 @@ def _read_annotations(module: ModuleType | None) -> Annotations:
     for statement in body:
         match statement:
             case ast.Assign([ast.Name(name)], ast.Subscript(_, arguments)):
-                if get_origin(alias := getattr(module, name, None)):
+                if arguments_of(alias := read_type(getattr(module, name, None))):
                     found.setdefault(alias, arguments)
             case ast.ClassDef(name):
                 for field in statement.body:

@@ -26,16 +26,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from types import NoneType, UnionType
-from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin
+from types import NoneType
+from typing import Any, NamedTuple
 
 from playground.core import Envelope
 from playground.protocol import Map, Message, Pid, Signed, Tagged
 from playground.protocol.events import Path
 from playground.protocol.labels import describe
+from playground.protocol.typed_values import (
+    arguments_of,
+    class_of,
+    fields_of,
+    list_members,
+    strip_marks,
+)
 from playground.search.attacks.names import ITEM_NAME, Names, to_singular
 from playground.text.errors import BadInput
-from playground.text.notation import Classes, conform, fields_of
+from playground.text.notation import Classes, conform
 from playground.text.syntax_trees import BracketedItems, QuotedString, Tree, read
 from playground.values import Record, replace, text
 
@@ -227,19 +234,15 @@ class Rows:
     def _narrow(self, kind: Any, tree: Tree) -> Any:
         """Return the plain type that a part has, of those that its annotation allows.
 
-        `Annotated` and `NewType` are unwrapped. Of a union, the first arm other than None to which
-        the tree converts is taken, or else the last such arm. So `Ballot | None` gives `Ballot`.
+        Of a union, the first arm other than None to which the tree converts is taken, or else the
+        last such arm. So `Ballot | None` gives `Ballot`.
         """
-        if get_origin(kind) is Annotated:
-            return self._narrow(get_args(kind)[0], tree)
-        if isinstance(kind, NewType):
-            return self._narrow(kind.__supertype__, tree)
-        arms = [arm for arm in get_args(kind) if arm is not NoneType] if _is_union(kind) else []
+        arms = [arm for arm in list_members(kind) if arm is not NoneType]
         for arm in arms:
             with suppress(BadInput):
                 if arm != arms[-1]:  # the last one is taken even if the part does not fit it
                     self.convert(tree, arm)
-                return self._narrow(arm, tree)
+                return strip_marks(arm)
         return kind
 
     def _find_fixed_types(
@@ -251,10 +254,10 @@ class Rows:
         if tree.bracket == ":":  # an entry of a map
             key, value = kind if isinstance(kind, Pair) else (Any, Any)
             return [("node" if key == Pid else KEY_NAME, key), ("value", value)]
-        if names := getattr(kind, "_fields", None):  # a named tuple
-            return [(name, kind.__annotations__.get(name, Any)) for name in names]
-        args = get_args(kind)
-        if get_origin(kind) is not tuple or Ellipsis in args:  # a set, a map or tuple[X, ...]
+        if issubclass(class_of(kind), tuple) and fields_of(kind):  # a named tuple
+            return list(fields_of(kind).items())
+        args = arguments_of(kind)
+        if class_of(kind) is not tuple or Ellipsis in args:  # a set, a map or tuple[X, ...]
             return None
         # A tuple of fixed length. Parts with the same name are numbered by their position.
         names = self._names.of_parts(kind, owner)
@@ -266,7 +269,7 @@ class Rows:
     ) -> list[PartType]:
         """Return the names and types of the parts of a record or a signature; [] if unknown."""
         if issubclass(record, Signed):
-            args = get_args(kind)
+            args = arguments_of(kind)
             body = args[0] if args else Any
             parts = [(CONTENT_NAME, body), (SIGNER_NAME, Pid), ("readers", frozenset[Pid])]
             return parts[: len(tree.items)]  # only a tag has readers
@@ -277,21 +280,21 @@ class Rows:
 
     def _find_item_type(self, kind: Any, row: Row, owner: type[Any]) -> PartType:
         """Return the name and the type of a list's items, such as ("voter", Pid) for `voters`."""
-        args = get_args(kind)
+        args = arguments_of(kind)
         items = items_of(row.tree)
         has_entries = any(isinstance(i, BracketedItems) and i.bracket == ":" for i in items)
-        if has_entries or Map in (kind, get_origin(kind)):
+        if has_entries or class_of(kind) is Map:
             return "entry", Pair(*args) if args else Pair(Any, Any)
         member = args[0] if args else Any
         noun = to_singular(row.name)
         if noun == ITEM_NAME and member is not Any:  # the type may have a better name
-            is_signed = get_origin(member) is Signed
+            is_signed = class_of(member) is Signed and arguments_of(member)
             noun = self._names.of_parts(member if is_signed else kind, owner)[0]
         return noun, member
 
 
 def _is_union(kind: Any) -> bool:
-    return get_origin(kind) in (Union, UnionType)
+    return len(list_members(kind)) > 1
 
 
 def _is_record(tree: Tree | None) -> bool:

@@ -20,13 +20,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from typing import Any, TypeVar, get_args
+from typing import Any, TypeVar
 
 from playground.core import Envelope
 from playground.protocol import Pid, Signed, ranked
 from playground.protocol.attacks import NamedAttack
 from playground.protocol.display import describe
 from playground.protocol.execution import copy_in_handler, find_handling_layer, layer_at
+from playground.protocol.typed_values import has_mark
 from playground.search.attacks.forger import (
     INVENTED_VALUES,
     Forger,
@@ -141,7 +142,7 @@ def _list_other_numbers(forger: Forger, draft: Draft, row: Row, number: int) -> 
 
 def _name_new_number(row: Row, needs_context: bool, old: int, new: int) -> str:
     # The protocol marks such numbers as terms and ballots as `Annotated[int, ranked]`.
-    if ranked in get_args(row.kind) and not needs_context:
+    if has_mark(row.kind, ranked) and not needs_context:
         return f"Claim {'a later' if new > old else 'an earlier'} {row.name}"
     return f"{'Raise' if new > old else 'Lower'} {_name_part(row, needs_context)} to {new}"
 

@@ -1,0 +1,38 @@
+"""A field of a message that forgeries gave no value beyond those of honest messages."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from playground.protocol.accidents.sources import name_place
+
+MAX_NAMED_FIELDS = 6
+"""The number of fields that a sentence names. JSON has them all."""
+
+
+class UnvariedField(NamedTuple):
+    """`name` is "Vote.term", or for a part of a field "Vote.ballot[0]". Only a field in a user's
+    file has a `file` and a `line`.
+    """
+
+    name: str
+    file: str | None = None
+    line: int | None = None
+
+    def __str__(self) -> str:
+        if self.file is None or self.line is None:
+            return self.name
+        return f"{self.name} ({name_place(self.file, self.line)})"
+
+
+def describe_unvaried(
+    fields: Sequence[UnvariedField], heading: str = "Never forged with a new value"
+) -> list[str]:
+    """Return the line that names these fields and the remedy, if there are any."""
+    if not fields:
+        return []
+    names = ", ".join(map(str, fields[:MAX_NAMED_FIELDS]))
+    if others := fields[MAX_NAMED_FIELDS:]:
+        names += f" and {len(others)} more"
+    return [f"{heading}: {names}. To try other values, list them in the protocol's forgeries()."]
