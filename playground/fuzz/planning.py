@@ -21,15 +21,22 @@ from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.workload_goals import with_workload_goals
 from playground.fuzz.workload import vary_workload
 from playground.model_checker.start import narrow_observations
+from playground.model_checker.unvaried import UnvariedField
 from playground.protocol import Pid, Property, Role, System
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.projections import Projection
 from playground.search.find import add_observations
 from playground.search.inputs import parse_inputs
+from playground.search.outcome import is_large
 from playground.search.traitors import select_forgeries, unlisted_forgeries
+from playground.search.unvaried import find_unvaried
 from playground.session.live import needs_perfect_detector
 from playground.session.session import Session
 from playground.session.verdicts import is_guaranteed
+from playground.text.errors import BadInput
+
+MAX_COMPARED_TRAITORS = 8
+"""The most traitors whose forgeries are listed only for a report. The cost grows quadratically."""
 
 LISTED_FORGERY_WEIGHT = 3
 """About how many draws go to the forgeries that the protocol lists, for each that goes to those
@@ -154,6 +161,21 @@ def _list_forgeries(session: Session, corrupt: frozenset[Pid]) -> Sequence[Envel
     derived = unlisted_forgeries(session, corrupt, listed)
     repeats = 1 + LISTED_FORGERY_WEIGHT * len(derived) // max(len(listed), 1)
     return listed * repeats + derived
+
+
+def find_unprepared(session: Session) -> tuple[UnvariedField, ...]:
+    """Return the fields to which the prepared forgeries of no traitor give a new value."""
+    given = session.world.corrupt
+    may_add = len(given) < tolerated_traitors(session.world)
+    further = _list_traitors(session) if may_add else {}
+    if len(further) > MAX_COMPARED_TRAITORS or is_large(session):
+        return ()
+    sets = filter(None, [given, *(given | {pid} for pid in further)])
+    try:
+        forged = {e.message for corrupt in sets for e in _list_forgeries(session, corrupt)}
+    except BadInput:  # the protocol's list is invalid, but no run has needed it
+        return ()
+    return find_unvaried(session, forged, has_traitors=True)
 
 
 def _prepare_start(

@@ -14,7 +14,9 @@ from playground.core import Action
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
 from playground.fuzz.goal_notes import GoalNote, describe_notes, describe_skipped
+from playground.fuzz.planning import find_unprepared
 from playground.model_checker.result import NO_PROPERTIES_WARNING
+from playground.model_checker.unvaried import UnvariedField, describe_unvaried
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
 from playground.search.change_verdict import ChangeCheck
@@ -137,6 +139,13 @@ class FuzzResult:
             return None
         return ChangeCheck.of_random_runs(self.session, self.reached.unrun if self.reached else ())
 
+    @cached_property
+    def never_varied(self) -> tuple[UnvariedField, ...]:
+        """The fields to which no prepared forgery gives a new value, if nothing was found."""
+        if self.violation or is_program(self.session.protocol.name):
+            return ()
+        return find_unprepared(self.session)
+
     def headline(self) -> str:
         if self.violation:
             return self.violation.headline()
@@ -176,7 +185,14 @@ class FuzzResult:
         if self.violation is None:
             outside = self.outside.describe() if self.outside else []
             notes = [" " * each.indent + each.text for each in self.describe_goals()]
-            return "\n".join([f"{self.headline()} {self.summary()}", *outside, *notes])
+            return "\n".join(
+                [
+                    f"{self.headline()} {self.summary()}",
+                    *outside,
+                    *notes,
+                    *self._describe_unvaried(),
+                ]
+            )
         found = self.violation
         # If the replayed steps do not end in the violation, the timed run's timeline stands in.
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
@@ -218,7 +234,11 @@ class FuzzResult:
             # The headline of an inconclusive result has given the reason.
             reason = "" if self.verdict == "inconclusive" else f", because {self.obstacle}"
             sentences.append(f"Gave up on {_list_by_runs(self.gave_up, titles)}{reason}.")
-        return sentences
+        return sentences + self._describe_unvaried()
+
+    def _describe_unvaried(self) -> list[str]:
+        # Traitors also follow strategies and mix a run's messages, which may give other values.
+        return describe_unvaried(self.never_varied, "No prepared forgery has a new value for")
 
     def _list_checked(self, titles: Mapping[str, str]) -> str:
         if counted := _list_by_runs(self.checks, titles):
@@ -248,6 +268,8 @@ class FuzzResult:
         }
         if self.cluster_problems:
             report["cluster_problems"] = list(self.cluster_problems)
+        if self.never_varied:
+            report["never_varied"] = [each._asdict() for each in self.never_varied]
         if self.unexamined:
             report["unexamined"] = list(self.unexamined)
         if self.change:

@@ -27,11 +27,18 @@ from playground.protocol.typed_values import (
     class_of,
     fields_of,
     has_mark,
+    has_type,
     list_members,
     select_member,
     strip_marks,
 )
-from playground.search.message_parts import COLLECTIONS, UntypedPart, split_value
+from playground.search.message_parts import (
+    COLLECTIONS,
+    UntypedPart,
+    ValuePart,
+    list_leaves,
+    split_value,
+)
 from playground.text.value_types import has_fields
 
 MAX_VALUES = 4
@@ -80,26 +87,25 @@ class Candidates:
         return self._add_renewed(capped, [message])
 
     def _add_renewed(self, found: Iterable[Message], honest: Iterable[Message]) -> list[Message]:
-        """Add one message with a new value for each place that these honest ones have."""
-        done: set[str] = set()
-        renewed = [new for each in honest for new in self._renew(type(each), each, "", done)]
+        """Add a message with a new value for each innermost part of these honest ones."""
+        places: dict[str, list[ValuePart]] = {}
+        for message in honest:
+            for leaf in list_leaves(message, type(message)):
+                places.setdefault(leaf.step, []).append(leaf)
+        renewed = [message for leaves in places.values() for message in self._renew(leaves)]
         return list(dict.fromkeys([*found, *renewed]))
 
-    def _renew(self, kind: Any, value: Any, place: str, done: set[str]) -> Iterator[Any]:
-        """Yield the value with a new innermost part, once for each place that is not `done`."""
-        if isinstance(value, Signed):  # a change would void the signature
-            return
-        parts = split_value(value, kind)
-        for part in parts:
-            renewed = self._renew(part.kind, part.value, place + part.step, done)
-            yield from _build_each(part.put, renewed)
-        if parts or place in done:
-            return
-        member = select_member(value, kind)
-        seen = self._observed_values(member)
-        if unseen := [new for new in self._fresh_values(member, 1) if new not in seen]:
-            done.add(place)
-            yield unseen[0]
+    def _renew(self, leaves: list[ValuePart]) -> list[Message]:
+        """Return at most one message with a value that none of these parts has.
+
+        A number gets the next above them, which may be far below the highest of its pool.
+        """
+        seen = dict.fromkeys(leaf.value for leaf in leaves)
+        first = leaves[0]
+        numbers = [value for value in seen if isinstance(value, Real)]
+        candidates = [*_imitate(numbers), *self.values(first.kind, 1)]
+        allowed = (new for new in candidates if new not in seen and has_type(new, first.kind))
+        return _build_each(first.put, islice(allowed, 1))
 
     def values(self, kind: Any, depth: int) -> list[Any]:
         """Return candidate values of a type, observed ones first."""

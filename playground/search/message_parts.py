@@ -61,6 +61,24 @@ def split_value(value: Any, kind: Any) -> list[ValuePart]:
     return [_track_untyped(part, whole) for part in parts]
 
 
+def list_leaves(value: Any, kind: Any) -> Iterator[ValuePart]:
+    """Yield the innermost parts of a value, each with all the steps to it. Signed values are left
+    out, because a change would void the signature.
+    """
+    for part in split_value(value, kind):
+        if isinstance(part.value, Signed):
+            continue
+        leaves = list(list_leaves(part.value, part.kind))
+        yield from (_lift(leaf, part) for leaf in leaves)
+        if not leaves:
+            yield part
+
+
+def _lift(inner: ValuePart, outer: ValuePart) -> ValuePart:
+    """Turn a part of `outer` into a part of the whole."""
+    return inner._replace(step=outer.step + inner.step, put=lambda new: outer.put(inner.put(new)))
+
+
 def _track_untyped(part: ValuePart, whole: Any) -> ValuePart:
     return part._replace(kind=UntypedPart(whole, part.step)) if part.kind is Any else part
 

@@ -86,6 +86,8 @@ class SearchOutcome:
         """The fields that forgeries gave no new value, if no violation was found."""
         if self.result.violation:
             return ()
+        if is_large(self.session) and self.result.stopped:  # honest runs would overrun the limit
+            return ()
         has_traitors = bool(self.options.corrupt or self.session.world.corrupt)
         return find_unvaried(self.session, self.forged | self.result.forged, has_traitors)
 

@@ -27,6 +27,7 @@ from playground.search.candidates import list_all_values
 from playground.search.forging import list_honest_messages
 from playground.search.message_parts import UntypedPart, split_value
 from playground.session.session import Session
+from playground.text.errors import BadInput
 from playground.text.value_types import has_fields
 
 
@@ -66,8 +67,12 @@ def find_unvaried(
         return ()
     model = session.world.rules.model
     pids = session.world.rules.pids
+    try:
+        honest = list_honest_messages(session, model)
+    except BadInput:  # a search with its own inputs and forgeries needs no valid workload
+        return ()
     messages: dict[type[Message], Column] = {}
-    for e in list_honest_messages(session, model):
+    for e in honest:
         kind = type(e.message)
         messages.setdefault(kind, Column(kind, {}, {})).honest[e.message] = None
     for message in forged:
