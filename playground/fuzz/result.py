@@ -185,14 +185,8 @@ class FuzzResult:
         if self.violation is None:
             outside = self.outside.describe() if self.outside else []
             notes = [" " * each.indent + each.text for each in self.describe_goals()]
-            return "\n".join(
-                [
-                    f"{self.headline()} {self.summary()}",
-                    *outside,
-                    *notes,
-                    *self._describe_unvaried(),
-                ]
-            )
+            notes += self._describe_unvaried()
+            return "\n".join([f"{self.headline()} {self.summary()}", *outside, *notes])
         found = self.violation
         # If the replayed steps do not end in the violation, the timed run's timeline stands in.
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline

@@ -13,6 +13,7 @@ from playground.search.forging import derive_forgeries, list_honest_messages
 from playground.search.unvaried import find_unvaried
 from playground.testing import fuzz
 from playground.values import text
+from tests.cli.conftest import cli as cli
 from tests.cli.running import Cli
 from tests.helpers import session
 
@@ -119,7 +120,7 @@ def test_a_number_is_forged_higher_wherever_it_is(
 @pytest.mark.parametrize(
     ("protocol", "kind", "field"),
     [
-        ("paxos", "Prepare", "ballot"),
+        ("paxos", "Prepare", "n"),
         ("raft", "AppendEntries", "term"),
         ("raft", "AppendEntries", "prev_index"),
     ],
@@ -168,10 +169,12 @@ def test_the_report_has_the_line_and_the_remedy(cli: Cli, tmp_path: Path) -> Non
     assert report["never_varied"] == [{"name": "Offer.amount", "file": file, "line": FIELD_LINE}]
 
 
-@pytest.mark.parametrize(("kind", "value"), [("bytes", "b'y'"), ("Any", "7")])
-def test_a_new_value_in_either_pass_counts(tmp_path: Path, kind: str, value: str) -> None:
-    listed = f"def forgeries(nodes): return [('s', 'b', Offer({value}))]"
-    file = write_protocol(tmp_path, kind, "b'x'" if kind == "bytes" else value, listed)
+@pytest.mark.parametrize(("kind", "honest", "listed"), [("bytes", b"x", b"y"), ("int", 7, 7)])
+def test_a_new_value_in_either_pass_counts(
+    tmp_path: Path, kind: str, honest: Any, listed: Any
+) -> None:
+    own_list = f"def forgeries(nodes): return [('s', 'b', Offer({listed!r}))]"
+    file = write_protocol(tmp_path, kind, repr(honest), own_list)
     assert search(file, faults=ONE_FORGERY).never_varied == ()
 
 
