@@ -14,6 +14,8 @@ from math import inf
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
+import typer
+
 from playground.catalog.settings import parse_settings
 from playground.cli import maelstrom_options as maelstrom
 from playground.cli import node
@@ -89,6 +91,7 @@ Jobs = Annotated[
 
 
 def command(
+    ctx: typer.Context,
     target: Target = "",
     arguments: node.Arguments = None,
     workload: node.Workload = "",
@@ -123,7 +126,8 @@ def command(
     if one is, with 2 on bad input or if a handler raises an exception, and with 3 if a check of a
     program always gave up.
     """
-    from playground.fuzz.campaign import Budget, fuzz, keep_time
+    from playground.fuzz.campaign import Budget, keep_time
+    from playground.fuzz.check import check_by_fuzzing
     from playground.fuzz.planning import Scope
     from playground.model_checker.result import Bounds
     from playground.search.failing_run import FailingRun
@@ -150,6 +154,7 @@ def command(
     shared.check_options(time, save, force)
     jobs = _choose_jobs(jobs, cluster)
 
+    reported = ctx.with_resource(shared.hold_warnings(as_json))
     with shared.progress_line(str), redirect_stdout(sys.stderr):
         session, asked, spent = shared.starting_point(
             target, sets, ask or [], until, auth="", bounds=Bounds(seconds=time)
@@ -159,12 +164,13 @@ def command(
     with keep_time(session, budget.seconds if is_time_given else None):
         try:
             with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
-                result = fuzz(session, scope, budget, progress, timed_run)
+                result = check_by_fuzzing(session, scope, budget, progress, timed_run)
         except FailingRun as failing:
             return shared.print_exception(failing, save, verbose, as_json)
         # A program's default file gets no warning, since the user has not asked for it.
         has_run = bool(result.violation) or not is_save_given
         shared.warn_if_unsaved(save, force, has_run)
+        reported += result.remarks
         return _report(result, target, save, verbose, as_json)
 
 

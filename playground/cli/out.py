@@ -177,6 +177,14 @@ def print_warning(sentence: str, about: str = "") -> None:
         print_notice(f"warning: {about}: {sentence}" if about else f"warning: {sentence}")
 
 
+def are_streams_merged() -> bool:
+    """Check whether stdout and stderr are the same terminal, pipe or file."""
+    try:
+        return os.path.sameopenfile(sys.stdout.fileno(), sys.stderr.fileno())
+    except (OSError, ValueError, AttributeError):  # one of them is closed, or is no file
+        return False
+
+
 def discard_output(stream: TextIO) -> None:
     """Redirect a stream that can't be written, so that flushing it at exit does not fail again."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

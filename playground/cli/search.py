@@ -67,6 +67,7 @@ def command(
     from playground.model_checker.timekeeping import keep_deadline
     from playground.search.failing_run import FailingRun
 
+    reported = ctx.with_resource(shared.hold_warnings(as_json))
     shared.check_options(given["time"], save, force)
     options = _read_options(ctx, given, tuple(property_ or ()), has_inputs=bool(ask))
     if do and way is None:
@@ -90,6 +91,7 @@ def command(
             found = _check(session, options, spent)
         except FailingRun as failing:
             return shared.print_exception(failing, save, verbose, as_json)
+        reported += found.result.remarks
         return _report(ctx, found, save, verbose, as_json)
 
 

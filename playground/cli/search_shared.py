@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+import warnings
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, nullcontext, redirect_stdout
 from dataclasses import replace
@@ -15,7 +16,14 @@ from playground.catalog import scenarios
 from playground.catalog.parts import Until
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import report_exception
-from playground.cli.out import is_terminal, print_error, print_json, print_text, print_warning
+from playground.cli.out import (
+    are_streams_merged,
+    is_terminal,
+    print_error,
+    print_json,
+    print_text,
+    print_warning,
+)
 from playground.model_checker.timekeeping import read_clock
 from playground.text.errors import BadInput
 from playground.text.shell import quote
@@ -25,6 +33,7 @@ if TYPE_CHECKING:
     from playground.core import Ask
     from playground.model_checker.result import Bounds, Progress
     from playground.protocol import Model
+    from playground.protocol.remarks import Remark
     from playground.search.failing_run import FailingRun
     from playground.search.sentences import Sentence
     from playground.session.session import Session
@@ -168,6 +177,28 @@ def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]
     with bar:
         task = bar.add_task("")
         yield lambda p: bar.update(task, description=describe(p))
+
+
+@contextmanager
+def hold_warnings(as_json: bool) -> Iterator[list[Remark]]:
+    """Keep a reader from seeing a remark twice, as a warning and again beside the verdict.
+
+    If both go to the same place, warnings wait for the end of the block. Then only those are shown
+    that the block has not added to the list.
+    """
+    reported: list[Remark] = []
+    if as_json or not are_streams_merged():
+        yield reported
+        return
+    try:
+        with warnings.catch_warnings(record=True) as held:
+            yield reported
+    finally:
+        sys.stdout.flush()
+        texts = {remark.text for remark in reported}
+        for each in held:
+            if str(each.message) not in texts:
+                warnings.showwarning(each.message, each.category, each.filename, each.lineno)
 
 
 def format_progress(p: Progress) -> str:

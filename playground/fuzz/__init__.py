@@ -1,6 +1,7 @@
 """The fuzzer: finds safety and liveness bugs in random runs from the current state of a session.
 
-campaign        `fuzz()`, the entry point
+check           `check_by_fuzzing()`, the entry point: a campaign, and the guards
+campaign        `fuzz()`, the random runs of a campaign
 workload        derives inputs from the workload and the roles
 planning        derives the rest of the plan from the protocol, and from the session's `past`
 batches         the fuzzer as a sampler for the loop in `model_checker.walks.campaign`

@@ -11,7 +11,8 @@ from dataclasses import replace
 from math import inf
 
 from playground.core import Ask
-from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
+from playground.fuzz.campaign import Budget, FuzzProgress
+from playground.fuzz.check import check_by_fuzzing
 from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
@@ -22,7 +23,7 @@ from playground.search.folding import Counterexample, ScriptLine
 from playground.search.lemmas import describe_lemma, is_only_lemma
 from playground.search.report import SearchReport, exception_report, list_warnings
 from playground.search.request import SearchRequest, default_limits
-from playground.search.sentences import Sentence, describe_cluster, describe_failure
+from playground.search.sentences import Sentence, describe_cluster, describe_failure, insert_remarks
 from playground.search.syntax import SCREEN, Syntax
 from playground.session.session import Session
 
@@ -32,6 +33,11 @@ MAX_SHOWN_STEPS = 60
 
 def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     """Describe a result for the command line and the screen, beginning with the verdict."""
+    verdict = _describe_result(result, syntax)
+    return insert_remarks(verdict, result.remarks, bool(result.violation))
+
+
+def _describe_result(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
     session = result.session
     if found := result.violation:
@@ -98,7 +104,7 @@ def fuzz_report(
     scope = Scope(asks=None if uses_workload else asks, properties=names, seed=limits["seed"] or 0)
     budget = Budget(inf if seconds is None else seconds)
     try:
-        result = fuzz(session, scope, budget, relay_progress(progress))
+        result = check_by_fuzzing(session, scope, budget, relay_progress(progress))
     except FailingRun as failing:
         report = exception_report(failing)
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run

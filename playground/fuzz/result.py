@@ -19,6 +19,7 @@ from playground.model_checker.result import NO_PROPERTIES_WARNING
 from playground.model_checker.unvaried import UnvariedField, describe_unvaried
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
+from playground.protocol.remarks import Remark
 from playground.search.change_verdict import ChangeCheck
 from playground.search.folding import Counterexample
 from playground.search.lemmas import is_only_lemma
@@ -76,6 +77,7 @@ class FuzzResult:
     lemmas            for a change, the lemmas that some run has violated, each with such a run
     untested          the goals that were to be checked, if no run completed a liveness check
     cluster_problems  the workers that were lost or refused, and why the cluster failed
+    remarks           what makes the result doubtful in a user's file
 
     Only for programs:
 
@@ -113,6 +115,7 @@ class FuzzResult:
     unexamined: tuple[str, ...] = ()
     lemmas: Mapping[str, tuple[Action, ...]] = field(default_factory=dict)
     untested: tuple[str, ...] = ()
+    remarks: tuple[Remark, ...] = ()
 
     def describe_goals(self) -> list[Sentence]:
         """Describe the runs that reached a goal only after further requests."""
@@ -182,16 +185,18 @@ class FuzzResult:
         return self
 
     def __str__(self) -> str:
+        remarks = map(str, self.remarks)
         if self.violation is None:
+            head = f"{self.headline()} {self.summary()}"
             outside = self.outside.describe() if self.outside else []
             notes = [" " * each.indent + each.text for each in self.describe_goals()]
-            notes += self._describe_unvaried()
-            return "\n".join([f"{self.headline()} {self.summary()}", *outside, *notes])
+            return "\n".join([head, *remarks, *outside, *notes, *self.coverage()])
         found = self.violation
         # If the replayed steps do not end in the violation, the timed run's timeline stands in.
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
         notes = [] if found.minimal else ["The run is only partly shrunk."]
-        return "\n".join([found.headline(), found.assessment(), *steps, *notes, *found.hints()])
+        verdict = [found.headline(), found.assessment(), *remarks]
+        return "\n".join([*verdict, *steps, *notes, *found.hints()])
 
     @property
     def unchecked(self) -> list[str]:
@@ -228,11 +233,8 @@ class FuzzResult:
             # The headline of an inconclusive result has given the reason.
             reason = "" if self.verdict == "inconclusive" else f", because {self.obstacle}"
             sentences.append(f"Gave up on {_list_by_runs(self.gave_up, titles)}{reason}.")
-        return sentences + self._describe_unvaried()
-
-    def _describe_unvaried(self) -> list[str]:
-        # Traitors also follow strategies and mix a run's messages, which may give other values.
-        return describe_unvaried(self.never_varied, "No prepared forgery has a new value for")
+        unprepared = describe_unvaried(self.never_varied, "No prepared forgery has a new value for")
+        return sentences + unprepared
 
     def _list_checked(self, titles: Mapping[str, str]) -> str:
         if counted := _list_by_runs(self.checks, titles):
@@ -257,6 +259,7 @@ class FuzzResult:
             "checked": list(self.checked),
             "not_checked": self.unchecked,
             "workload_goals": list(self.workload_goals),
+            "remarks": [remark._asdict() for remark in self.remarks],
             **self.session.mask.report(),
             **report_given(self.session.given),
         }

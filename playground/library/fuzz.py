@@ -8,6 +8,7 @@ from numbers import Real
 from typing import Any
 
 from playground.fuzz import campaign
+from playground.fuzz.check import check_by_fuzzing
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.library.arguments import (
@@ -61,7 +62,7 @@ def fuzz(
         steps = DEFAULT_STEPS
     budget = campaign.Budget(seconds or inf, steps or inf)
     with campaign.keep_time(session, seconds):
-        result = campaign.fuzz(session, scope, budget)
+        result = check_by_fuzzing(session, scope, budget)
     if result.stopped == "interrupt":  # an interrupted test must not pass
         raise KeyboardInterrupt
     return result

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from os import PathLike
 from types import ModuleType
 from typing import Any
 
+from playground.audit.audit import Audit, is_audited
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.changes import runs_change
 from playground.catalog.program_names import is_program
@@ -32,7 +33,13 @@ from playground.library.protocols import (
 from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.faults import Faults
-from playground.model_checker.result import NO_PROPERTIES_WARNING, Bounds, Progress, Result
+from playground.model_checker.result import (
+    NO_PROPERTIES_WARNING,
+    Bounds,
+    Progress,
+    Result,
+    add_remarks,
+)
 from playground.model_checker.timekeeping import keep_deadline, read_clock
 from playground.portfolio.check import check_protocol
 from playground.protocol import Map, Nodes, Property
@@ -156,7 +163,7 @@ def search(
             result = _search_world(start, request)
         else:
             protocol.find_mask(setup).warn()
-            result = _run_auto(protocol, request) if auto else _search_protocol(protocol, request)
+            result = _run_auto(protocol, request) if auto else _run_plain(protocol, request)
     if protocol is not None and (vacuity := _describe_vacuity(protocol, selected, auto)):
         result = replace(result, warning=vacuity)
     if fast and not auto:  # programs that pass it may read the odds of a missed state
@@ -227,6 +234,25 @@ def _search_world(world: World, request: _Request) -> Result:
     faults = _add_inputs(request.faults, read_inputs(request.asks, None, world))
     verify = _make_verifier(world, checked, liveness, is_selected=request.selected is not None)
     return _drive(Start(world, faults), verify, request)
+
+
+def _run_plain(protocol: ProtocolFile, request: _Request) -> Result:
+    """Run one search, with the guards that `check_protocol` puts around those of a session."""
+    audit = _begin_audit(protocol, request)
+    result = _search_protocol(protocol, request)
+    if audit is None:
+        return result
+    is_clean = result.violation is None and result.stopped != "interrupt"
+    return add_remarks(result, audit.conclude(result.checked if is_clean else ()))
+
+
+def _begin_audit(protocol: ProtocolFile, request: _Request) -> Audit | None:
+    if not is_audited(protocol):
+        return None
+    # A session checks all properties of the first state, also those that the caller leaves out.
+    with suppress(BadInput):
+        return Audit(Session(extend_protocol(protocol, request.selected or ()), request.setup))
+    return None
 
 
 def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
@@ -337,7 +363,8 @@ def _run_auto(protocol: ProtocolFile, request: _Request) -> Result:
     if found.result.violation is None:
         if found.is_interrupted:
             raise KeyboardInterrupt
-        result = replace(found.result, never_varied=found.search.never_varied)
+        unvaried = found.search.never_varied
+        result = replace(found.result, checked=tuple(found.checked), never_varied=unvaried)
         return _add_doubt(result, found.change)
     # The session's actions include the choice of traitors, so the run starts at its world.
     violation = replace(found.result.violation, trace=found.actions)

@@ -117,6 +117,10 @@ class _Plan(NamedTuple):
     checks_liveness: bool
     are_goals_named: bool
 
+    def list_checked(self) -> list[str]:
+        """Name the properties. Only goals can be left out, since any others get a safety pass."""
+        return [p.name for p in self.properties if self.checks_liveness or p not in self.goals]
+
     def list_skipped_checks(self) -> Iterator[str]:
         if self.are_goals_named:
             yield "only a short search for livelocks"
@@ -291,7 +295,9 @@ class Driver:
         bounds = describe_untried(start.world, faults, self.copies, result, plan.checks_liveness)
         untried = (*result.untried, *bounds, *plan.list_skipped_checks())
         assumed = unchecked_assumptions(result, self.symmetry)
-        return replace(result, untried=untried, assumed=assumed)
+        given_up = {each.property.name for each in result.not_promised}
+        checked = tuple(name for name in plan.list_checked() if name not in given_up)
+        return replace(result, untried=untried, assumed=assumed, checked=checked)
 
     def check_safety(self, properties: tuple[Property, ...]) -> Finding:
         """Search from every start until a safety property breaks."""

@@ -41,6 +41,7 @@ from playground.model_checker.unvaried import UnvariedField, describe_unvaried
 from playground.nouns import format_count
 from playground.protocol import Clash, Message, Pid, Property, Verdict
 from playground.protocol.properties import LOST_GOAL_HINT
+from playground.protocol.remarks import Remark
 
 if TYPE_CHECKING:
     from playground.model_checker.liveness.ruling import Ruling
@@ -50,6 +51,8 @@ DETERMINISM_CHECKS = 20
 
 MAX_COVERAGE_SEARCHES = 4
 """The number of earlier searches, one per choice of Byzantine nodes, kept to report coverage."""
+
+ONLY_FIELDS_MATTER = "no handler or property depends on the state that the warnings name"
 
 NO_PROPERTIES_WARNING = (
     "no property was checked, so this only shows that no handler raised an exception; "
@@ -229,6 +232,8 @@ class Result:
     cut            the further check that was stopped, if the search before it was complete
     walks          the number of random walks that were taken to their end
     never_varied   the fields that forgeries gave no new value, which `search` adds for a protocol
+    checked        the names of the properties that a result without a violation is about
+    remarks        what makes the result doubtful in a user's file
     """
 
     outcome: Ending
@@ -265,6 +270,8 @@ class Result:
     cut: str = ""
     walks: int = 0
     never_varied: tuple[UnvariedField, ...] = ()
+    checked: tuple[str, ...] = ()
+    remarks: tuple[Remark, ...] = ()
 
     @property
     def complete(self) -> bool:
@@ -309,13 +316,16 @@ class Result:
         return found
 
     def __str__(self) -> str:
-        return "\n".join(filter(None, [self.headline, *self._list_details()]))
+        remarks = map(str, self.remarks)
+        return "\n".join(filter(None, [self.headline, *remarks, *self._list_details()]))
 
     def _list_details(self) -> Iterator[str]:
         broken = self.violation
         if broken is None:
             how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
             yield f"{format_count(self.states, 'state')}, {how}; no violation"
+            if self.checked:
+                yield f"Checked: {', '.join(self.checked)}."
             yield from self.caveats()
             yield from describe_unvaried(self.never_varied)
             return
@@ -325,6 +335,15 @@ class Result:
             yield f"this is {LOST_GOAL_HINT}"
         yield f"{broken.heading()}:"
         yield from (f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
+
+
+def add_remarks(result: Result, remarks: tuple[Remark, ...]) -> Result:
+    """Return a result with these remarks. A search tells states apart by their fields alone, so
+    after a remark about other state, a clean result holds only under an assumption.
+    """
+    is_doubted = result.violation is None and any(each.kind == "state" for each in remarks)
+    assumed = (*result.assumed, ONLY_FIELDS_MATTER) if is_doubted else result.assumed
+    return replace(result, remarks=remarks, assumed=assumed)
 
 
 def cap_states(bounds: Bounds, states: int) -> Bounds:

@@ -263,14 +263,17 @@ def _list_separate_goals(session: Session, options: SearchOptions) -> list[str]:
 def _add_goals(found: SearchOutcome, goals: RisingBounds) -> SearchOutcome:
     """Add what the goals' series has covered to the outcome of the main one."""
     assert found.auto is not None
-    report = goals.conclude().auto
+    of_goals = goals.conclude()
+    report = of_goals.auto
     assert report is not None
     untried = found.result.untried
+    checked = found.result.checked
     if report.completed:  # it has looked for dead ends, which leaves only cycles without progress
         untried = (
             *(gap for gap in untried if gap != SkippedCheck.LIVENESS),
             SkippedCheck.LIVELOCKS,
         )
+        checked += of_goals.result.checked
     excused = (*found.result.not_promised, *goals.excused.values())
-    result = replace(found.result, untried=untried, not_promised=excused)
+    result = replace(found.result, untried=untried, not_promised=excused, checked=checked)
     return replace(found, result=result, auto=found.auto._replace(goals=report))

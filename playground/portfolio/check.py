@@ -5,7 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from playground.model_checker.result import Progress, Result, SkippedCheck, is_final, mark_cut
+from playground.audit.audit import Audit
+from playground.model_checker.result import (
+    Progress,
+    Result,
+    SkippedCheck,
+    add_remarks,
+    is_final,
+    mark_cut,
+)
 from playground.portfolio import random_runs
 from playground.portfolio.auto import run_auto
 from playground.portfolio.changed_rules import check_change, choose_options
@@ -34,6 +42,16 @@ def check_protocol(
 
     Raises BadInput and FailingRun as `find_violation` does.
     """
+    audit = Audit(session)
+    found = _run_searches(session, options, progress, spent)
+    is_clean = found.result.violation is None and not found.is_interrupted
+    result = add_remarks(found.search.result, audit.conclude(found.checked if is_clean else ()))
+    return replace(found, search=replace(found.search, result=result))
+
+
+def _run_searches(
+    session: Session, options: SearchOptions, progress: Callable[[Progress], None], spent: float
+) -> PortfolioOutcome:
     if session.changes:
         options = choose_options(options)
     with options.choose_clock():

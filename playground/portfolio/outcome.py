@@ -75,6 +75,14 @@ class PortfolioOutcome:
         )
 
     @property
+    def checked(self) -> list[str]:
+        """The properties that a clean verdict is about. Only random runs may have checked some."""
+        searched = self.search.result.checked
+        sampled = self.random.result.checked if self.random and self.random.result else ()
+        excused = {each.property.name for each in self.search.result.not_promised}
+        return [name for name in dict.fromkeys([*searched, *sampled]) if name not in excused]
+
+    @property
     def severity(self) -> Severity:
         broken = self.result.violation
         if broken is None:
@@ -122,6 +130,8 @@ class PortfolioOutcome:
         excused = tuple(each for each in self.search.given_up if each.property.name != failed)
         result = replace(self.search.result, not_promised=excused)
         report = replace(self.search, result=result).report()
+        if self.result.violation is None:
+            report["checked"] = self.checked
         if change := self.change:
             report["change"] = change.report()
         if self.lesson:

@@ -34,12 +34,15 @@ from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN, Syntax
 from playground.session.session import Session
 from playground.text.english import format_total, join_words
+from playground.text.property_names import short_titles
 
 
 def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     """Describe an outcome for the command line and the screen, beginning with the verdict."""
     verdict = _describe_outcome(found, syntax)
-    return frame_verdict(found, verdict, syntax) if found.search.session.changes else verdict
+    if found.search.session.changes:
+        verdict = frame_verdict(found, verdict, syntax)
+    return sentences.insert_remarks(verdict, found.result.remarks, bool(found.result.violation))
 
 
 def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
@@ -47,7 +50,21 @@ def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]
         verdict = describe_finding(found.finding, syntax)
         return [*verdict, Sentence(_describe_origin(found, syntax)), *_list_hints(found.finding)]
     beyond = [*_describe_clean_runs(found, syntax), *_recommend(found, syntax)]
-    return sentences.describe_verdict(found.search, syntax, beyond)
+    return sentences.describe_verdict(
+        found.search, syntax, _describe_checked(found, syntax), beyond
+    )
+
+
+def _describe_checked(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    labels = {} if syntax.is_shell else short_titles(found.search.session.properties)
+    searched = found.search.result.checked
+    groups = {
+        "Checked": [name for name in found.checked if name in searched],
+        "Checked only in random runs": [name for name in found.checked if name not in searched],
+    }
+    for heading, names in groups.items():
+        if names:
+            yield Sentence(f"{heading}: {join_words(labels.get(name, name) for name in names)}.")
 
 
 def answer_request(

@@ -13,12 +13,13 @@ from warnings import warn_explicit
 
 from playground.protocol.accidents.sources import name_place
 
-RemarkKind = Literal["state", "definition", "result"]
+RemarkKind = Literal["state", "definition", "result", "never_false"]
 """The assumption of a verdict that a remark doubts.
 
-state       all that a run depends on is in the fields of nodes and messages
-definition  what the file defines is in force
-result      a property returns a verdict
+state        all that a run depends on is in the fields of nodes and messages
+definition   what the file defines is in force
+result       a property returns a verdict
+never_false  a property can be false
 """
 
 
@@ -33,16 +34,18 @@ class Remark(NamedTuple):
     def text(self) -> str:
         return f"{self.problem}; {self.remedy}"
 
+    @property
+    def is_warning(self) -> bool:
+        """Correct properties can be hard to make false, so that doubt is only a note."""
+        return self.kind != "never_false"
+
     def __str__(self) -> str:
-        return f"{name_place(self.file, self.line)}: {self.text}"
+        weight = "Warning" if self.is_warning else "Note"
+        return f"{weight}: {name_place(self.file, self.line)}: {self.text}."
 
     def warn(self, shown: dict[Any, Any] | None = None) -> None:
         """Give the remark as a Python warning, unless the registry `shown` has it already."""
-        warn_explicit(self.text, RemarkWarning, self.file, self.line, registry=shown)
-
-
-class RemarkWarning(UserWarning):
-    """The category of a remark's warning."""
+        warn_explicit(self.text, UserWarning, self.file, self.line, registry=shown)
 
 
 _noted: dict[str, dict[Remark, None]] = {}

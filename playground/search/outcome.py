@@ -167,6 +167,7 @@ class SearchOutcome:
             "never_judged": list(result.unseen),
             "untried": list(result.untried),
             "assumed": list(result.assumed),
+            "remarks": [remark._asdict() for remark in result.remarks],
             **self.session.mask.report(),
             **report_given(self.session.given),
             **dict(self._list_optional_keys()),

@@ -12,8 +12,8 @@ describe_series   the searches of `--auto`             --auto ran 7 searches in 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from itertools import starmap
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import starmap, takewhile
 from typing import Literal, NamedTuple
 
 from playground.core import Crash, FaultAction, Forge, SetClock, World, crash_bounds
@@ -29,6 +29,7 @@ from playground.model_checker.result import (
 from playground.model_checker.scope import ScopeBound
 from playground.model_checker.unvaried import describe_unvaried
 from playground.protocol import Instant, Property
+from playground.protocol.remarks import Remark
 from playground.search.advice import advise_on_recovery, advise_on_refusals
 from playground.search.auto_report import AutoAttempt, AutoReport
 from playground.search.counterexample import spell_input
@@ -129,15 +130,19 @@ def describe_effort(found: SearchOutcome) -> Iterator[Sentence]:
 
 
 def describe_verdict(
-    found: SearchOutcome, syntax: Syntax, beyond: Sequence[Sentence] = ()
+    found: SearchOutcome,
+    syntax: Syntax,
+    checked: Iterable[Sentence] = (),
+    beyond: Sequence[Sentence] = (),
 ) -> list[Sentence]:
     """Describe the result of a search for violations, beginning with the verdict.
 
-    beyond  what else was tried, and what to try next
+    checked  what a clean verdict is about
+    beyond   what else was tried, and what to try next
     """
     passed = [*_describe_passed_violations(found)]
     idle = list_idle_options(found.session, found.options, found.result).items()
-    remarks = [
+    notes = [
         *describe_cluster(found.result.cluster_problems),
         *(
             Sentence(f"{syntax.name_option(name)} has no effect: {why}.", "warn")
@@ -146,18 +151,31 @@ def describe_verdict(
         *describe_series(found, syntax),
     ]
     if broken := found.result.violation:
-        return [*_describe_violation(found, broken, syntax), *passed, *remarks]
+        return [*_describe_violation(found, broken, syntax), *passed, *notes]
     if not found.session.properties:
         head = [Sentence(NO_PROPERTIES.format_sentence(), "warn")]
         return [*head, *describe_cluster(found.result.cluster_problems), *_describe_coverage(found)]
     return [
         *_describe_clean_result(found, syntax),
+        *checked,
         *passed,
         *describe_caveats(found),
-        *remarks,
+        *notes,
         *_describe_coverage(found),
         *beyond,
     ]
+
+
+def insert_remarks(
+    verdict: list[Sentence], remarks: Iterable[Remark], is_violation: bool
+) -> list[Sentence]:
+    """Put remarks right below a clean verdict, which they doubt, or else after a violation."""
+    lines = [Sentence(str(remark), "warn" if remark.is_warning else "") for remark in remarks]
+    if is_violation:
+        return [*verdict, *lines]
+    head, *grounds = verdict
+    items = list(takewhile(lambda sentence: sentence.indent, grounds))  # they continue the head
+    return [head, *items, *lines, *grounds[len(items) :]]
 
 
 def describe_bounds(found: SearchOutcome) -> str:

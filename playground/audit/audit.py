@@ -1,0 +1,58 @@
+"""Runs the guards around a search or a fuzzing campaign, if the protocol has code of a user."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from playground.audit.equality import find_conflated
+from playground.audit.falsify import find_never_false
+from playground.audit.hidden_state import find_changes, find_mutated, take_snapshot
+from playground.audit.trial import Trial, make_trial
+from playground.catalog.mistakes import list_mistakes
+from playground.catalog.program_names import is_program
+from playground.catalog.protocol_file import ProtocolFile
+from playground.catalog.protocol_index import bundled_files
+from playground.protocol import Property
+from playground.protocol.accidents.sources import read_files
+from playground.protocol.non_verdicts import find_function
+from playground.protocol.remarks import Remark, list_noted
+from playground.session.session import Session
+
+
+def is_audited(protocol: ProtocolFile) -> bool:
+    return not (protocol.name in bundled_files() or is_program(protocol.name))
+
+
+class Audit:
+    """Created before the runs that it judges, since it compares the state before and after them."""
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+        self._before = take_snapshot(session) if is_audited(session.protocol) else None
+
+    def conclude(self, upheld: Collection[str]) -> tuple[Remark, ...]:
+        """Return the remarks for a verdict.
+
+        `upheld` names the properties for which a clean verdict vouches. Without any, the verdict
+        promises nothing, so no further runs are spent on testing it.
+        """
+        if self._before is None:
+            return ()
+        session = self._session
+        trial = make_trial(session) if upheld else Trial()
+        observed = [
+            *find_changes(session, self._before),
+            *find_mutated(trial),
+            *find_conflated(session, trial),
+        ]
+        properties = [p for p in session.properties if p.name in upheld]
+        never_false = [*map(self._note_never_false, find_never_false(session, trial, properties))]
+        earlier = list_noted(read_files(session.protocol.module))
+        found = [*list_mistakes(session.protocol), *earlier, *observed, *never_false]
+        return tuple(dict.fromkeys(found))
+
+    def _note_never_false(self, p: Property) -> Remark:
+        code = (find_function(p.check) or self._session.protocol.module.setup).__code__
+        problem = f"{p.name} was never false, even in scrambled states"
+        remedy = "check that it fails when you plant a bug"
+        return Remark("never_false", code.co_filename, code.co_firstlineno, problem, remedy)

@@ -1,0 +1,30 @@
+"""Fuzzes for a verdict: a campaign, and the guards that test what its result assumes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from playground.audit.audit import Audit
+from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
+from playground.fuzz.planning import Scope
+from playground.fuzz.result import FuzzResult
+from playground.session.session import Session
+
+if TYPE_CHECKING:
+    from playground.maelstrom.timed.schedule import Load
+
+
+def check_by_fuzzing(
+    session: Session,
+    scope: Scope,
+    budget: Budget,
+    progress: Callable[[FuzzProgress], None] = lambda _: None,
+    load: Load | None = None,
+) -> FuzzResult:
+    """Do what `fuzz` does, and add the remarks on a user's protocol."""
+    audit = Audit(session)
+    result = fuzz(session, scope, budget, progress, load)
+    is_clean = result.violation is None and result.stopped != "interrupt"
+    return replace(result, remarks=audit.conclude(result.checked if is_clean else ()))
