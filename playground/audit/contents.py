@@ -35,6 +35,7 @@ from types import (
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import astuple
 
 from playground.protocol import Map, Role
 from playground.protocol.accidents.sources import is_installed
@@ -127,8 +128,11 @@ def _summarize(value: Any) -> tuple[Any, ...] | int | None:
 
 def list_parts(value: object, limit: int = MAX_PARTS) -> list[Part]:
     """Return the first parts of an object."""
+    kind = type(value)
+    if kind is tuple or kind is FixedSet:  # the most common case needs no readers
+        return [("", item) for item in islice(_find_container(kind).__iter__(value), limit)]
     parts: list[Part] = []
-    for reader in _choose_readers(type(value)):  # type: ignore[arg-type]  # classes have a hash
+    for reader in _choose_readers(kind):  # type: ignore[arg-type]  # classes have a hash
         with suppress(Exception):  # a library's class may refuse in any way
             parts += islice(reader(value), limit - len(parts))
     return parts
@@ -143,6 +147,8 @@ def _choose_readers(kind: Any) -> list[Callable[[Any], Iterable[Part]]]:
     if base := _find_container(kind):
         items = partial(_list_items, base)
         return [items] if kind in _BUILT_IN_CONTAINERS else [attributes, items]
+    if issubclass(kind, Struct) and not kind.__dictoffset__:
+        return [lambda record: zip(kind.__struct_fields__, astuple(record), strict=True)]
     if issubclass(kind, Role | Struct):
         return [attributes]
     if issubclass(kind, Enum):
@@ -192,17 +198,17 @@ def _list_attributes(slots: list[tuple[str, Any]], value: object) -> Iterator[Pa
         with suppress(AttributeError):  # the slot is empty
             yield name, slot.__get__(value)
     if type(value).__dictoffset__:
+        cached = _list_cached_properties(type(value))
         for name, part in [*object.__getattribute__(value, "__dict__").items()]:
-            if not (is_reserved(name) or _is_cached(type(value), name, part)):
+            if not (is_reserved(name) or (name in cached and _is_mere_cache(cached[name], part))):
                 yield name, part
 
 
-def _is_cached(kind: Any, name: str, part: object) -> bool:
-    """Check for a `cached_property`, which appears on its first use. It counts as state only if it
-    is the user's, and can change.
+def _is_mere_cache(cached: cached_property[Any], result: object) -> bool:
+    """Check whether the result of a `cached_property`, which appears on its first use, is no state.
+    Only one of the user's that can change is.
     """
-    cached = _list_cached_properties(kind).get(name)
-    return cached is not None and (is_frozen(part) or not is_own(cached.func))
+    return is_frozen(result) or not is_own(cached.func)
 
 
 @lru_cache(maxsize=1024)
@@ -267,7 +273,7 @@ def _list_wrapped(wrapper: Any) -> Iterator[Part]:
     for name, part in held:
         kind = type(part)
         is_code = kind in (FunctionType, CACHED_FUNCTION, partial) or _is_from_playground(kind)
-        if is_code and callable(part) and not _is_cached(type(wrapper), name, part):
+        if is_code and callable(part) and name not in _list_cached_properties(type(wrapper)):
             yield "", part
 
 
@@ -303,7 +309,7 @@ def is_frozen(value: object, depth: int = 8) -> bool:
 
 def is_reserved(name: object) -> bool:
     """Check for a name such as `__slotnames__` or `_member_map_`, which Python sets as it likes."""
-    return not isinstance(name, str) or (len(name) > 2 and name[0] == name[-1] == "_")
+    return type(name) is not str or (name[-1:] == "_" and name[:1] == "_" and len(name) > 2)
 
 
 def is_own(code: Any) -> bool:

@@ -13,7 +13,7 @@ from functools import lru_cache, partial
 from typing import Any
 
 from playground.audit.contents import is_own, list_parts, read_contents
-from playground.audit.inventory import Held
+from playground.audit.inventory import Held, find_written_eq
 from playground.audit.trial import Trial
 from playground.audit.variables import locate_member
 from playground.protocol import Role
@@ -28,7 +28,7 @@ MAX_DISTINCT = 40
 def find_conflated(session: Session, trial: Trial) -> list[Remark]:
     """Return a remark for each class of the user's with equal values of different contents."""
     groups: dict[Hashable, list[Any]] = {}
-    for held in trial.inventory.held:
+    for held in _list_candidates(trial):
         with suppress(Exception):  # nothing that a user's object does may end a search
             if key := _choose_group(held):
                 groups.setdefault(key, []).append(held.value)
@@ -38,6 +38,16 @@ def find_conflated(session: Session, trial: Trial) -> list[Remark]:
     for remark in remarks.values():
         note_remark(remark)
     return [*remarks.values()]
+
+
+def _list_candidates(trial: Trial) -> list[Held]:
+    """Return the irregular values. A node with an attribute beside its fields is one, and may equal
+    a regular node, so all nodes of its role are added.
+    """
+    held = trial.inventory.held
+    roles = {type(each.value) for each in held if issubclass(type(each.value), Role)}
+    nodes = {id(node): node for world in trial.worlds for node in world.nodes.values()}
+    return held + [Held(n, type(n), "", None) for n in nodes.values() if type(n) in roles]
 
 
 def _choose_group(held: Held) -> Hashable:
@@ -97,8 +107,7 @@ def _report_part(kind: type, name: str) -> Remark:
     """Describe two equal values of a class that differ in the attribute `name`, or in an item."""
     differ = f"their {name} differs" if name else "their contents differ"
     problem = f"two values of {kind.__name__} are equal although {differ}"
-    method = getattr(kind.__eq__, "__code__", None)
-    if method and not method.co_filename.startswith("<"):  # else a dataclass has generated it
+    if method := find_written_eq(kind):
         file = method.co_filename
         line = method.co_firstlineno
         remedy = "remove this __eq__, or let it compare everything"

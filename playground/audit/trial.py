@@ -66,17 +66,18 @@ def make_trial(session: Session, extra: Sequence[Action] = ()) -> Trial:
     run. One that loops ends the trial, which always has the first world.
     """
     trial = Trial()
+    start = session.history.at(0).world
+    trial.worlds.append(start)
+    trial.sent.extend(start.network)
     with suppress(Exception):  # it is for the search to report what the protocol's code raises
-        bounded(partial(_make_runs, trial, session, extra))
+        for held in (*start.nodes.values(), *(envelope.message for envelope in trial.sent)):
+            trial.inventory.add(held)
+        _make_runs(trial, session, extra)
     return trial
 
 
 def _make_runs(trial: Trial, session: Session, extra: Sequence[Action]) -> None:
-    start = session.history.at(0).world
-    trial.worlds.append(start)
-    trial.sent.extend(start.network)
-    for held in (*start.nodes.values(), *(envelope.message for envelope in trial.sent)):
-        trial.inventory.add(held)
+    start = trial.worlds[0]
     asks = [action for action in extra if isinstance(action, Ask)] or _list_asks(session)
     faults = [action for action in extra if not isinstance(action, Ask)]
     monitor = Monitor(session.properties, start.rules.observed)
