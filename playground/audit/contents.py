@@ -21,7 +21,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 from fractions import Fraction
 from functools import cache, cached_property, lru_cache, partial
-from io import IOBase
+from io import BytesIO, IOBase, StringIO
 from itertools import chain, islice
 from types import (
     CodeType,
@@ -198,7 +198,7 @@ def _list_attributes(slots: list[tuple[str, Any]], value: object) -> Iterator[Pa
         with suppress(AttributeError):  # the slot is empty
             yield name, slot.__get__(value)
     if type(value).__dictoffset__:
-        cached = _list_cached_properties(type(value))
+        cached = list_cached_properties(type(value))
         for name, part in [*object.__getattribute__(value, "__dict__").items()]:
             if not (is_reserved(name) or (name in cached and _is_mere_cache(cached[name], part))):
                 yield name, part
@@ -212,7 +212,7 @@ def _is_mere_cache(cached: cached_property[Any], result: object) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def _list_cached_properties(kind: Any) -> dict[str, cached_property[Any]]:
+def list_cached_properties(kind: Any) -> dict[str, cached_property[Any]]:
     members = (member for base in reversed(kind.__mro__) for member in vars(base).items())
     return {name: member for name, member in members if type(member) is cached_property}
 
@@ -273,7 +273,7 @@ def _list_wrapped(wrapper: Any) -> Iterator[Part]:
     for name, part in held:
         kind = type(part)
         is_code = kind in (FunctionType, CACHED_FUNCTION, partial) or _is_from_playground(kind)
-        if is_code and callable(part) and name not in _list_cached_properties(type(wrapper)):
+        if is_code and callable(part) and name not in list_cached_properties(type(wrapper)):
             yield "", part
 
 
@@ -282,7 +282,7 @@ def is_opaque(value: Any) -> bool:
 
     A handle is known by its method `close`. A stream that can only be written holds no state.
     """
-    if not _is_handle(type(value)) or list_parts(value, 1) and hasattr(value, "getvalue"):
+    if not _is_handle(type(value)):
         return False
     if any(value is stream for stream in (sys.stdout, sys.stderr, sys.__stdout__, sys.__stderr__)):
         return False
@@ -293,8 +293,10 @@ def is_opaque(value: Any) -> bool:
 
 @lru_cache(maxsize=1024)
 def _is_handle(kind: Any) -> bool:
+    if issubclass(kind, GeneratorType | StringIO | BytesIO):  # these are closed too, but can be read
+        return False
     libraries = [base for base in kind.__mro__ if not (is_own(base) or _is_from_playground(base))]
-    return kind is not GeneratorType and any("close" in vars(base) for base in libraries)
+    return any("close" in vars(base) for base in libraries)
 
 
 def is_frozen(value: object, depth: int = 8) -> bool:
@@ -315,10 +317,13 @@ def is_reserved(name: object) -> bool:
 def is_own(code: Any) -> bool:
     """Check whether a function, class or module belongs to a protocol, and not to a library."""
     if type(code) is FunctionType:  # a decorator may have copied another's `__module__`
-        namespace = code.__globals__
-    else:
-        module = code if isinstance(code, ModuleType) else sys.modules.get(code.__module__)
-        namespace = vars(module) if module else {"__name__": code.__module__}
+        return is_own_namespace(code.__globals__)
+    module = code if isinstance(code, ModuleType) else sys.modules.get(code.__module__)
+    return is_own_namespace(vars(module) if module else {"__name__": code.__module__})
+
+
+def is_own_namespace(namespace: dict[str, Any]) -> bool:
+    """Work like `is_own` for the globals of a module."""
     is_library = is_installed(str(namespace.get("__file__")))
     return is_protocol_module(str(namespace.get("__name__"))) and not is_library
 

@@ -24,6 +24,9 @@ from playground.session.session import Session
 MAX_DISTINCT = 40
 """The most unequal values of one group with which each further value is compared."""
 
+MAX_LINES = 100_000
+"""The most lines of the user's `__eq__` methods to run."""
+
 
 def find_conflated(session: Session, trial: Trial) -> list[Remark]:
     """Return a remark for each class of the user's with equal values of different contents."""
@@ -34,7 +37,7 @@ def find_conflated(session: Session, trial: Trial) -> list[Remark]:
                 groups.setdefault(key, []).append(held.value)
     remarks: dict[tuple[str, int], Remark] = {}
     with suppress(Exception):  # an `__eq__` may not end
-        bounded(partial(_compare_groups, [*groups.values()], remarks))
+        bounded(partial(_compare_groups, [*groups.values()], remarks), lines=MAX_LINES)
     for remark in remarks.values():
         note_remark(remark)
     return [*remarks.values()]

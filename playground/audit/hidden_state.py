@@ -9,15 +9,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
+from io import IOBase
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
-from playground.audit.cached_results import find_changed_result
+from playground.audit.cached_results import find_stale_properties, has_stale_result
 from playground.audit.contents import (
-    ATOMS,
     CACHED_FUNCTION,
     MAX_PARTS,
     Contents,
+    is_frozen,
     is_own,
     read_contents,
 )
@@ -31,6 +32,7 @@ from playground.audit.variables import (
     make_scope,
 )
 from playground.protocol import Role
+from playground.protocol.execution import stack
 from playground.protocol.remarks import Remark, note_remark
 from playground.session.session import Session
 
@@ -122,22 +124,36 @@ def take_snapshot(session: Session) -> Snapshot:
     return snapshot
 
 
-def find_changes(session: Session, before: Snapshot) -> list[Remark]:
-    """Return a remark for each variable that has changed since the snapshot, or cannot be compared.
+def find_changes(session: Session, before: Snapshot, trial: Trial | None = None) -> list[Remark]:
+    """Return a remark for each variable that has changed since the snapshot or cannot be compared,
+    and for the state outside the fields that the trial has seen.
 
     The remarks are also noted, because a variable may not change again in a later search.
     """
-    remarks: dict[object, Remark] = {}
-    for reading in before.readings.values():
+    found: list[Remark] = []
+    finders = [_find_changed_variables(before), _find_new_variables(before)]
+    if trial:
+        finders += [_find_mutated(trial), _find_stale(trial), _find_handles(trial, before)]
+    for finder in finders:
         with suppress(Exception):  # nothing that a user's object does may end a search
-            if remark := _review(reading, before):
-                # An object may have several names, and gets one remark.
-                is_atom = type(reading.value) in ATOMS
-                remarks.setdefault(remark if is_atom else id(reading.value), remark)
-    found = [*remarks.values(), *_find_new_variables(before)]
-    for remark in found:
+            for remark in finder:
+                found.append(remark)  # noqa: PERF402 - it keeps those before an exception
+    remarks = [*dict.fromkeys(found)]
+    for remark in remarks:
         note_remark(remark)
-    return found
+    return remarks
+
+
+def _find_changed_variables(before: Snapshot) -> Iterator[Remark]:
+    reported: set[int] = set()  # an object may have several names, and gets one remark
+    for reading in before.readings.values():
+        remark = None
+        with suppress(Exception):
+            remark = None if id(reading.value) in reported else _review(reading, before)
+        if remark:
+            yield remark
+            if not is_frozen(reading.value):
+                reported.add(id(reading.value))
 
 
 def _review(reading: Reading, before: Snapshot) -> Remark | None:
@@ -147,12 +163,13 @@ def _review(reading: Reading, before: Snapshot) -> Remark | None:
     path = reading.contents.find_difference(now)
     if path is not None:
         return _report_change(scope, name, path[:1])
-    if now.opaque and name in before.used:
-        kind = type(now.opaque[0])
-        problem = f"the code uses {scope.prefix}{name}, whose {kind.__name__} a search cannot read"
+    if name not in before.used:
+        return None
+    if now.opaque:
+        problem = f"{scope.prefix}{name} holds {_describe_handle(now.opaque[0])}"
         return _make_remark(scope, name, f"{problem}: {_SHARED}")
     for cached in now.code:
-        if type(cached) is CACHED_FUNCTION and find_changed_result(cached):
+        if type(cached) is CACHED_FUNCTION and has_stale_result(cached):
             problem = f"{scope.prefix}{name} has cached a result that differs from a fresh one"
             return _make_remark(scope, name, f"{problem}: {_SHARED}")
     return None
@@ -187,15 +204,37 @@ def _make_remark(scope: Scope, name: str, problem: str) -> Remark:
     return Remark("state", scope.file, line, problem, _REMEDY)
 
 
-def find_mutated(trial: Trial) -> list[Remark]:
-    """Return a remark for each field with an object that a step of the trial changed in place."""
-    remarks: dict[tuple[type, str], Remark] = {}
+def _find_mutated(trial: Trial) -> Iterator[Remark]:
+    """Yield a remark for each field with an object that a later step changed in place."""
+    reported: set[tuple[type, str]] = set()
     for value, owner, field, contents in trial.inventory.held:
-        if contents is None or (owner, field) in remarks:
+        if contents is None or (owner, field) in reported:
             continue
-        with suppress(Exception):  # nothing that a user's object does may end a search
-            if contents.find_difference(read_contents(value)) is not None:
-                remarks[owner, field] = _report_field(owner, field)
-    for remark in remarks.values():
-        note_remark(remark)
-    return [*remarks.values()]
+        if contents.find_difference(read_contents(value)) is not None:
+            reported.add((owner, field))
+            yield _report_field(owner, field)
+
+
+def _find_stale(trial: Trial) -> Iterator[Remark]:
+    nodes = {id(node): node for world in trial.worlds for node in world.nodes.values()}
+    parts = (part for node in nodes.values() for _, part in stack(node))
+    for role, name in find_stale_properties(parts):
+        problem = f"{role.__name__}.{name} has cached a result that differs from a fresh one"
+        effect = "later states keep it, and no crash resets it"
+        yield Remark("state", *locate_member(role, name), f"{problem}: {effect}", "use @property")
+
+
+def _find_handles(trial: Trial, before: Snapshot) -> Iterator[Remark]:
+    """Yield a remark for each function that used a handle, unless a variable's remark covers it."""
+    used = [reading for reading in before.readings.values() if reading.name in before.used]
+    covered = {type(handle).__module__ for reading in used for handle in reading.contents.opaque}
+    for code, (handle, line) in trial.handles.items():
+        if type(handle).__module__ not in covered:
+            problem = f"{code.co_qualname} uses {_describe_handle(handle)}: {_SHARED}"
+            yield Remark("state", code.co_filename, line, problem, _REMEDY)
+
+
+def _describe_handle(handle: object) -> str:
+    kind = type(handle)
+    what = "a file" if isinstance(handle, IOBase) else f"a {kind.__module__}.{kind.__name__}"
+    return f"{what}, whose contents a search cannot see"

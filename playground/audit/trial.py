@@ -8,18 +8,21 @@ happen. The others are random, with the crashes, losses and duplicates that the 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from random import Random
+from types import CodeType
 
+from playground.audit.handles import HandleUse, record_handles
 from playground.audit.inventory import Inventory
 from playground.core import (
     Action,
     Ask,
     CannotStep,
     Crash,
+    Deliver,
     Drop,
     Duplicate,
     Elapse,
@@ -42,6 +45,9 @@ MAX_STEPS = 200
 """The steps of all runs together. A protocol with short runs thus gets more of them."""
 
 MAX_RUN_STEPS = 50
+MAX_STEP_LINES = 50_000
+"""The lines of protocol code in the first step of each kind. With more, the trial would be slow."""
+
 MAX_FAULTS = 2
 """The faults of one run. With more, few runs would get far."""
 
@@ -52,18 +58,26 @@ TIMER_CHANCE = 0.2
 
 @dataclass
 class Trial:
-    """The worlds that the runs passed through, from the first on, and the messages they sent."""
+    """What the runs saw.
+
+    worlds   those that they passed through, from the first on
+    sent     the messages that the nodes sent
+    handles  the functions that used a file, a database or the like
+    watched  the kinds of step that they have taken
+    """
 
     worlds: list[World] = field(default_factory=list)
     sent: list[Envelope] = field(default_factory=list)
     inventory: Inventory = field(default_factory=Inventory)
+    handles: dict[CodeType, HandleUse] = field(default_factory=dict)
+    watched: set[Hashable] = field(default_factory=set)
 
 
 def make_trial(session: Session, extra: Sequence[Action] = ()) -> Trial:
     """Run the workload from the session's start, which changes nothing in the session.
 
     `extra` are further inputs and faults to try, such as forgeries. A handler that raises ends its
-    run. One that loops ends the trial, which always has the first world.
+    run. One that loops or is slow ends the trial, which always has the first world.
     """
     trial = Trial()
     start = session.history.at(0).world
@@ -99,6 +113,20 @@ def _list_asks(session: Session) -> list[Ask]:
     return [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
 
 
+def _classify(world: World, action: Action) -> Hashable:
+    """Return a value that is the same for actions which run the same handler."""
+    match action:
+        case Deliver(envelope):
+            return type(world.nodes[envelope.dst]), type(envelope.message)
+        case Fire(pid, timer):
+            return type(world.nodes[pid]), type(timer.bare)
+        case Ask(pid, asked):
+            return type(world.nodes[pid]), type(asked)
+        case Recover(pid):
+            return type(world.nodes[pid])
+    return type(action)
+
+
 class _Run:
     def __init__(
         self, trial: Trial, start: World, asks: list[Ask], faults: list[Action], seed: int
@@ -119,7 +147,16 @@ class _Run:
             if action in self._asks:
                 self._asks.remove(action)
             with suppress(NotEnabled):
-                self._record(action, perform(self.world, action))
+                self._record(action, self._perform(action))
+
+    def _perform(self, action: Action) -> Step:
+        """Take a step, and watch it closely if it is the first of its kind. Raises Overrun."""
+        kind = _classify(self.world, action)
+        if kind in self._trial.watched:
+            return perform(self.world, action)
+        self._trial.watched.add(kind)
+        with record_handles(self._trial.handles):
+            return bounded(partial(perform, self.world, action), lines=MAX_STEP_LINES)
 
     def _choose_action(self) -> Action | None:
         """Choose the next action. A run that has come to rest goes on with a fault."""

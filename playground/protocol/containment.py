@@ -64,15 +64,15 @@ def is_accident(error: BaseException | None) -> bool:
     return error is not None and (isinstance(error, Accident) or is_accident(error.__cause__))
 
 
-def bounded(run: Callable[[], T], inputs: object = None) -> T:
+def bounded(run: Callable[[], T], inputs: object = None, lines: int = 0) -> T:
     """Call the pure function `run` with a limit on the number of lines that it may execute.
 
     Raises Overrun if it exceeds the limit. The function's own exceptions propagate. `inputs` are
-    the values that it works on; see FRAME_LINES.
+    the values that it works on; see FRAME_LINES. `lines` is a limit in place of MAX_LINES.
     """
     outer = sys.gettrace()
     if outer is None:
-        return _run_with_limit(run, inputs)
+        return _run_with_limit(run, inputs, lines or MAX_LINES)
     is_already_bounded = getattr(outer, "__module__", None) == __name__
     if is_already_bounded and inputs is None:
         try:
@@ -82,7 +82,7 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
     # Python has one tracer per thread. So a first call checks the limit, and a second one runs
     # under the outer tracer, which belongs to the code trace or a debugger.
     try:
-        _run_with_limit(run, inputs)
+        _run_with_limit(run, inputs, lines or MAX_LINES)
     except Overrun:
         raise
     except Exception:  # noqa: BLE001 - the second call raises it again
@@ -92,7 +92,7 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
     return run()
 
 
-def _run_with_limit(run: Callable[[], T], inputs: object) -> T:
+def _run_with_limit(run: Callable[[], T], inputs: object, limit: int) -> T:
     total = 0
     frame_limit = 0  # 0 until a function runs long enough to need it
 
@@ -108,7 +108,7 @@ def _run_with_limit(run: Callable[[], T], inputs: object) -> T:
             lines += 1
             if lines > FRAME_LINES and not frame_limit:  # printing is slow, and rarely needed
                 frame_limit = _frame_limit(repr(inputs))
-            if total > MAX_LINES or (frame_limit and lines > frame_limit):
+            if total > limit or (frame_limit and lines > frame_limit):
                 raise Overrun("it would take too long")
             return counted.f_trace
 
