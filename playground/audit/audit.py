@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from playground.audit.equality import find_conflated
 from playground.audit.falsify import find_never_false
-from playground.audit.hidden_state import find_changes, find_mutated, take_snapshot
+from playground.audit.hidden_state import find_changes, take_snapshot
 from playground.audit.trial import Trial, make_trial
 from playground.catalog.mistakes import list_mistakes
 from playground.catalog.program_names import is_program
@@ -41,8 +41,7 @@ class Audit:
         session = self._session
         trial = make_trial(session) if upheld else Trial()
         observed = [
-            *find_changes(session, self._before),
-            *find_mutated(trial),
+            *find_changes(session, self._before, trial),
             *find_conflated(session, trial),
         ]
         properties = [p for p in session.properties if p.name in upheld]

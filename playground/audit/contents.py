@@ -280,9 +280,9 @@ def _list_wrapped(wrapper: Any) -> Iterator[Part]:
 def is_opaque(value: Any) -> bool:
     """Check for a handle of something outside Python's objects, such as a file or a database.
 
-    A handle is known by its method `close`. A stream that can only be written holds no state.
+    A stream that can only be written holds no state.
     """
-    if not _is_handle(type(value)):
+    if not is_handle(type(value)):
         return False
     if any(value is stream for stream in (sys.stdout, sys.stderr, sys.__stdout__, sys.__stderr__)):
         return False
@@ -292,8 +292,9 @@ def is_opaque(value: Any) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def _is_handle(kind: Any) -> bool:
-    if issubclass(kind, GeneratorType | StringIO | BytesIO):  # these are closed too, but can be read
+def is_handle(kind: Any) -> bool:
+    """Check for a library's class with a method `close`, whose state `list_parts` cannot read."""
+    if issubclass(kind, GeneratorType | StringIO | BytesIO):
         return False
     libraries = [base for base in kind.__mro__ if not (is_own(base) or _is_from_playground(base))]
     return any("close" in vars(base) for base in libraries)

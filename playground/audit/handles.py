@@ -1,7 +1,7 @@
 """Notices when protocol code uses a file, a database or the like, which no variable need hold.
 
 A profiler sees every call of a built-in method, with its object. That is too slow for a search, so
-the trial uses it once for each kind of step.
+the trial uses it once for each kind of step, and for all steps once the code has written to a file.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
-from playground.audit.contents import is_opaque, is_own_namespace
+from playground.audit.contents import is_handle, is_opaque, is_own_namespace
 
 _SOURCE_READERS = frozenset({"playground", "importlib", "zipimport", "linecache", "logging"})
 """The packages that use files for their own purposes, and not for their caller's state."""
@@ -22,25 +22,43 @@ class HandleUse(NamedTuple):
     """A line of a protocol's function that called a method of a handle, directly or not."""
 
     handle: object
+    code: CodeType
     line: int
 
 
-@contextmanager
-def record_handles(uses: dict[CodeType, HandleUse]) -> Iterator[None]:
-    """Add to `uses` the first use by each function, unless another tool has the profiler."""
+class HandleLog:
+    """What protocol code has done with handles.
 
-    def note(frame: FrameType, event: str, function: Any) -> None:
-        if event == "c_call" and is_opaque(function.__self__) and (user := _find_user(frame)):
-            uses.setdefault(user.f_code, HandleUse(function.__self__, user.f_lineno))
+    first_use    of a handle that can hold state
+    has_written  whether it has used a stream that it cannot read, but may open again to read it
+    """
 
-    if sys.getprofile() is not None:
-        yield
-        return
-    sys.setprofile(note)
-    try:
-        yield
-    finally:
-        sys.setprofile(None)
+    def __init__(self) -> None:
+        self.first_use: HandleUse | None = None
+        self.has_written = False
+
+    @contextmanager
+    def record(self) -> Iterator[None]:
+        """Watch the enclosed code, unless another tool has the profiler."""
+        if self.first_use or sys.getprofile() is not None:
+            yield
+            return
+        sys.setprofile(self._note)
+        try:
+            yield
+        finally:
+            sys.setprofile(None)
+
+    def _note(self, frame: FrameType, event: str, function: Any) -> None:
+        if event != "c_call" or not is_handle(type(function.__self__)):
+            return
+        user = _find_user(frame)
+        if user is None or self.first_use:
+            return
+        if is_opaque(function.__self__):
+            self.first_use = HandleUse(function.__self__, user.f_code, user.f_lineno)
+        else:
+            self.has_written = True
 
 
 def _find_user(frame: FrameType | None) -> FrameType | None:

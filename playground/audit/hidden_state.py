@@ -225,13 +225,12 @@ def _find_stale(trial: Trial) -> Iterator[Remark]:
 
 
 def _find_handles(trial: Trial, before: Snapshot) -> Iterator[Remark]:
-    """Yield a remark for each function that used a handle, unless a variable's remark covers it."""
-    used = [reading for reading in before.readings.values() if reading.name in before.used]
-    covered = {type(handle).__module__ for reading in used for handle in reading.contents.opaque}
-    for code, (handle, line) in trial.handles.items():
-        if type(handle).__module__ not in covered:
-            problem = f"{code.co_qualname} uses {_describe_handle(handle)}: {_SHARED}"
-            yield Remark("state", code.co_filename, line, problem, _REMEDY)
+    """Yield a remark for the first use of a handle, unless one in a variable has got a remark."""
+    used = (reading for reading in before.readings.values() if reading.name in before.used)
+    use = trial.handles.first_use
+    if use and not any(reading.contents.opaque for reading in used):
+        problem = f"{use.code.co_qualname} uses {_describe_handle(use.handle)}: {_SHARED}"
+        yield Remark("state", use.code.co_filename, use.line, problem, _REMEDY)
 
 
 def _describe_handle(handle: object) -> str:

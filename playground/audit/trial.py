@@ -13,9 +13,8 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from random import Random
-from types import CodeType
 
-from playground.audit.handles import HandleUse, record_handles
+from playground.audit.handles import HandleLog
 from playground.audit.inventory import Inventory
 from playground.core import (
     Action,
@@ -62,14 +61,14 @@ class Trial:
 
     worlds   those that they passed through, from the first on
     sent     the messages that the nodes sent
-    handles  the functions that used a file, a database or the like
+    handles  whether the code used a file, a database or the like
     watched  the kinds of step that they have taken
     """
 
     worlds: list[World] = field(default_factory=list)
     sent: list[Envelope] = field(default_factory=list)
     inventory: Inventory = field(default_factory=Inventory)
-    handles: dict[CodeType, HandleUse] = field(default_factory=dict)
+    handles: HandleLog = field(default_factory=HandleLog)
     watched: set[Hashable] = field(default_factory=set)
 
 
@@ -152,10 +151,10 @@ class _Run:
     def _perform(self, action: Action) -> Step:
         """Take a step, and watch it closely if it is the first of its kind. Raises Overrun."""
         kind = _classify(self.world, action)
-        if kind in self._trial.watched:
+        if kind in self._trial.watched and not self._trial.handles.has_written:
             return perform(self.world, action)
         self._trial.watched.add(kind)
-        with record_handles(self._trial.handles):
+        with self._trial.handles.record():
             return bounded(partial(perform, self.world, action), lines=MAX_STEP_LINES)
 
     def _choose_action(self) -> Action | None:
