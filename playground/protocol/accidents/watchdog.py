@@ -13,6 +13,9 @@ allows it to be endless, as that of a `while` does. Other loops get a higher lim
 Searches replay and shrink a failing step many times, and the screen previews it. So a loop that
 was stopped once gets only a moment from then on.
 
+Only the GIL makes it safe to read the frames of a running thread. So on a free-threaded Python, the
+watchdog asks each thread to look at its own stack (see `_OwnLooks`).
+
 Without threads, as in a browser, nothing is watched.
 """
 
@@ -26,6 +29,7 @@ from collections import ChainMap
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cached_property
 from time import monotonic, process_time, sleep
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, TypeVar
@@ -57,6 +61,10 @@ CLOSE_LOOK_SECONDS = 0.005
 
 ALERT_SECONDS = 1.0
 """How long the close looks go on after a loop was stopped, since its replays follow."""
+
+IS_FREE_THREADED = "free-threading" in sys.version
+
+_MONITORING: Any = getattr(sys, "monitoring", None)
 
 _stopped: dict[tuple[CodeType, int], str] = {}
 """The loops that have been stopped, by function and first line, each with the reason."""
@@ -128,11 +136,19 @@ class _Running(NamedTuple):
     callee: FrameType | None  # the function that it is calling just now, if any
 
 
+class _Stop(NamedTuple):
+    """The exception to raise in a thread, in order to end a loop of the function in `frame`."""
+
+    frame: FrameType
+    interrupt: type[BaseException]
+
+
 @dataclass
 class _Account:
     """The time charged to one execution of a loop, and what was seen at the last look."""
 
     identity: tuple[int, ...]  # the loop's line, and the current round of each `for` around it
+    rounds: list[object]  # the values of those rounds, kept so that no later one gets their id
     first_bytes: int  # the peak size of the process when the account was opened
     callee: FrameType | None
     distance: int | None  # how far the loop was from its end when the account was opened
@@ -143,21 +159,20 @@ class _Account:
 class _Watch:
     """What is known about the present call of protocol code in one thread."""
 
-    def __init__(self, thread: int, outermost: FrameType) -> None:
+    def __init__(self, outermost: FrameType) -> None:
         self.outermost = outermost
         self.has_suspect_loop = False  # whether the last look has charged one
         self.began = monotonic()
+        self.looked = self.began  # the wall-clock time of the last look
         self.place: Place | None = None
-        self._thread = thread
         self._accounts: dict[FrameType, _Account] = {}
-        self._looked = monotonic()  # the wall-clock time of the last look
         self._used = process_time()  # the processor time of the last look
 
-    def look(self, stack: list[_Running]) -> bool:
-        """Charge the loops on the stack, and return whether one was stopped."""
-        waited = monotonic() - self._looked
+    def look(self, stack: list[_Running]) -> _Stop | None:
+        """Charge the loops on the stack, and return how to stop one that has reached a limit."""
+        waited = monotonic() - self.looked
         used = process_time() - self._used
-        self._looked += waited
+        self.looked += waited
         self._used += used
         self.has_suspect_loop = False
         self.place = _locate(stack[-1].frame)
@@ -171,8 +186,10 @@ class _Watch:
                 continue
             account = self._charge(running, loop, seconds)
             if error := _check_limits(running, loop, account):
-                return self._stop(running, error, account)
-        return False
+                interrupt = _make_interrupt(running, error, account.was_interrupted)
+                account.was_interrupted = True
+                return _Stop(running.frame, interrupt)
+        return None
 
     def _charge(self, running: _Running, loop: Loop, seconds: float) -> _Account:
         """Add the time to a loop's account. A loop that has begun anew or advanced starts at 0. One
@@ -180,11 +197,12 @@ class _Watch:
         """
         frame = running.frame
         names = ChainMap(dict(frame.f_locals), frame.f_globals)
-        identity = (loop.lines.start, *(id(names.get(name)) for name in loop.counters))
+        rounds = [names.get(name) for name in loop.counters]
+        identity = (loop.lines.start, *map(id, rounds))
         distance = measure_distance(loop.condition, names)
         account = self._accounts.get(frame)
         if account is None or account.identity != identity or _is_nearer(distance, account):
-            account = _Account(identity, measure_peak_memory(), running.callee, distance)
+            account = _Account(identity, rounds, measure_peak_memory(), running.callee, distance)
             self._accounts[frame] = account
         elif running.callee is None or running.callee is not account.callee:
             account.callee = running.callee
@@ -192,29 +210,15 @@ class _Watch:
             self.has_suspect_loop |= loop.is_suspect
         return account
 
-    def _stop(self, running: _Running, error: Exception, account: _Account) -> bool:
-        """Raise the error in the loop's thread. Return False if the function has ended meanwhile.
 
-        Another thread can only be sent a class, so a new class carries the particulars.
-        """
-        interrupt: type[BaseException]
-        if running.watched_call:
-            kind = _FirmInterrupt if account.was_interrupted else _Interrupt
-            members = {
-                "watched_call": running.watched_call,
-                "error": error,
-                "target": running.frame,
-            }
-            interrupt = type("Interrupt", (kind,), members)
-        else:  # the engines report an ordinary exception from any function of a protocol
-            # Python instantiates the class in the other thread, and gets the prepared error.
-            interrupt = type("Interrupt", (EndlessLoop,), {"__new__": lambda *_: error})
-        now = _list_running(sys._current_frames().get(self._thread))
-        if not any(each.frame is running.frame for each in now):
-            return False
-        account.was_interrupted = True
-        raise_in(self._thread, interrupt)
-        return True
+def _make_interrupt(running: _Running, error: Exception, is_firm: bool) -> type[BaseException]:
+    """Return a new class that carries the error, because a thread can only be sent a class."""
+    if not running.watched_call:
+        # The engines report an ordinary exception from any function of a protocol. Python
+        # instantiates the class in the loop's thread, and gets the prepared error.
+        return type("Interrupt", (EndlessLoop,), {"__new__": lambda *_: error})
+    members = {"watched_call": running.watched_call, "error": error, "target": running.frame}
+    return type("Interrupt", (_FirmInterrupt if is_firm else _Interrupt,), members)
 
 
 def _locate(frame: FrameType) -> Place:
@@ -315,6 +319,36 @@ def measure_peak_memory() -> int:
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit
 
 
+class _OwnLooks:
+    """Has running threads call `look` for themselves, through `sys.monitoring`.
+
+    After `request`, a thread does so before its next instruction. The first one ends the request,
+    so that all others run at full speed. A thread that sleeps answers when it wakes, on that line.
+    """
+
+    def __init__(self, look: Callable[[int, FrameType], _Stop | None]) -> None:
+        self._look = look
+        self._requester: int | None = None
+        self._tool = _MONITORING.OPTIMIZER_ID  # the others are for debuggers, coverage and the like
+        _MONITORING.use_tool_id(self._tool, "playground")
+        _MONITORING.register_callback(self._tool, _MONITORING.events.INSTRUCTION, self._answer)
+
+    def request(self) -> None:
+        self._requester = threading.get_ident()
+        _MONITORING.set_events(self._tool, _MONITORING.events.INSTRUCTION)
+
+    def _answer(self, _code: CodeType, _offset: int) -> None:
+        thread = threading.get_ident()
+        if thread == self._requester:
+            return
+        _MONITORING.set_events(self._tool, _MONITORING.events.NO_EVENTS)
+        stop = None
+        with suppress(Exception):  # such as a RecursionError, which is not the thread's own
+            stop = self._look(thread, sys._getframe(1))
+        if stop:
+            raise stop.interrupt
+
+
 class _Watchdog:
     """The thread. After each look it calls its `listeners`, unless it is busy with a loop."""
 
@@ -334,38 +368,60 @@ class _Watchdog:
     def find_long_call(self, thread: int) -> Place | None:
         """Return where a thread is, if its call of protocol code has outlasted the limit."""
         watch = self._watches.get(thread)
-        return watch.place if watch and monotonic() - watch.began > _read_limit() else None
+        return watch.place if watch and watch.looked - watch.began > _read_limit() else None
 
     def _run(self) -> None:
         while True:
             sleep(CLOSE_LOOK_SECONDS if self._is_busy() else LOOK_SECONDS)
-            # Python 3.11 may collect garbage in the middle of reading a frame. If a finalizer then
-            # lets the frame's thread run on, the frame is gone, and the interpreter crashes.
-            # Exceptions are expected, because the values that it reads change meanwhile.
-            with pause_gc(), suppress(Exception):
-                self._look()
+            with suppress(Exception):  # the values that a look reads may change meanwhile
+                if IS_FREE_THREADED:
+                    self._own_looks.request()
+                else:
+                    self._look_at_others()
             if not self._is_busy():
                 for listener in [*self.listeners]:
                     listener()
 
+    @cached_property
+    def _own_looks(self) -> _OwnLooks:
+        return _OwnLooks(self._look_at)
+
     def _is_busy(self) -> bool:
         """Return whether a loop calls for close looks."""
-        has_suspect_loop = any(watch.has_suspect_loop for watch in self._watches.values())
-        return has_suspect_loop or monotonic() < self._alert_until
+        now = monotonic()
+        # A thread that has ended since its own last look has left its watch behind.
+        watches = self._watches.copy().values()
+        recent = (watch for watch in watches if now - watch.looked < ALERT_SECONDS)
+        return any(watch.has_suspect_loop for watch in recent) or now < self._alert_until
 
-    def _look(self) -> None:
-        """Look at each thread that runs protocol code. A new call is only noted, not charged."""
-        watches: dict[int, _Watch] = {}
-        for thread, top in sys._current_frames().items():
-            if not (stack := _list_running(top)):
-                continue
-            watch = self._watches.get(thread)
-            if watch is None or watch.outermost is not stack[0].frame:
-                watch = _Watch(thread, stack[0].frame)
-            elif watch.look(stack):
-                self._alert_until = monotonic() + ALERT_SECONDS
-            watches[thread] = watch
-        self._watches = watches
+    def _look_at_others(self) -> None:
+        """Look at every thread from this one, which needs the GIL."""
+        # Python 3.11 may collect garbage in the middle of reading a frame. If a finalizer then
+        # lets the frame's thread run on, the frame is gone, and the interpreter crashes.
+        with pause_gc():
+            tops = sys._current_frames()
+            for ended in self._watches.keys() - tops.keys():
+                del self._watches[ended]
+            for thread, top in tops.items():
+                stop = self._look_at(thread, top)
+                # The function may have returned during the look.
+                if stop and stop.frame in _walk_stack(sys._current_frames().get(thread)):
+                    raise_in(thread, stop.interrupt)
+
+    def _look_at(self, thread: int, top: FrameType) -> _Stop | None:
+        """Look at one thread's stack. A new call of protocol code is only noted, not charged."""
+        stack = _list_running(top)
+        if not stack:
+            self._watches.pop(thread, None)
+            return None
+        watch = self._watches.get(thread)
+        if watch is None or watch.outermost is not stack[0].frame:
+            self._watches[thread] = _Watch(stack[0].frame)
+            return None
+        stop = watch.look(stack)
+        if stop:
+            self._alert_until = monotonic() + ALERT_SECONDS
+        return stop
 
 
 watchdog = _Watchdog()

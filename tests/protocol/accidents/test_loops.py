@@ -41,6 +41,17 @@ LOOPS = {
 }
 
 
+@pytest.fixture(params=["usual looks", "own looks"])
+def looks(request, monkeypatch):
+    """Also watch as on a free-threaded Python, where no thread may read another one's frames."""
+    if request.param == "own looks":
+        if sys.version_info < (3, 13):
+            pytest.skip("no such Python is free-threaded")
+        monkeypatch.setattr(watchdog, "IS_FREE_THREADED", True)
+        monkeypatch.delattr(sys, "_current_frames")
+
+
+@pytest.mark.usefixtures("looks")
 @pytest.mark.parametrize("kind", LOOPS)
 def test_every_kind_of_endless_loop_is_named(cli, tmp_path, kind):
     file = write_relay(tmp_path, handler=LOOPS[kind])
@@ -88,6 +99,7 @@ def test_a_picture_that_loops_is_replaced_by_a_note(tmp_path):
     assert "board cannot be drawn" in repr(drawing.note)
 
 
+@pytest.mark.usefixtures("looks")
 @pytest.mark.parametrize(
     "code",
     [
@@ -137,6 +149,7 @@ def test_a_loop_that_fills_the_memory_is_stopped_early(cli, tmp_path, monkeypatc
     assert "MB of memory without ending" in cli("play", tmp_path / "run.toml").err
 
 
+@pytest.mark.usefixtures("looks")
 def test_the_time_limit_ends_a_slow_handler_and_names_it(cli, tmp_path):
     file = write_relay(
         tmp_path, top="def wide(n): return n and wide(n - 1) + wide(n - 1)", handler="wide(99)"
@@ -145,6 +158,7 @@ def test_the_time_limit_ends_a_slow_handler_and_names_it(cli, tmp_path):
         assert cli("search", file, "--time", "0.1", "--json").json["stopped"] == "seconds"
 
 
+@pytest.mark.usefixtures("looks")
 def test_a_module_that_python_imported_is_watched_in_any_thread(tmp_path, monkeypatch):
     file = write_relay(tmp_path, handler=SPIN)
     spec = importlib.util.spec_from_file_location("imported_relay", file)
