@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
 from playground.audit.equality import find_conflated
 from playground.audit.falsify import find_never_false
@@ -12,6 +12,7 @@ from playground.catalog.mistakes import list_mistakes
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_file import ProtocolFile
 from playground.catalog.protocol_index import bundled_files
+from playground.core import Action
 from playground.protocol import Property
 from playground.protocol.accidents.sources import read_files
 from playground.protocol.non_verdicts import find_function
@@ -30,16 +31,17 @@ class Audit:
         self._session = session
         self._before = take_snapshot(session) if is_audited(session.protocol) else None
 
-    def conclude(self, upheld: Collection[str]) -> tuple[Remark, ...]:
+    def conclude(self, upheld: Collection[str], extra: Sequence[Action] = ()) -> tuple[Remark, ...]:
         """Return the remarks for a verdict.
 
         `upheld` names the properties for which a clean verdict vouches. Without any, the verdict
-        promises nothing, so no further runs are spent on testing it.
+        promises nothing, so no further runs are spent on testing it. `extra` are actions for
+        those runs; see `make_trial`.
         """
         if self._before is None:
             return ()
         session = self._session
-        trial = make_trial(session) if upheld else Trial()
+        trial = make_trial(session, extra) if upheld else Trial()
         observed = [
             *find_changes(session, self._before, trial),
             *find_conflated(session, trial),

@@ -105,7 +105,7 @@ def read_contents(root: object, limit: int = MAX_PARTS) -> Contents:
             read.append(summary := _summarize(value))
             if is_opaque(value):
                 contents.opaque.append(value)
-            elif not isinstance(summary, tuple):
+            elif not (isinstance(summary, tuple) or is_handle(kind)):
                 parts = list_parts(value, max(0, limit - len(queue)))
                 queue += [((*path, name) if name else path, part) for name, part in parts]
     contents.size = len(queue)

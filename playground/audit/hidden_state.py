@@ -7,9 +7,11 @@ search, and survives a crash. So the verdict holds only if no step depends on it
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from io import IOBase
+from os.path import dirname
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
@@ -32,6 +34,7 @@ from playground.audit.variables import (
     make_scope,
 )
 from playground.protocol import Role
+from playground.protocol.accidents.sources import read_files
 from playground.protocol.execution import stack
 from playground.protocol.remarks import Remark, note_remark
 from playground.session.session import Session
@@ -118,10 +121,22 @@ class Snapshot:
 def take_snapshot(session: Session) -> Snapshot:
     """Read everything that the session's protocol can reach."""
     snapshot = Snapshot()
-    snapshot.add_scope(session.protocol.module)
-    for node in session.history.at(0).world.nodes.values():
-        snapshot.add_fields(node)
+    module = session.protocol.module
+    # The files beside it come first, so that an object that it imports is named where it is defined.
+    for holder in (*_list_siblings(module), module):
+        snapshot.add_scope(holder)
+    for world in (session.first_world, session.world):
+        for node in world.nodes.values():
+            snapshot.add_fields(node)
     return snapshot
+
+
+def _list_siblings(protocol: ModuleType) -> list[ModuleType]:
+    """Return the modules that a protocol imports from its own folder."""
+    own = str(protocol.__file__)
+    files = {file for file in read_files(protocol) - {own} if dirname(file) == dirname(own)}
+    modules = [each for each in [*sys.modules.values()] if type(each) is ModuleType]
+    return [each for each in modules if vars(each).get("__file__") in files] if files else []
 
 
 def find_changes(session: Session, before: Snapshot, trial: Trial | None = None) -> list[Remark]:

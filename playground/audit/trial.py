@@ -20,6 +20,7 @@ from playground.core import (
     Action,
     Ask,
     CannotStep,
+    Corrupt,
     Crash,
     Deliver,
     Drop,
@@ -27,12 +28,14 @@ from playground.core import (
     Elapse,
     Envelope,
     Fire,
+    Forge,
     NotEnabled,
     Recover,
     Step,
     World,
     enabled_actions,
     perform,
+    step,
 )
 from playground.core.crash_bounds import crashable_nodes
 from playground.core.monitor import Monitor
@@ -75,11 +78,11 @@ class Trial:
 def make_trial(session: Session, extra: Sequence[Action] = ()) -> Trial:
     """Run the workload from the session's start, which changes nothing in the session.
 
-    `extra` are further inputs and faults to try, such as forgeries. A handler that raises ends its
+    `extra` are inputs in its place, and further faults such as forgeries. A handler that raises ends its
     run. One that loops or is slow ends the trial, which always has the first world.
     """
     trial = Trial()
-    start = session.history.at(0).world
+    start = session.first_world
     trial.worlds.append(start)
     trial.sent.extend(start.network)
     with suppress(Exception):  # it is for the search to report what the protocol's code raises
@@ -145,6 +148,8 @@ class _Run:
                 return
             if action in self._asks:
                 self._asks.remove(action)
+            if isinstance(action, Forge) and self.world.rules.model.byzantine:
+                self.world = step(self.world, Corrupt(action.envelope.src))  # to get its keys
             with suppress(NotEnabled):
                 self._record(action, self._perform(action))
 

@@ -92,7 +92,7 @@ def find_definition(file: str, dotted_name: str) -> int:
 
 def _name_bound(node: ast.AST) -> str:
     match node:
-        case ast.ClassDef(name=name) | ast.FunctionDef(name=name) | ast.arg(arg=name):
+        case ast.ClassDef(name=name) | ast.FunctionDef(name=name):
             return name
         case ast.Name(id=name, ctx=ast.Store()) | ast.Attribute(attr=name, ctx=ast.Store()):
             return name
@@ -104,7 +104,7 @@ def _name_bound(node: ast.AST) -> str:
 def locate_member(kind: type, name: str) -> tuple[str, int]:
     """Return the file and line that declare a member of a class, or else the class."""
     own = [base for base in kind.__mro__ if is_own(base)] or [kind]
-    declaring = (b for b in own if name in vars(b) or name in vars(b).get("__annotations__", ()))
+    declaring = (b for b in own if name in vars(b) or name in get_annotations(b))
     owner = next(declaring, own[0])
     file = find_file(owner)
     return file, find_definition(file, f"{owner.__name__}.{name}")

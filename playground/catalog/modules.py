@@ -104,6 +104,7 @@ class _Loader(SourceFileLoader):
         )
 
     def exec_module(self, module: ModuleType) -> None:
+        forget_remarks(self.path)
         setattr(module, HELPER_NAME, in_order)
         supervise_import(self.path, partial(super().exec_module, module))
 
@@ -303,7 +304,6 @@ def _execute_file(path: Path, name: str, is_protocol: bool = False) -> ModuleTyp
     package, _, attribute = name.rpartition(".")
     finder = _SiblingFinder(path.resolve().parent, find_member(path) if package else None)
     sys.meta_path.insert(0, finder)
-    forget_remarks(str(module.__file__))
     try:
         if package:
             setattr(importlib.import_module(package), attribute, module)

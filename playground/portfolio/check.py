@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from playground.audit.audit import Audit
+from playground.audit.audit import Audit, is_audited
+from playground.core import Action, Forge
 from playground.model_checker.result import (
     Progress,
     Result,
@@ -23,6 +24,7 @@ from playground.search.exercise import measure_search
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
 from playground.search.outcome import is_large
+from playground.search.traitors import select_forgeries
 from playground.session.session import Session
 
 RESERVED_SHARE = 0.25
@@ -45,8 +47,18 @@ def check_protocol(
     audit = Audit(session)
     found = _run_searches(session, options, progress, spent)
     is_clean = found.result.violation is None and not found.is_interrupted
-    result = add_remarks(found.search.result, audit.conclude(found.checked if is_clean else ()))
+    extra = _list_trial_actions(session, options)
+    remarks = audit.conclude(found.checked if is_clean else (), extra)
+    result = add_remarks(found.search.result, remarks)
     return replace(found, search=replace(found.search, result=result))
+
+
+def _list_trial_actions(session: Session, options: SearchOptions) -> list[Action]:
+    """Return the search's inputs, and its forgeries if only other machines have handled those."""
+    actions: list[Action] = [*options.asks]
+    if options.cluster and options.forgeries != 0 and is_audited(session.protocol):
+        actions += map(Forge, select_forgeries(session))
+    return actions
 
 
 def _run_searches(

@@ -99,6 +99,7 @@ class Session:
             raise BadInput(f"{protocol.name} can't be set up: {error}") from error
         if self.given:
             refuse_violations(protocol, setup, self.state, self.properties)
+        self.first_world = world  # kept even if the history is replaced by one that begins later
         self._resolver = Resolver(self.protocol, world)
         self.seed = 0  # for the choices that the fair schedule makes for nodes
         self._verdicts: tuple[State, Judgement] | None = None

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Literal, NamedTuple
 
+from playground.audit.audit import Audit
 from playground.catalog import catalog, program_names, scenario
 from playground.catalog.catalog import ProtocolFile
 from playground.children import connect_to_parent
@@ -61,6 +62,7 @@ class Searcher:
 
     def __init__(self) -> None:
         self._protocols: dict[str, ProtocolFile] = {}
+        self._audits: dict[str, Audit] = {}
 
     def answer(self, request: SearchTask | ParTask, progress: Any) -> SearchUpdate:
         try:
@@ -84,7 +86,13 @@ class Searcher:
         if name not in self._protocols:
             program_names.allow(name)  # the parent is already running it
             self._protocols[name] = catalog.load(name).whole()
-        return snapshot.restore(self._protocols[name])
+        session, asks = snapshot.restore(self._protocols[name])
+        if name in self._audits:
+            # An earlier request without a verdict may have changed hidden state for good.
+            self._audits[name].conclude(())
+        else:
+            self._audits[name] = Audit(session)
+        return session, asks
 
 
 def _compute_par(request: ParTask) -> int:

@@ -15,11 +15,11 @@ from functools import lru_cache
 from itertools import islice
 from types import CodeType, FrameType
 from typing import Any, Literal, NamedTuple, TypeVar
-from warnings import warn_explicit
 
 from playground.protocol.accidents import sources
 from playground.protocol.accidents.influence import affects_node
 from playground.protocol.containment import NotDeterministic
+from playground.protocol.remarks import Remark, note_remark
 
 T = TypeVar("T")
 
@@ -64,7 +64,7 @@ def _has_import(text: str) -> bool:
 
 def call_checked(files: frozenset[str], call: Callable[[], T]) -> T:
     """Call the code in these files. If it uses a random number or the time, raise NotDeterministic
-    if that can affect a node, and warn otherwise.
+    if that can affect a node, and note a remark otherwise.
     """
     if sys.getprofile() is not None:  # an outer call is checked, or another tool has the profiler
         return call()
@@ -75,8 +75,7 @@ def call_checked(files: frozenset[str], call: Callable[[], T]) -> T:
     finally:
         sys.setprofile(None)
     for use in uses:
-        if problem := _review(use, files):
-            raise NotDeterministic.locate(*problem)
+        _review(use, files)
     return result
 
 
@@ -130,16 +129,20 @@ def _find_call_site(frame: FrameType | None, files: frozenset[str]) -> FrameType
     return frame
 
 
-def _review(use: Use, files: frozenset[str]) -> tuple[str, str, int] | None:
-    """Return the problem, file and line of a use that can affect a node. Warn once of any other."""
-    return _review_trees(use, tuple(sources.parse_file(file) for file in sorted(files)))
+def _review(use: Use, files: frozenset[str]) -> None:
+    """Raise NotDeterministic for a use that can affect a node, and note a remark on any other."""
+    found = _judge(use, tuple(sources.parse_file(file) for file in sorted(files)))
+    if found is None:
+        return
+    remark, is_harmful = found
+    if is_harmful:
+        raise NotDeterministic.locate(remark.text, remark.file, remark.line)
+    note_remark(remark)
 
 
 @lru_cache(maxsize=1024)
-def _review_trees(use: Use, trees: tuple[ast.Module, ...]) -> tuple[str, str, int] | None:
-    """Do the work of `_review`. The cache makes that, and so a warning, happen once for each use
-    and version of the files.
-    """
+def _judge(use: Use, trees: tuple[ast.Module, ...]) -> tuple[Remark, bool] | None:
+    """Describe a use, and say whether it can affect a node. Return None if it is repeatable."""
     instruction = use.offset // 2  # each takes two bytes
     line, end_line, _, end_column = next(islice(use.code.co_positions(), instruction, None))
     call = _find_call(sources.parse_file(use.file), end_line, end_column)
@@ -149,11 +152,10 @@ def _review_trees(use: Use, trees: tuple[ast.Module, ...]) -> tuple[str, str, in
     action = "reads the wall clock" if use.is_clock else "draws a random value"
     if call and affects_node(call, trees):
         remedy = "self.local_time(), a timer or self.choose()" if use.is_clock else "self.choose()"
-        return f"{name} {action}, so runs can't be repeated; use {remedy}", use.file, call.lineno
-    risk = "runs can be repeated only if that affects no node and no verdict"
-    place = sources.name_place(use.file, line or 1)
-    warn_explicit(f"{name} {action} ({place}); {risk}", UserWarning, use.file, line or 1)
-    return None
+        problem = f"{name} {action}, so runs can't be repeated"
+        return Remark("state", use.file, call.lineno, problem, f"use {remedy}"), True
+    remedy = "runs can be repeated only if that affects no node and no verdict"
+    return Remark("state", use.file, line or 1, f"{name} {action}", remedy), False
 
 
 def _is_given_time(call: ast.Call) -> bool:

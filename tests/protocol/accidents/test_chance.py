@@ -2,6 +2,7 @@
 
 import pytest
 
+from playground.protocol.remarks import list_noted
 from tests.protocol.accidents.relay import locate, write_relay
 
 TOP = """import datetime, logging, math, os, random, secrets, time, timeit, uuid
@@ -90,8 +91,9 @@ def test_a_value_is_followed_to_the_node(cli, tmp_path, code):
     ids=str,
 )
 def test_a_value_that_affects_no_node_only_warns(cli, tmp_path, code):
-    with pytest.warns(UserWarning, match=r"relay.py:\d+\); runs can be repeated only if"):
+    with pytest.warns(UserWarning, match="; runs can be repeated only if"):
         assert play(cli, tmp_path, **code).status == 0
+    assert {remark.kind for remark in list_noted([str(tmp_path / "relay.py")])} == {"state"}
 
 
 @pytest.mark.parametrize(
