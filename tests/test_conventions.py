@@ -320,3 +320,23 @@ def test_the_wheel_finds_its_protocols_from_any_directory(
     ).stdout
     assert listed.partition("\n")[0].count(str(site)) == 2
     assert {name for name in names if f'"{name}"' not in listed} == set()
+
+
+# ---- annotations have one reader
+
+TYPE_READERS = {"playground/protocol/normal_types.py", "playground/protocol/typed_values.py"}
+TAKES_TYPES_APART = re.compile(
+    r"\b(get_origin|get_type_hints|ForwardRef)\b"
+    r"|\b__(origin|args|metadata|supertype|value|orig_bases)__\b"
+    # `get_args(Verb)` lists one of the project's own Literal types, whose names are capitalised.
+    r"|\bget_args\((?!(\w+\.)?[A-Z]\w*\))"
+)
+
+
+def test_only_the_reader_takes_annotations_apart() -> None:
+    found = {
+        where(file)
+        for file in sources("playground")
+        if TAKES_TYPES_APART.search(file.read_text(encoding="utf-8"))
+    }
+    assert found == TYPE_READERS

@@ -147,9 +147,10 @@ class Model:
             object.__setattr__(self, "groups", Map(self.groups) or None)
 
     def _check_choices(self) -> None:
-        for name, kind in (("timing", Timing), ("auth", Auth), ("partitions", Partitions)):
-            if getattr(self, name) not in get_args(kind):
-                known = ", ".join(get_args(kind))
+        allowed = {"timing": get_args(Timing), "auth": AUTHS, "partitions": get_args(Partitions)}
+        for name, choices in allowed.items():
+            if getattr(self, name) not in choices:
+                known = ", ".join(choices)
                 raise ValueError(f"{name} must be one of {known}, not {getattr(self, name)!r}")
 
     def _check_network(self) -> None:
