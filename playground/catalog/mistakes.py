@@ -16,7 +16,7 @@ from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import bundled_files
 from playground.protocol import Role
 from playground.protocol.remarks import Remark
-from playground.text.notation import fields_of
+from playground.protocol.typed_values import fields_of
 from playground.text.value_types import types_in
 
 if TYPE_CHECKING:

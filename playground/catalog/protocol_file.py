@@ -66,9 +66,9 @@ from playground.protocol.pictures import Picture
 from playground.protocol.roles import kinds
 from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
-from playground.protocol.typed_values import parameters_of
+from playground.protocol.typed_values import fields_of, parameters_of
 from playground.text.errors import BadInput, Place, describe_unknown
-from playground.text.notation import fields_of, to_snake_case
+from playground.text.notation import to_snake_case
 from playground.text.property_names import find_property
 from playground.text.value_types import classes_in, has_fields
 

@@ -145,14 +145,23 @@ def list_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any, Any]]:
     fields = fields_of(kind if class_of(kind) is type(value) else type(value))
     match value:
         case tuple():
-            kinds = args[:1] * len(value) if Ellipsis in args else args  # as in tuple[int, ...]
-            yield from zip(range(len(value)), value, fields.values() or kinds, strict=False)
+            kinds = fields.values() or _list_item_kinds(args, len(value))
+            yield from zip(range(len(value)), value, kinds, strict=False)
         case frozenset() if args:
             yield from ((member, member, args[0]) for member in value)
         case Map() if args:
             yield from ((key, held, args[-1]) for key, held in value.items())
         case _:
             yield from ((name, getattr(value, name), part) for name, part in fields.items())
+
+
+def _list_item_kinds(args: tuple[Any, ...], length: int) -> tuple[Any, ...]:
+    """Return the kinds of a tuple's items. Nothing enforces its declared length: authors write
+    `tuple[int]` for `tuple[int, ...]`, or add an item and forget the annotation.
+    """
+    if Ellipsis in args or len(args) == 1:
+        return args[:1] * length
+    return args + (Any,) * (length - len(args)) if args else ()
 
 
 def replace_part(whole: Any, place: Any, new: Any) -> Any:

@@ -25,10 +25,10 @@ from playground.protocol.typed_values import (
     arguments_of,
     choices_of,
     class_of,
+    fields_of,
     list_members,
     strip_marks,
 )
-from playground.protocol.typed_values import fields_of as fields_of
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
 from playground.text.syntax_trees import BareWord, BracketedItems, QuotedString, Tree, read

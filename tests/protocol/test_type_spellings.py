@@ -120,12 +120,12 @@ COMMANDS = [
 CONDITIONS = [
     "f.term > 0",
     "f.ballot >= (1, l)",
-    "f.heard == [1]",
+    "f.heard != [1]",
     "f.heard[l] == 1",
     "f.heard[nobody] == 1",
     "l in f.heard",
-    "f.log == [4.slow]",
-    "f.stamp == 3.l",
+    "f.log == [(4, slow)]",
+    "f.stamp == ⟨3, l⟩",
     "f.stamp < (9, l)",
     "l.mode == SLOW",
     "l.mode == f.term",
@@ -236,7 +236,7 @@ def observe(source: str, folder: Path) -> dict[str, Any]:
         for name in ("known_term", "natural_term")
     ]
     commands = [attempt(execute, run, line) for line in COMMANDS]
-    hues = Hues(["ask l fast"])
+    hues = Hues(["ask l Start value=fast"])
     hues.complete(protocol)
     page = build_page(protocol).report()
     return {

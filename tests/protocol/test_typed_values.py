@@ -88,6 +88,11 @@ def test_scalars_and_containers_without_an_item_type_have_no_parts():
         assert [*list_parts(value, type(value))] == []
 
 
+def test_a_tuple_that_is_longer_than_declared_loses_no_part():
+    assert [kind for *_, kind in list_parts((1, 2), tuple[Round])] == [Round, Round]
+    assert [kind for *_, kind in list_parts((1, "a", 2), tuple[int, Pid])] == [int, Pid, Any]
+
+
 def test_the_length_of_a_tuple_selects_the_member_of_a_union():
     kind = tuple[int, int] | tuple[str]
     assert (strip_type(("a",), kind), strip_type((), kind)) == (tuple[str], Never)

@@ -32,7 +32,7 @@ from playground.core import CannotStep, Envelope, Forge, Tick
 from playground.protocol import Message, Pid, Signed
 from playground.protocol.crypto import needed
 from playground.protocol.execution import can_handle, find_handling_layer
-from playground.protocol.typed_values import class_of, list_members
+from playground.protocol.typed_values import class_of, fields_of, list_members
 from playground.search.attacks.rows import (
     FIRST_FIELD,
     KIND,
@@ -60,7 +60,6 @@ from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
 from playground.text.grammar import parse
 from playground.text.node_names import link_text
-from playground.text.notation import fields_of
 from playground.text.syntax_trees import BareWord, BracketedItems, Tree, read
 from playground.values import naturally, text
 
