@@ -10,6 +10,8 @@ from dataclasses import MISSING, Field
 from functools import partial
 from typing import Any, NoReturn
 
+from playground.protocol.typed_values import annotations_of, arguments_of
+
 
 def check_defaults(role: type[Any]) -> None:
     """Raise TypeError for a field of this class body whose default is mutable."""
@@ -63,8 +65,6 @@ def _suggest_replacement(role: type[Any], name: str, value: object, on_disk: boo
 
 def _format_item_types(role: type[Any], name: str) -> str:
     """Return "str, int" for `dict[str, int]`, or "" unless all are plain, immutable classes."""
-    from playground.protocol.typed_values import annotations_of, arguments_of  # it imports roles
-
     kinds = [kind for kind in arguments_of(annotations_of(role)[name]) if kind is not Ellipsis]
     if all(isinstance(kind, type) and kind is not Any and kind.__hash__ for kind in kinds):
         return ", ".join(kind.__name__ for kind in kinds)

@@ -115,14 +115,8 @@ def normalise(annotation: Any, scope: Scope) -> Any:
         return _expand_variable(annotation, scope)
     if isinstance(annotation, NewType):
         return normalise(annotation.__supertype__, Scope(annotation, expanding=scope.expanding))
-    if origin is Annotated and args:
-        return _add_marks(normalise(args[0], scope), args[1:])
-    if origin is typing.Final and args:
-        return normalise(args[0], scope)
-    if origin is Literal and args:
-        return _unite(NoneType if value is None else _make_literal([value]) for value in args)
-    if origin in (Union, UnionType) and args:
-        return _unite(normalise(member, scope) for member in args)
+    if origin in (Annotated, typing.Final, Literal, Union, UnionType):
+        return _normalise_form(origin, args, scope) if args else Any
     if isinstance(origin, type):
         return _normalise_class(annotation, scope)
     if annotation is typing.Self and isinstance(scope.owner, type):
@@ -186,11 +180,20 @@ def _bind(generic: Any, arguments: Iterable[Any]) -> dict[Any, Any]:
     return dict(zip(getattr(generic, "__parameters__", ()), arguments, strict=False))
 
 
+def _normalise_form(form: Any, args: tuple[Any, ...], scope: Scope) -> Any:
+    """Return the normal form of `Annotated[...]`, `Literal[...]`, a union or `Final[...]`."""
+    if form is Annotated:
+        return _add_marks(normalise(args[0], scope), args[1:])
+    if form is Literal:
+        return _unite(NoneType if value is None else _make_literal([value]) for value in args)
+    return _unite(normalise(member, scope) for member in args)  # Final is a union of one
+
+
 def _normalise_class(annotation: Any, scope: Scope) -> Any:
     """Return the normal form of a class, which may have arguments."""
     cls: Any = get_origin(annotation) or annotation
     args = [each if each is ... else normalise(each, scope) for each in get_args(annotation)]
-    first, second, *_ = *args, Any, Any
+    first = args[0] if args else Any
     is_bare = not hasattr(annotation, "__args__")  # unlike `tuple[()]`
     if cls in _SEQUENCES or (cls is tuple and (is_bare or ... in args)):
         return GenericAlias(tuple, (first, ...))
@@ -201,7 +204,7 @@ def _normalise_class(annotation: Any, scope: Scope) -> Any:
     if cls in _SETS:
         return GenericAlias(frozenset, first)
     if cls in _MAPS:
-        return GenericAlias(Map, (first, second))
+        return GenericAlias(Map, (first, args[1] if len(args) > 1 else Any))
     if cls in _ITERABLES:
         return _unite([GenericAlias(tuple, (first, ...)), GenericAlias(frozenset, first)])
     is_structural = getattr(cls, "_is_protocol", False) or typing.is_typeddict(cls)

@@ -30,7 +30,6 @@ from typing import Any, Literal, Never, get_args, get_origin
 
 from playground.protocol import normal_types
 from playground.protocol.normal_types import list_members as list_members
-from playground.protocol.roles import Role
 from playground.values import Map, names_of
 
 
@@ -44,7 +43,8 @@ def fields_of(kind: Any) -> Mapping[str, Any]:
 @lru_cache(maxsize=1024)
 def _read_fields(kind: Any) -> Mapping[str, Any]:
     cls = class_of(kind)
-    names = cls.names() if issubclass(cls, Role) else names_of(cls)
+    is_role = hasattr(cls, "volatile_fields")  # `roles` depends on this module
+    names = cls.names() if is_role else names_of(cls)
     if issubclass(cls, tuple):
         names = getattr(cls, "_fields", None)
     declared = normal_types.read_inherited(strip_marks(kind)) if names else {}
