@@ -233,6 +233,7 @@ class FuzzResult:
             # The headline of an inconclusive result has given the reason.
             reason = "" if self.verdict == "inconclusive" else f", because {self.obstacle}"
             sentences.append(f"Gave up on {_list_by_runs(self.gave_up, titles)}{reason}.")
+        # Traitors also follow strategies and mix a run's messages, which may give other values.
         unprepared = describe_unvaried(self.never_varied, "No prepared forgery has a new value for")
         return sentences + unprepared
 
