@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
 from playground.audit.equality import find_conflated
 from playground.audit.falsify import find_never_false
 from playground.audit.hidden_state import find_changes, take_snapshot
 from playground.audit.trial import Trial, make_trial
+from playground.audit.unhandled import find_unhandled
 from playground.catalog.mistakes import list_mistakes
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_file import ProtocolFile
 from playground.catalog.protocol_index import bundled_files
 from playground.core import Action
+from playground.model_checker.packed.dispatches import Dispatch
 from playground.protocol import Property
 from playground.protocol.accidents.sources import read_files
 from playground.protocol.non_verdicts import find_function
@@ -31,12 +33,14 @@ class Audit:
         self._session = session
         self._before = take_snapshot(session) if is_audited(session.protocol) else None
 
-    def conclude(self, upheld: Collection[str], extra: Sequence[Action] = ()) -> tuple[Remark, ...]:
+    def conclude(
+        self, upheld: Collection[str], sent: Iterable[Dispatch] = (), extra: Sequence[Action] = ()
+    ) -> tuple[Remark, ...]:
         """Return the remarks for a verdict.
 
         `upheld` names the properties for which a clean verdict vouches. Without any, the verdict
         promises nothing, so no further runs are spent on testing it. `extra` are actions for
-        those runs; see `make_trial`.
+        those runs; see `make_trial`. `sent` is what the nodes sent in the runs behind the verdict.
         """
         if self._before is None:
             return ()
@@ -45,6 +49,7 @@ class Audit:
         observed = [
             *find_changes(session, self._before, trial),
             *find_conflated(session, trial),
+            *find_unhandled(session, sent),
         ]
         properties = [p for p in session.properties if p.name in upheld]
         never_false = [*map(self._note_never_false, find_never_false(session, trial, properties))]

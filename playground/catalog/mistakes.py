@@ -6,14 +6,17 @@ import inspect
 from collections.abc import Iterator
 from contextlib import suppress
 from types import ModuleType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
+from warnings import warn_explicit
 
 from playground.catalog.idle_members import find_redefined_functions
 from playground.catalog.injection import describe_foreign_base
-from playground.catalog.lost_messages import find_lost_messages
-from playground.catalog.modules import list_classes, warn_at_line
+from playground.catalog.lost_properties import find_lost_properties
+from playground.catalog.modules import list_classes
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import bundled_files
+from playground.catalog.source_file import SourceFile
+from playground.catalog.unused_functions import find_unused_functions
 from playground.protocol import Role
 from playground.protocol.remarks import Remark
 from playground.protocol.typed_values import fields_of
@@ -27,22 +30,35 @@ def list_mistakes(protocol: ProtocolFile) -> list[Remark]:
     """Return the remarks about a protocol's definitions. A bundled one and a program have none."""
     if protocol.name in bundled_files() or is_program(protocol.name):
         return []
-    return [
+    return list(find_mistakes(protocol))
+
+
+def find_mistakes(protocol: ProtocolFile) -> Iterator[Remark]:
+    """Examine a protocol as a user's, and yield at most one remark for each line."""
+    source = SourceFile(protocol.module)
+    found = [
         *_find_addresses(protocol),
-        *find_lost_messages(protocol.module, protocol.roles),
+        *find_lost_properties(source, protocol.properties),
         *find_redefined_functions(protocol.module, protocol.roles),
+        *find_unused_functions(source, protocol.roles),
     ]
+    places = set[tuple[str, int]]()
+    for remark in found:
+        if (remark.file, remark.line) not in places:
+            places.add((remark.file, remark.line))
+            yield remark
 
 
 def warn_of_mistakes(protocol: ProtocolFile) -> None:
     """Give every warning about the source of a user's protocol, however that was loaded."""
     for remark in list_mistakes(protocol):
-        _warn_once(protocol.module, remark)
+        remark.warn(_get_shown(protocol.module))
 
 
-def _warn_once(module: ModuleType, remark: Remark) -> None:
-    """Warn of a remark. The module records it, so that it is not shown again."""
-    remark.warn(vars(module).setdefault("__warningregistry__", {}))
+def _get_shown(module: ModuleType) -> dict[Any, Any]:
+    """Return the module's record of warnings, which keeps each from being shown again."""
+    shown: dict[Any, Any] = vars(module).setdefault("__warningregistry__", {})
+    return shown
 
 
 def _find_addresses(protocol: ProtocolFile) -> Iterator[Remark]:
@@ -67,5 +83,6 @@ def warn_of_foreign_strategies(module: ModuleType, honest: type[Role]) -> None:
     for strategy in defined:
         if mismatch := describe_foreign_base(strategy, [honest]):
             message = f"the strategies for {honest.__name__} are not used: {mismatch}"
-            warn_at_line(module, message, str(module.__file__), 1)
+            file = str(module.__file__)
+            warn_explicit(message, UserWarning, file, 1, registry=_get_shown(module))
             return

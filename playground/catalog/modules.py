@@ -28,7 +28,6 @@ from time import time
 from traceback import extract_tb
 from types import CodeType, ModuleType
 from typing import Any, cast
-from warnings import warn_explicit
 
 from playground.catalog.packages import Member, find_member, find_rival, needs_package
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
@@ -369,12 +368,6 @@ def list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:
     """Return the subclasses of `base` that a module defines or imports."""
     named = vars(module).values() if module else ()
     return [each for each in named if isinstance(each, type) and issubclass(each, base)]
-
-
-def warn_at_line(module: ModuleType, message: str, file: str, line: int) -> None:
-    """Warn about a line of a protocol. The module records it, so that it is not shown again."""
-    shown = vars(module).setdefault("__warningregistry__", {})
-    warn_explicit(message, UserWarning, file, line, registry=shown)
 
 
 @contextmanager

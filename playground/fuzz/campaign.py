@@ -156,6 +156,7 @@ def _fuzz_protocol(
         unexamined=review.skipped,
         lemmas={name: (*healing, *run) for name, run in campaign.tally.lemmas.items()},
         untested=untested,
+        dispatches=reach.dispatches if reach else frozenset(),
     )
 
 

@@ -27,4 +27,5 @@ def check_by_fuzzing(
     audit = Audit(session)
     result = fuzz(session, scope, budget, progress, load)
     is_clean = result.violation is None and result.stopped != "interrupt"
-    return replace(result, remarks=audit.conclude(result.checked if is_clean else ()))
+    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches)
+    return replace(result, remarks=remarks)

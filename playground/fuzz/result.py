@@ -15,6 +15,7 @@ from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
 from playground.fuzz.goal_notes import GoalNote, describe_notes, describe_skipped
 from playground.fuzz.planning import find_unprepared
+from playground.model_checker.packed.dispatches import Dispatch
 from playground.model_checker.result import NO_PROPERTIES_WARNING
 from playground.model_checker.unvaried import UnvariedField, describe_unvaried
 from playground.model_checker.walks.campaign import Reason
@@ -76,6 +77,7 @@ class FuzzResult:
     unexamined        the goals with such a run, which the time limit or a plain search left
     lemmas            for a change, the lemmas that some run has violated, each with such a run
     untested          the goals that were to be checked, if no run completed a liveness check
+    dispatches        the kinds of messages and timers that each role was sent
     cluster_problems  the workers that were lost or refused, and why the cluster failed
     remarks           what makes the result doubtful in a user's file
 
@@ -116,6 +118,7 @@ class FuzzResult:
     lemmas: Mapping[str, tuple[Action, ...]] = field(default_factory=dict)
     untested: tuple[str, ...] = ()
     remarks: tuple[Remark, ...] = ()
+    dispatches: frozenset[Dispatch] = field(default=frozenset(), repr=False)
 
     def describe_goals(self) -> list[Sentence]:
         """Describe the runs that reached a goal only after further requests."""

@@ -243,7 +243,9 @@ def _run_plain(protocol: ProtocolFile, request: _Request) -> Result:
     if audit is None:
         return result
     is_clean = result.violation is None and result.stopped != "interrupt"
-    return add_remarks(result, audit.conclude(result.checked if is_clean else ()))
+    return add_remarks(
+        result, audit.conclude(result.checked if is_clean else (), result.dispatches)
+    )
 
 
 def _begin_audit(protocol: ProtocolFile, request: _Request) -> Audit | None:

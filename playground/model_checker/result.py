@@ -36,6 +36,7 @@ from playground.core.assumptions import describe_breaches, find_breaches, find_e
 from playground.core.crash_bounds import note_reboot
 from playground.model_checker.errors import CoreMismatch, SearchError
 from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.packed.dispatches import Dispatch
 from playground.model_checker.traces.causality import reorder
 from playground.model_checker.unvaried import UnvariedField, describe_unvaried
 from playground.nouns import format_count
@@ -288,6 +289,11 @@ class Result:
         """States per second."""
         return self.states / self.seconds if self.seconds else 0.0
 
+    @property
+    def dispatches(self) -> frozenset[Dispatch]:
+        """The kinds of messages and timers that each role was sent."""
+        return frozenset(self.behaviour.dispatches.found if self.behaviour else ())
+
     def check(self, complete: bool = True) -> Result:
         """Return the result if the search was complete and found no violation; otherwise raise
         AssertionError with the trace. `complete=False` also accepts an incomplete search. Warn if
@@ -415,6 +421,7 @@ def merge_results(before: Result | None, result: Result) -> Result:
 def _inherit_coverage(later: Behaviour, earlier: Behaviour) -> None:
     later.effective |= earlier.effective
     later.forged |= earlier.forged
+    later.dispatches.found |= earlier.dispatches.found
     later.collisions.merged |= earlier.collisions.merged
     later.earlier = [*earlier.earlier, earlier][:MAX_COVERAGE_SEARCHES]
 

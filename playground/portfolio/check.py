@@ -48,7 +48,7 @@ def check_protocol(
     found = _run_searches(session, options, progress, spent)
     is_clean = found.result.violation is None and not found.is_interrupted
     extra = _list_trial_actions(session, options)
-    remarks = audit.conclude(found.checked if is_clean else (), extra)
+    remarks = audit.conclude(found.checked if is_clean else (), found.dispatches, extra)
     result = add_remarks(found.search.result, remarks)
     return replace(found, search=replace(found.search, result=result))
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from playground.core import Action
 from playground.fuzz.finding import Finding
+from playground.model_checker.packed.dispatches import Dispatch
 from playground.model_checker.result import Result, Violation
 from playground.model_checker.severity import Severity, list_rivals, rate_violation
 from playground.portfolio.lacked import list_lacked
@@ -49,6 +50,12 @@ class PortfolioOutcome:
     def finding(self) -> Finding | None:
         """The violation, if a random run has found it."""
         return self.random.finding if self.random else None
+
+    @property
+    def dispatches(self) -> frozenset[Dispatch]:
+        """The kinds of messages and timers that each role was sent, in either part."""
+        sampled = self.random.result.dispatches if self.random and self.random.result else ()
+        return self.search.result.dispatches.union(sampled)
 
     @property
     def actions(self) -> tuple[Action, ...]:

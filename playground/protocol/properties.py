@@ -11,6 +11,7 @@ from warnings import warn
 
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.containment import bounded, in_plain_words
+from playground.protocol.declared import record_property
 from playground.protocol.events import Output, Pid
 from playground.protocol.execution import pair_layers
 from playground.protocol.labels import describe_distinctly, describe_in_full
@@ -127,7 +128,8 @@ class Property:
     instead: tuple[Property, ...] | None = None
 
     def __post_init__(self) -> None:
-        """Warn about unknown assumptions, which no action can violate."""
+        """Record the declaration, and warn of unknown assumptions, which no action can violate."""
+        record_property(self)
         if self.needs <= EVERYTHING:
             return
         from difflib import get_close_matches  # imported late to keep start-up fast

@@ -4,8 +4,6 @@ import runpy
 
 import pytest
 
-from playground.catalog.catalog import names
-from playground.catalog.lost_messages import find_lost_messages
 from playground.search import SearchError
 from playground.testing import BadInput, fuzz, load, search
 
@@ -202,7 +200,7 @@ def test_a_saved_test_passes_only_once_the_bug_is_fixed(cli, feed, tmp_path):
 @pytest.mark.parametrize(
     ("edit", "warning"),
     [
-        (("    @upon(Entry)\n", ""), "no role handles Entry"),
+        (("    @upon(Entry)\n", ""), "nothing uses Reader.read"),
         (("def poll(", "def add("), "Log.add replaces the handler of that name on line 20"),
     ],
 )
@@ -217,18 +215,6 @@ def test_a_class_that_prints_as_an_address_gets_a_warning_at_its_line(feed):
     with pytest.warns(UserWarning, match="Box does not print its contents") as warned:
         load(str(path))
     assert warned[0].lineno == 4
-
-
-def test_a_message_in_the_type_of_a_field_is_not_lost(feed):
-    declared = "class Note(Message): pass\nclass Box(Message): note: Note\nclass Again(Timer)"
-    built = 'note = Note()\n        self.send(Add(1), to="log")'
-    load(str(feed(("class Again(Timer)", declared), ('self.send(Add(1), to="log")', built))))
-
-
-@pytest.mark.filterwarnings("error")
-def test_no_copy_of_an_included_protocol_gets_a_warning():
-    for protocol in map(load, names()):
-        assert not list(find_lost_messages(protocol.module, protocol.roles))
 
 
 @pytest.mark.parametrize("command", ["search", "fuzz", "simulate"])

@@ -13,7 +13,7 @@ from tests.library.projects import FILE, PROTOCOLS, RELAY
 
 pytestmark = pytest.mark.usefixtures("project")
 
-CARELESS = RELAY + "\nclass Lost(Message): pass\ndef lose(n): n.send(Lost())\n"
+CARELESS = RELAY + "\ndef lost(system): return False\n"
 
 
 def name_violated(result):
@@ -161,16 +161,16 @@ def test_an_invalid_argument_gets_a_sentence(function, given, sentence):
 @pytest.mark.parametrize("function", FUNCTIONS)
 def test_every_form_of_a_protocol_gets_the_warnings_about_its_source(function, form):
     Path(FILE).write_text(CARELESS)
-    with pytest.warns(UserWarning, match="no role handles Lost"):
+    with pytest.warns(UserWarning, match="nothing uses lost"):
         FUNCTIONS[function](PROTOCOLS[form]())
 
 
 @pytest.mark.parametrize("function", CHECKERS)
 def test_a_loaded_protocol_repeats_its_warnings_when_it_is_checked(function):
     Path(FILE).write_text(CARELESS)
-    with pytest.warns(UserWarning, match="no role handles Lost"):
+    with pytest.warns(UserWarning, match="nothing uses lost"):
         loaded = load(FILE)
-    with pytest.warns(UserWarning, match="no role handles Lost"):
+    with pytest.warns(UserWarning, match="nothing uses lost"):
         CHECKERS[function](loaded)
 
 

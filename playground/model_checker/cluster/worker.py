@@ -17,6 +17,7 @@ from playground.model_checker.errors import Raised, SearchError, Stopped
 from playground.model_checker.exhaustive.coverage import MAX_RERUNS
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.body import Body
+from playground.model_checker.packed.dispatches import Dispatch
 from playground.model_checker.result import Bounds, Minimality, Progress, Result
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Instant, Message, Role
@@ -55,10 +56,12 @@ class Findings(NamedTuple):
     calls: list[tuple[int, Body, Action, Instant | None]]
     effective: set[tuple[type[Role], type[Event]]]
     forged: set[Message]
+    dispatches: set[Dispatch]
 
     def add_coverage(self, behaviour: Behaviour) -> None:
         behaviour.effective |= self.effective
         behaviour.forged |= self.forged
+        behaviour.dispatches.found |= self.dispatches
         for call in self.calls:
             behaviour.record_call(*call)
 
@@ -123,6 +126,7 @@ def _collect_findings(job: Job, result: Result) -> Findings:
         list(islice(behaviour.cached_calls(), MAX_RERUNS + 1)),
         behaviour.effective,
         behaviour.forged,
+        behaviour.dispatches.found,
     )
 
 

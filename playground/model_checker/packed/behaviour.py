@@ -22,7 +22,7 @@ exception in a handler only discards the event.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import chain, product
@@ -48,6 +48,7 @@ from playground.core.network import Network
 from playground.core.world import Rules
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.packed.body import Body
+from playground.model_checker.packed.dispatches import DispatchLog
 from playground.model_checker.packed.fields import SIGNATURES, Facts
 from playground.model_checker.packed.identity import Collisions, Numbering
 from playground.model_checker.packed.networks import Traces
@@ -118,6 +119,7 @@ class Behaviour:
     calls      the number of (node state, event) pairs handled; one that was forgotten counts again
     effective  the (role, event type) pairs that ever had an effect
     forged     the messages that were forged
+    dispatches the kinds of messages and timers that each role was sent
     trusting   check only a sample for determinism, because another search has checked the handlers
     bodies     the states of each node, by their numbers
     poll       called between pieces of slow work; it may raise an exception to end the search
@@ -152,6 +154,7 @@ class Behaviour:
         self.repeat_prelude: Callable[[], object] = lambda: None
         self.effective: set[tuple[type[Role], type[Event]]] = set()
         self.forged: set[Message] = set()
+        self.dispatches = DispatchLog(start)
         self.collisions = Collisions()
         self.collisions.check(e.message for e in start.network)
         self._calls = [0] * len(self.pids)  # the computed handler calls of each node
@@ -404,6 +407,8 @@ class Behaviour:
                 raise SearchError(message)
         if is_examined:
             self.note(steps)
+        else:
+            self.dispatches.note_steps(steps)
 
     def _is_repeatable(
         self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
@@ -429,8 +434,9 @@ class Behaviour:
         self._ignored.remove(arrival)
         return False
 
-    def note(self, node_steps: Iterable[NodeStep]) -> None:
-        """Record which event types had an effect, including events between a node's layers."""
+    def note(self, node_steps: Sequence[NodeStep]) -> None:
+        """Record what was sent, and which event types had an effect, also between layers."""
+        self.dispatches.note_steps(node_steps)
         for step in node_steps:
             effects = list(step.effects)
             has_effect = effects or step.after != step.before

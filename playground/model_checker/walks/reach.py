@@ -18,6 +18,7 @@ from typing import Any, Literal, NamedTuple
 
 from playground.core import World
 from playground.model_checker.exhaustive.coverage import LineTracer, Place
+from playground.model_checker.packed.dispatches import Dispatch, DispatchLog
 from playground.protocol import Role
 from playground.protocol.roles import stack
 from playground.values import names_of
@@ -54,16 +55,17 @@ class Range(NamedTuple):
 
 
 class Reach(NamedTuple):
-    """The lines that some runs left out, and the least and greatest value of each quantity."""
+    """The lines that some runs left out, the extremes of each quantity, and what was sent."""
 
     unrun: frozenset[Place]
     extremes: dict[Quantity, tuple[int, int]]
+    dispatches: frozenset[Dispatch] = frozenset()
 
     def merge(self, other: Reach) -> Reach:
         extremes = dict(self.extremes)
         for quantity, both in other.extremes.items():
             _widen(extremes, quantity, both)
-        return Reach(self.unrun & other.unrun, extremes)
+        return Reach(self.unrun & other.unrun, extremes, self.dispatches | other.dispatches)
 
     def list_ranges(self) -> Iterator[tuple[str, Range]]:
         """Yield the ranges, each after the name of the variable that it is a part of. A tuple
@@ -95,6 +97,7 @@ class Meter:
 
     def __init__(self, start: World) -> None:
         self.lines = LineTracer(start.nodes.values())
+        self.dispatches = DispatchLog(start)
         self._extremes: dict[Quantity, tuple[int, int]] = {}
         self._pending = [node for pid, node in start.nodes.items() if pid not in start.corrupt]
 
@@ -106,7 +109,7 @@ class Meter:
 
     def read(self) -> Reach:
         self._measure_pending()
-        return Reach(self.lines.unrun, dict(self._extremes))
+        return Reach(self.lines.unrun, dict(self._extremes), frozenset(self.dispatches.found))
 
     def _measure_pending(self) -> None:
         """Measure the recorded states, one variable of one role at a time."""

@@ -21,7 +21,7 @@ Attributes and methods that this class does not define, such as `_find_call`, ar
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from functools import cache
 from operator import attrgetter, is_
 from typing import Any
@@ -61,6 +61,7 @@ class Transitions(Behaviour):
     def __init__(self, start: World, meter: Meter) -> None:
         super().__init__(start, trusting=True)
         self.meter = meter
+        self.dispatches = meter.dispatches
         self._cached = 0  # the transitions in the tables of all nodes
         model = start.rules.model
         # The nodes that each node can send to.
@@ -88,8 +89,9 @@ class Transitions(Behaviour):
             self._cached += 1
         return reaction
 
-    def note(self, node_steps: Iterable[NodeStep]) -> None:
+    def note(self, node_steps: Sequence[NodeStep]) -> None:
         """Skip the records of effective handlers, which only a search reports."""
+        self.dispatches.note_steps(node_steps)
 
     def _empty_tables(self) -> None:
         """Forget what can be computed again. The states keep their numbers."""
@@ -123,6 +125,7 @@ class Transitions(Behaviour):
             return None
         if reaction is not None:
             self._calls[i] += 1
+            self.note(steps)
         return reaction
 
     def _crash(self, i: int, body: Body, crash: Crash) -> Reaction | None:
