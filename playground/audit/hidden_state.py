@@ -27,14 +27,13 @@ from playground.audit.contents import (
 from playground.audit.trial import Trial
 from playground.audit.variables import (
     Scope,
-    find_definition,
     list_names_used,
     list_reached,
     locate_member,
     make_scope,
 )
 from playground.protocol import Role
-from playground.protocol.accidents.sources import read_files
+from playground.protocol.accidents.sources import find_definition, read_files
 from playground.protocol.execution import stack
 from playground.protocol.remarks import Remark, note_remark
 from playground.session.session import Session

@@ -7,7 +7,6 @@ a library's module, such as `os.environ`.
 
 from __future__ import annotations
 
-import ast
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from inspect import get_annotations
@@ -16,7 +15,7 @@ from typing import Any, NamedTuple
 
 from playground.audit.contents import is_own, is_reserved
 from playground.protocol import Role
-from playground.protocol.accidents.sources import parse_file
+from playground.protocol.accidents.sources import find_definition
 
 _ROLE_TABLES = frozenset(get_annotations(Role))
 """The class variables that the playground keeps in every role."""
@@ -75,30 +74,6 @@ def list_reached(function: FunctionType, names: Iterable[str]) -> Iterator[tuple
             continue
         scope = make_scope(module) if is_own(module) else Scope(vars(module), home.file, f"{name}.")
         yield from ((scope, each) for each in used if each in scope.variables)
-
-
-def find_definition(file: str, dotted_name: str) -> int:
-    """Return the line that defines a name such as `Voter.given`, or as much of it as it can."""
-    line = 1
-    node: ast.AST = parse_file(file)
-    for name in dotted_name.split("."):
-        # The walk is breadth first, so a definition comes before an assignment in a function.
-        found = next((each for each in ast.walk(node) if _name_bound(each) == name), None)
-        if found is not None:
-            node = found
-            line = getattr(found, "lineno", line)
-    return line
-
-
-def _name_bound(node: ast.AST) -> str:
-    match node:
-        case ast.ClassDef(name=name) | ast.FunctionDef(name=name):
-            return name
-        case ast.Name(id=name, ctx=ast.Store()) | ast.Attribute(attr=name, ctx=ast.Store()):
-            return name
-        case ast.alias():
-            return node.asname or node.name
-    return ""
 
 
 def locate_member(kind: type, name: str) -> tuple[str, int]:

@@ -33,7 +33,7 @@ from playground.catalog.packages import Member, find_member, find_rival, needs_p
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
 from playground.catalog.unreached import find_unreached_classes
 from playground.protocol.accidents.calls import supervise_import
-from playground.protocol.accidents.sources import parse_python
+from playground.protocol.accidents.sources import find_definition, parse_python
 from playground.protocol.aliases import UNREACHED_NAME
 from playground.protocol.containment import describe_exception, find_line, name_exception
 from playground.protocol.remarks import forget_remarks
@@ -372,13 +372,29 @@ def list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:
 
 @contextmanager
 def report_errors(module: ModuleType, function: str) -> Iterator[None]:
-    """Turn any exception from a protocol's function into BadInput, with the line that raised it."""
+    """Turn any exception from a protocol's function into BadInput, with the line that raised it.
+
+    If no line has run, as after a call with the wrong arguments, the definition's line stands in.
+    """
     try:
         yield
     except BadInput:
         raise
     except (Exception, SystemExit) as error:
-        raise _locate_error(module, str(module.__file__), f"{function}()", error) from error
+        file = str(module.__file__)
+        located = _locate_error(module, file, f"{function}()", error)
+        if located.place == Place(file):
+            located = BadInput(located.sentence, Place(file, locate_global(module, function)))
+        raise located from error
+
+
+def locate_global(module: ModuleType, name: str) -> int | None:
+    """Return the line that defines or imports a global of a module, if that is known."""
+    file = getattr(module, "__file__", None)
+    code = getattr(vars(module).get(name), "__code__", None)
+    if isinstance(code, CodeType) and code.co_filename == file:
+        return code.co_firstlineno
+    return find_definition(file, name) if file and name in vars(module) else None
 
 
 def _locate_error(module: ModuleType, file: str, what: str, error: BaseException) -> BadInput:

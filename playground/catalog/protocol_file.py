@@ -35,7 +35,13 @@ from playground.catalog.given_settings import give_states, split_setup
 from playground.catalog.importing import import_program, import_protocol
 from playground.catalog.masks import Mask, find_mask, find_unused
 from playground.catalog.mistakes import warn_of_foreign_strategies, warn_of_mistakes
-from playground.catalog.modules import find_imported, import_sibling, list_classes, report_errors
+from playground.catalog.modules import (
+    find_imported,
+    import_sibling,
+    list_classes,
+    locate_global,
+    report_errors,
+)
 from playground.catalog.packages import SIBLING_ENDINGS
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import bundled_files, name_module
@@ -402,8 +408,7 @@ class ProtocolFile:
 
     def locate_problem(self, function: str, problem: str) -> BadInput:
         """Return an error that points at the definition of one of the protocol's functions."""
-        code = getattr(getattr(self.module, function), "__code__", None)
-        line = code.co_firstlineno if code and code.co_filename == self.module.__file__ else None
+        line = locate_global(self.module, function)
         return BadInput(f"{Place(self.name, line)}: {problem}")
 
     def _refuse_setup(self, error: ValueError) -> BadInput:
@@ -533,7 +538,9 @@ def load_python_protocol(name: str, folder: Path | None, again: bool) -> Protoco
 def _validate_module(name: str, module: ModuleType) -> ProtocolFile:
     missing = [f for f in ("setup", "model", "workload") if not callable(getattr(module, f, None))]
     if missing:
-        raise BadInput(f"{name} is not a protocol file: it defines no {missing[0]}()")
+        line = locate_global(module, missing[0])
+        hint = f"; write a function at {Place(name, line)}" if line else ""
+        raise BadInput(f"{name} is not a protocol file: it defines no {missing[0]}(){hint}")
     protocol = ProtocolFile(name, module)
     for setting, parameter in inspect.signature(module.setup).parameters.items():
         if inspect.Parameter.empty in (parameter.default, parameter.annotation):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from playground.protocol import Event, Pid, Role
+from playground.protocol.accidents.sources import cite_member
 from playground.protocol.containment import describe_exception
 from playground.values import Record
 
@@ -94,5 +95,5 @@ def nondeterminism_message(pid: Pid, role: Role, event: Event | None) -> str:
     on = f" on {event!r}" if event is not None else ""
     return (
         f"{type(role).__name__}.{name} is not deterministic: run twice{on} at {pid} in the same "
-        "state, it gave different results"
+        f"state, it gave different results{cite_member(type(role), name)}"
     )

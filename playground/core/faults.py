@@ -68,7 +68,7 @@ def unknown_node_error(world: World, pid: Pid) -> NotEnabled:
     """Return the error for an unknown node, with a suggestion."""
     from difflib import get_close_matches  # imported late to keep start-up fast
 
-    if similar := get_close_matches(pid, world.nodes, n=1):
+    if similar := get_close_matches(str(pid), world.nodes, n=1):
         hint = f"did you mean {similar[0]}?"
     else:
         hint = f"the nodes are {', '.join(world.rules.pids)}"

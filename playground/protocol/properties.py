@@ -10,7 +10,7 @@ from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
 from playground.protocol.accidents.calls import supervise
-from playground.protocol.containment import bounded, in_plain_words
+from playground.protocol.containment import bounded, in_plain_words, location, point_at
 from playground.protocol.declared import record_property
 from playground.protocol.events import Output, Pid
 from playground.protocol.execution import pair_layers
@@ -129,6 +129,7 @@ class Property:
 
     def __post_init__(self) -> None:
         """Record the declaration, and warn of unknown assumptions, which no action can violate."""
+        self._check_arguments()
         record_property(self)
         if self.needs <= EVERYTHING:
             return
@@ -139,6 +140,16 @@ class Property:
             advice = similar[0] if similar else ", ".join(sorted(EVERYTHING))
             # The levels are this method, `__init__`, the decorator, and the protocol's file.
             warn(f"{self.name} needs unknown assumption {unknown!r}; use {advice}", stacklevel=4)
+
+    def _check_arguments(self) -> None:
+        """Raise TypeError now, at the declaration, for what would fail in the middle of a run."""
+        for each in self.sees:
+            if not hasattr(each, "none"):  # an observation's empty value
+                raise TypeError(f"sees takes observations, such as outputs(Decided), not {each!r}")
+        try:
+            isinstance(None, self.each or Role)
+        except TypeError:
+            raise TypeError(f"each takes a role, as in each=Acceptor, not {self.each!r}") from None
 
     def known_as(
         self, *ids: str, needs: Iterable[Assumption] | None = None, label: str = ""
@@ -196,7 +207,12 @@ class Property:
     def run_check(self, *arguments: Any) -> Verdict:
         """Call `check`. Raises TypeError for a result that is not the verdict it seems to be."""
         # The check is both the owner of the supervised code and the function to call.
-        verdict = supervise(self.check, self.check, *arguments)
+        try:
+            verdict = supervise(self.check, self.check, *arguments)
+        except TypeError as error:
+            if not location(error):  # no line has run, since the check has the wrong parameters
+                point_at(error, self.check)
+            raise
         if verdict is not True and verdict is not False and not isinstance(verdict, Clash):
             review_result(self.name, self.check, arguments, verdict)
         return verdict

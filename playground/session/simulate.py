@@ -223,7 +223,12 @@ def _measure_time(session: Session) -> dict[str, tuple[Number, ...]]:
 
 def workload(session: Session) -> list[str]:
     """Return the protocol's workload as lines of the notation."""
-    return [_spell_ask(*ask) for ask in session.protocol.workload(session.nodes)]
+    asks = session.protocol.workload(session.nodes)
+    for pid, *_ in asks:
+        if not isinstance(pid, str):
+            problem = f'workload() names the node {pid!r}; a name is a string, such as "p1"'
+            raise session.protocol.locate_problem("workload", problem)
+    return [_spell_ask(*ask) for ask in asks]
 
 
 def _spell_ask(pid: Pid, *inputs: Input) -> str:

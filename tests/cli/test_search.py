@@ -260,6 +260,7 @@ def test_a_handler_that_is_not_deterministic_is_named(cli: Cli, tmp_path: Path) 
     ran = cli("search", written(tmp_path, number="next(NUMBERS)"))
     assert ran.status == 2
     assert "Node.go is not deterministic: run twice on Go() at a" in ran.err
+    assert re.search(r"different results \(\w+\.py:\d+\)", ran.err)
 
 
 def test_play_names_a_handler_that_is_not_deterministic_as_well(cli: Cli, tmp_path: Path) -> None:
@@ -301,6 +302,7 @@ def test_a_field_that_could_change_is_named(cli: Cli, tmp_path: Path) -> None:
     file.write_text(source)
     ran = cli("search", file)
     assert ran.status == 2 and "Node.seen can't be compared or hashed" in ran.err
+    assert re.search(r"hashed: .* \(\w+\.py:\d+\)", ran.err)
 
 
 @pytest.mark.parametrize(

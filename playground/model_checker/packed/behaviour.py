@@ -54,6 +54,7 @@ from playground.model_checker.packed.identity import Collisions, Numbering
 from playground.model_checker.packed.networks import Traces
 from playground.protocol import Choice, Event, Instant, Message, Pid, Role
 from playground.protocol import Tick as TickEvent
+from playground.protocol.accidents.sources import cite_member
 from playground.protocol.channels import Arrived, opened
 from playground.protocol.containment import describe_exception
 from playground.protocol.crypto import unproved
@@ -203,8 +204,8 @@ class Behaviour:
         try:
             return self._ids[i].number(body)
         except TypeError as error:
-            message = f"{_find_unhashable_field(body.role)} can't be compared or hashed: {error}"
-            raise SearchError(message) from error
+            field, place = _find_unhashable_field(body.role)
+            raise SearchError(f"{field} can't be compared or hashed: {error}{place}") from error
 
     def split_observations(
         self, ghosts: tuple[Any, ...], spoken: frozenset[Any]
@@ -481,16 +482,16 @@ def _find_input_call(body: Body, ask: Ask) -> LayerCall | None:
     return None if path is None else call_for(body.role, ask.input, path=path)
 
 
-def _find_unhashable_field(role: Role) -> str:
-    """Return the name of the field that holds an unhashable value."""
+def _find_unhashable_field(role: Role) -> tuple[str, str]:
+    """Return the name of the field that holds an unhashable value, and a citation of its line."""
     for _, part in stack(role):
         for name, value in vars(part).items():
             try:
                 hash(value)
             except TypeError:
                 if not isinstance(value, Role):
-                    return f"{type(part).__name__}.{name}"
-    return f"a field of {type(role).__name__}"
+                    return f"{type(part).__name__}.{name}", cite_member(type(part), name)
+    return f"a field of {type(role).__name__}", ""
 
 
 def _describe_failure(failed: HandlerFailed, role: Role) -> str:

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from functools import lru_cache
 from importlib.util import resolve_name
+from inspect import get_annotations
 from types import FunctionType, ModuleType
 
 from playground.protocol.containment import is_protocol_module
@@ -97,6 +98,40 @@ def _parse(text: str) -> ast.Module:
         return parse_python(text)
     except (SyntaxError, ValueError):
         return ast.Module([], [])
+
+
+def find_definition(file: str, dotted_name: str) -> int:
+    """Return the line that defines a name such as `Voter.given`, or as much of it as it can."""
+    line = 1
+    node: ast.AST = parse_file(file)
+    for name in dotted_name.split("."):
+        # The walk is breadth first, so a definition comes before an assignment in a function.
+        found = next((each for each in ast.walk(node) if _name_bound(each) == name), None)
+        if found is not None:
+            node = found
+            line = getattr(found, "lineno", line)
+    return line
+
+
+def _name_bound(node: ast.AST) -> str:
+    match node:
+        case ast.ClassDef(name=name) | ast.FunctionDef(name=name):
+            return name
+        case ast.Name(id=name, ctx=ast.Store()) | ast.Attribute(attr=name, ctx=ast.Store()):
+            return name
+        case ast.alias():
+            return node.asname or node.name
+    return ""
+
+
+def cite_member(kind: type, name: str) -> str:
+    """Return " (ring.py:12)" for a field or method that protocol code declares, and else ""."""
+    for base in kind.__mro__:
+        file = getattr(sys.modules.get(base.__module__), "__file__", None)
+        is_declared = name in vars(base) or name in get_annotations(base)
+        if file and is_declared and is_protocol_module(base.__module__):
+            return f" ({name_place(file, find_definition(file, f'{base.__name__}.{name}'))})"
+    return ""
 
 
 def name_place(file: str, line: int) -> str:
