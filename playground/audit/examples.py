@@ -12,7 +12,7 @@ from typing import Any
 
 from playground.values import Map, fixed, parts_of
 
-Place = Hashable
+Place = Hashable | type  # mypy confuses the hash of a class with that of its instances
 
 
 class Examples:

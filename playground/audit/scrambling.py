@@ -102,7 +102,8 @@ class Scrambler:
             return type(text)(f"{text}'")
         alike = [each for each in self._examples.at(place) if isinstance(each, str)]
         known = alike if len(alike) > 1 and self.toss(0.6) else self._examples.at(type(text))
-        return self.random.choice(known or [text])
+        chosen: str = self.random.choice(known or [text])
+        return chosen
 
     def _vary_record(self, place: Place, record: Any) -> Any:
         """Scramble one field, or sometimes all."""

@@ -213,8 +213,9 @@ class Property:
             if not location(error):  # no line has run, since the check has the wrong parameters
                 point_at(error, self.check)
             raise
-        if verdict is not True and verdict is not False and not isinstance(verdict, Clash):
-            review_result(self.name, self.check, arguments, verdict)
+        result: object = verdict  # nothing enforces the check's annotation
+        if result is not True and result is not False and not isinstance(result, Clash):
+            review_result(self.name, self.check, arguments, result)
         return verdict
 
     def why(self, verdict: Verdict) -> str:

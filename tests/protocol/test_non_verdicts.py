@@ -8,7 +8,7 @@ import pytest
 
 from playground.protocol import Clash, Map, Property, Role, always, between, eventually
 from playground.protocol.non_verdicts import mute_result_remarks
-from playground.protocol.remarks import RemarkWarning, forget_remarks, list_noted
+from playground.protocol.remarks import forget_remarks, list_noted
 
 
 class Node(Role):
@@ -58,9 +58,9 @@ RETURN_LINE = returning.__code__.co_firstlineno + 3
 @pytest.mark.parametrize("decorator", [always, eventually])
 def test_a_true_result_is_remarked_on_once_and_passed_on(result, words, decorator):
     promise = returning(result, decorator)
-    with pytest.warns(RemarkWarning) as caught:
-        assert promise(TwoNodes()) is result
-        assert promise(TwoNodes()) is result
+    with pytest.warns(UserWarning) as caught:
+        first, second = promise(TwoNodes()), promise(TwoNodes())
+    assert first is second is result
     (remark,) = list_noted([__file__])
     assert len(caught) == 1
     assert remark.problem.startswith(f"the property promise returned {words}")
@@ -88,7 +88,7 @@ def test_the_remark_names_the_line_inside_wrappers():
 
     wrapped = between(each=Node)(logged(read_log))
     bound = Property("bound", "between", partial(wrapped.check, "log"), each=Node)
-    with pytest.warns(RemarkWarning, match="the property bound returned a tuple"):
+    with pytest.warns(UserWarning, match="the property bound returned a tuple"):
         assert bound(TwoNodes(), TwoNodes()) is True
     (remark,) = list_noted([__file__])
     assert remark.line == read_log.__code__.co_firstlineno + 1
@@ -99,7 +99,7 @@ def test_an_asynchronous_check_is_remarked_on():
     async def promise(system):
         return False
 
-    with pytest.warns(RemarkWarning, match="a coroutine, .*; define it without async"):
+    with pytest.warns(UserWarning, match="a coroutine, .*; define it without async"):
         promise(TwoNodes()).close()
 
 
@@ -107,5 +107,5 @@ def test_a_muted_result_is_still_remarked_on_later():
     promise = returning([False])
     with mute_result_remarks(), warnings.catch_warnings(action="error"):
         promise(TwoNodes())
-    with pytest.warns(RemarkWarning):
+    with pytest.warns(UserWarning):
         promise(TwoNodes())
