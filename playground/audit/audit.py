@@ -17,6 +17,7 @@ from playground.core import Action
 from playground.model_checker.packed.dispatches import Dispatch
 from playground.protocol import Property
 from playground.protocol.accidents.sources import read_files
+from playground.protocol.containment import is_protocol_module
 from playground.protocol.non_verdicts import find_function
 from playground.protocol.remarks import Remark, list_noted
 from playground.session.session import Session
@@ -58,7 +59,11 @@ class Audit:
         return tuple(dict.fromkeys(found))
 
     def _note_never_false(self, p: Property) -> Remark:
-        code = (find_function(p.check) or self._session.protocol.module.setup).__code__
+        function = find_function(p.check)
+        # A helper such as `monotone` can fail unless its role has no nodes, which `setup` decides.
+        if function is None or not is_protocol_module(str(function.__module__)):
+            function = self._session.protocol.module.setup
+        code = function.__code__
         problem = f"{p.name} was never false, even in scrambled states"
         remedy = "check that it fails when you plant a bug"
         return Remark("never_false", code.co_filename, code.co_firstlineno, problem, remedy)

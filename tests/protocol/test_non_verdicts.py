@@ -1,6 +1,5 @@
 """A property's result that merely counts as true gets one remark."""
 
-import warnings
 from fractions import Fraction
 from functools import partial, wraps
 
@@ -58,7 +57,7 @@ RETURN_LINE = returning.__code__.co_firstlineno + 3
 @pytest.mark.parametrize("decorator", [always, eventually])
 def test_a_true_result_is_remarked_on_once_and_passed_on(result, words, decorator):
     promise = returning(result, decorator)
-    with pytest.warns(UserWarning) as caught:
+    with pytest.warns(UserWarning, match="the property promise") as caught:
         first, second = promise(TwoNodes()), promise(TwoNodes())
     assert first is second is result
     (remark,) = list_noted([__file__])
@@ -105,7 +104,14 @@ def test_an_asynchronous_check_is_remarked_on():
 
 def test_a_muted_result_is_still_remarked_on_later():
     promise = returning([False])
-    with mute_result_remarks(), warnings.catch_warnings(action="error"):
+    with mute_result_remarks():
         promise(TwoNodes())
-    with pytest.warns(UserWarning):
+    assert list_noted([__file__]) == []
+    with pytest.warns(UserWarning, match="the property promise"):
         promise(TwoNodes())
+
+
+@pytest.mark.filterwarnings("error")
+def test_a_remark_changes_no_result_if_warnings_are_errors():
+    assert returning(3)(TwoNodes()) == 3
+    assert len(list_noted([__file__])) == 1
