@@ -106,10 +106,10 @@ def test_a_result_that_is_always_true_is_refused_at_its_line(cli, feed, result, 
 
 
 @pytest.mark.parametrize("result", ["1", "it.entries", "(1, 2)"])
-def test_other_true_values_are_accepted_with_a_warning(cli, feed, result):
+def test_other_true_values_are_accepted_with_a_warning(feed, result):
     path = feed(("EACH", "each=Log"), ("FIELD", "it.entries"), ("RESULT", result), more=LATE)
-    ran = cli("search", path)
-    assert ran.status == 0 and "the property few returned" in ran.out + ran.err
+    with pytest.warns(UserWarning, match="the property few returned"):
+        assert search(load(str(path))).complete
 
 
 @pytest.mark.parametrize(
