@@ -39,6 +39,7 @@ from playground.model_checker.result import (
     Progress,
     Result,
     add_remarks,
+    collect_forged,
 )
 from playground.model_checker.timekeeping import keep_deadline, read_clock
 from playground.portfolio.check import check_protocol
@@ -281,9 +282,9 @@ def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
         faults = replace(faults, forgeable=select_forgeries(forging))
     verify = _make_verifier(world, checked, liveness, is_selected=request.selected is not None)
     result = _drive(Start(world, faults), verify, request, [protocol.module], forging)
-    if result.forged and not result.violation:
+    if not result.violation and (forged := collect_forged(result)):
         honest = forging or Session(protocol, request.setup)
-        unvaried = find_unvaried(honest, result.forged, has_traitors=bool(world.corrupt))
+        unvaried = find_unvaried(honest, forged, has_traitors=bool(world.corrupt))
         result = replace(result, never_varied=unvaried)
     if result.violation or not runs_change(nodes):
         return result

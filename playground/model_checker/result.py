@@ -280,11 +280,6 @@ class Result:
         return self.outcome == "complete"
 
     @property
-    def forged(self) -> frozenset[Message]:
-        """The messages that the search has forged."""
-        return frozenset(self.behaviour.forged if self.behaviour else ())
-
-    @property
     def rate(self) -> float:
         """States per second."""
         return self.states / self.seconds if self.seconds else 0.0
@@ -350,6 +345,11 @@ def add_remarks(result: Result, remarks: tuple[Remark, ...]) -> Result:
     is_doubted = result.violation is None and any(each.kind == "state" for each in remarks)
     assumed = (*result.assumed, ONLY_FIELDS_MATTER) if is_doubted else result.assumed
     return replace(result, remarks=remarks, assumed=assumed)
+
+
+def collect_forged(result: Result) -> frozenset[Message]:
+    """Return the messages that a search has forged."""
+    return frozenset(result.behaviour.forged if result.behaviour else ())
 
 
 def cap_states(bounds: Bounds, states: int) -> Bounds:

@@ -27,7 +27,7 @@ from playground.catalog import catalog
 from playground.catalog.catalog import Bug, ProtocolFile
 from playground.catalog.changes import find_unchanged
 from playground.catalog.idle_members import list_members
-from playground.model_checker.result import Bound, Progress, Violation
+from playground.model_checker.result import Bound, Progress, Violation, collect_forged
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
 from playground.protocol import Message, Role
@@ -115,7 +115,7 @@ class HintedSearches:
         except BadInput:
             return  # the inputs were made for another set-up, and need not make sense in this one
         self._explored += found.result.states
-        self.forged |= found.result.forged
+        self.forged |= collect_forged(found.result)
         if self._exercise:
             self._exercise.record(found.result)
             lemmas = (each for each in found.given_up if each.property.lemma)

@@ -31,7 +31,7 @@ from typing import NamedTuple
 from playground.core import Corrupt
 from playground.core.crash_bounds import total_crashes
 from playground.model_checker.caveats import sets_timers
-from playground.model_checker.result import Bound, Progress, Violation
+from playground.model_checker.result import Bound, Progress, Violation, collect_forged
 from playground.portfolio.ladders import Ladder, list_ladders
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
@@ -228,7 +228,7 @@ class RisingBounds:
         limited = turn.limit_search(options, limit)
         found = self._find(limited)
         self.explored += found.result.states
-        self.forged |= found.result.forged
+        self.forged |= collect_forged(found.result)
         if self.exercise:
             self.exercise.record(found.result)
         return replace(found, options=options)

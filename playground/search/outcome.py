@@ -12,7 +12,7 @@ from playground.core import Action
 from playground.core.assumptions import Breach, describe_breaches
 from playground.model_checker.exhaustive.coverage import Line, find_idle_handlers, find_unrun_lines
 from playground.model_checker.packed.space import LARGE_CLUSTER
-from playground.model_checker.result import Result, Violation
+from playground.model_checker.result import Result, Violation, collect_forged
 from playground.model_checker.unvaried import UnvariedField
 from playground.protocol import Message
 from playground.search.auto_report import AutoReport
@@ -89,7 +89,7 @@ class SearchOutcome:
         if is_large(self.session) and self.result.stopped:  # honest runs would overrun the limit
             return ()
         has_traitors = bool(self.options.corrupt or self.session.world.corrupt)
-        return find_unvaried(self.session, self.forged | self.result.forged, has_traitors)
+        return find_unvaried(self.session, self.forged | collect_forged(self.result), has_traitors)
 
     def never_taken(self) -> tuple[str, ...]:
         """Return the handlers that had no effect in any state."""

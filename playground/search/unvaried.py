@@ -5,7 +5,7 @@ not matter: a type for which no new value is known, the cap on candidates, or a 
 
 Messages of one kind are taken apart side by side, into a *column* for each field. A column without
 a new value is named. One that has a new value is split in turn, since a pair may be new although
-its first member never is.
+its first member never is, and a forged None says nothing about the bytes of `bytes | None`.
 """
 
 from __future__ import annotations
@@ -15,14 +15,21 @@ import sys
 from collections.abc import Collection, Iterable, Iterator
 from enum import Flag
 from types import NoneType
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Never
 
 from playground.model_checker.unvaried import UnvariedField
 from playground.protocol import Message, Pid, Signed
 from playground.protocol.accidents.sources import parse_file
 from playground.protocol.aliases.history import is_included
 from playground.protocol.containment import is_protocol_module
-from playground.protocol.typed_values import choices_of, class_of, has_mark, list_members
+from playground.protocol.typed_values import (
+    choices_of,
+    class_of,
+    has_mark,
+    has_type,
+    list_members,
+    select_member,
+)
 from playground.search.candidates import list_all_values
 from playground.search.forging import list_honest_messages
 from playground.search.message_parts import UntypedPart, split_value
@@ -41,6 +48,22 @@ class Column(NamedTuple):
     @property
     def is_signed(self) -> bool:
         return any(isinstance(value, Signed) for value in self.honest)
+
+    @property
+    def has_new_value(self) -> bool:
+        return not self.forged.keys() <= self.honest.keys()
+
+    def split_by_class(self) -> dict[type[Any], Column]:
+        """Return a column for each member of a union that honest values have."""
+        if len(list_members(self.kind)) == 1:
+            return {}
+        members = dict.fromkeys(select_member(value, self.kind) for value in self.honest)
+        return {class_of(each): self._select(each) for each in members if each is not Never}
+
+    def _select(self, member: Any) -> Column:
+        honest = dict.fromkeys(value for value in self.honest if has_type(value, member))
+        forged = dict.fromkeys(value for value in self.forged if has_type(value, member))
+        return Column(member, honest, forged)
 
     def split(self) -> dict[str, Column]:
         """Return the columns of the parts that honest values have, by the steps to them."""
@@ -96,10 +119,12 @@ def _list_in_message(
 
 def _name_unvaried(name: str, column: Column, pids: Collection[Pid]) -> Iterator[str]:
     """Yield the name of a column without a new value, or else those of such parts of it."""
-    has_new_value = not column.forged.keys() <= column.honest.keys()
-    if has_new_value and not column.is_signed:
+    if column.has_new_value and not column.is_signed:
         for step, part in column.split().items():
             yield from _name_unvaried(name + step, part, pids)
+        for cls, alike in column.split_by_class().items():
+            if not (alike.has_new_value or alike.split()) and _has_other_values(alike, pids):
+                yield f"{name} as {cls.__name__}"
     elif _has_other_values(column, pids):
         yield name
 

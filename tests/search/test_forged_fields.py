@@ -144,6 +144,8 @@ def test_ballots_terms_and_indexes_are_forged_higher(protocol: str, kind: str, f
         ("Literal['x']", "'x'", []),
         ("Signed[bytes]", "Signed(b'x', 's')", []),
         ("bytes", "b'x'", ["Offer.amount"]),
+        ("int | None", "7", []),
+        ("bytes | None", "b'x'", ["Offer.amount as bytes"]),
         ("Any", "None", ["Offer.amount"]),
         ("tuple[int, ...]", "()", ["Offer.amount"]),
         ("Checked", "Checked(1)", ["Offer.amount"]),
