@@ -43,8 +43,9 @@ def find_stale_properties(nodes: Iterable[Role]) -> Iterator[tuple[type[Role], s
     """Yield the roles and names of the cached properties whose result in some node is stale."""
     decided: set[tuple[type[Role], str]] = set()
     for node in nodes:
-        for name, cached in list_cached_properties(type(node)).items():
-            key = type(node), name
+        role: Any = type(node)
+        for name, cached in list_cached_properties(role).items():
+            key = role, name
             if name not in vars(node) or key in decided:
                 continue
             try:

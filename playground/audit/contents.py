@@ -45,6 +45,8 @@ from playground.values import FixedSet
 Part = tuple[str, Any]
 """A part of an object with its name, which is "" for an item of a container."""
 
+Reader = Callable[[Any], Iterable[Part]]
+
 ATOMS = frozenset({NoneType, bool, int, float, complex, str, bytes, range, Fraction})
 """The types whose values have no parts, and never change."""
 
@@ -90,7 +92,7 @@ def read_contents(root: object, limit: int = MAX_PARTS) -> Contents:
     met: set[int] = set()
     queue: list[tuple[tuple[str, ...], Any]] = [((), root)]  # it keeps the ids in `met` in use
     for path, value in queue:  # the list grows during the loop
-        kind = type(value)
+        kind: Any = type(value)  # mypy confuses the hash of a class with that of its instances
         read = contents.values.setdefault(path, [])
         read.append(id(kind))
         if kind in ATOMS:
@@ -114,11 +116,12 @@ def read_contents(root: object, limit: int = MAX_PARTS) -> Contents:
 
 def _summarize(value: Any) -> tuple[Any, ...] | int | None:
     """Return a container's length, or a copy of it if it holds only atoms. None for any other."""
-    base = _find_container(type(value))
+    kind: Any = type(value)
+    base = _find_container(kind)
     if base is None:
         return None
     length: int = base.__len__(value)
-    if type(value) not in _BUILT_IN_CONTAINERS:
+    if kind not in _BUILT_IN_CONTAINERS:
         return length
     items = tuple(islice(_iterate(base, value), MAX_ATOMS))
     if not ATOMS.issuperset(map(type, items)):
@@ -128,18 +131,18 @@ def _summarize(value: Any) -> tuple[Any, ...] | int | None:
 
 def list_parts(value: object, limit: int = MAX_PARTS) -> list[Part]:
     """Return the first parts of an object."""
-    kind = type(value)
+    kind: Any = type(value)
     if kind is tuple or kind is FixedSet:  # the most common case needs no readers
         return [("", item) for item in islice(_find_container(kind).__iter__(value), limit)]
     parts: list[Part] = []
-    for reader in _choose_readers(kind):  # type: ignore[arg-type]  # classes have a hash
+    for reader in _choose_readers(kind):
         with suppress(Exception):  # a library's class may refuse in any way
             parts += islice(reader(value), limit - len(parts))
     return parts
 
 
 @lru_cache(maxsize=1024)
-def _choose_readers(kind: Any) -> list[Callable[[Any], Iterable[Part]]]:
+def _choose_readers(kind: Any) -> list[Reader]:
     """Return the functions that together list the parts of a class's instances."""
     if kind is FunctionType:
         return [_list_function_parts]
@@ -155,14 +158,16 @@ def _choose_readers(kind: Any) -> list[Callable[[Any], Iterable[Part]]]:
         return [attributes, lambda member: [("", member._value_)]]
     if kind is CACHED_FUNCTION or _is_from_playground(kind):
         return [_list_wrapped]
-    pickled = [partial(_list_pickled, method) for method in _find_pickling_methods(kind)]
+    pickled: list[Reader] = [
+        partial(_list_pickled, method) for method in _find_pickling_methods(kind)
+    ]
     if is_own(kind):
         return [attributes, *pickled]
     has_attributes = kind.__dictoffset__ and kind.__module__ != "builtins"
     return pickled or [partial(_omit_names, attributes) if has_attributes else _list_referents]
 
 
-def _omit_names(reader: Callable[[Any], Iterable[Part]], value: object) -> Iterator[Part]:
+def _omit_names(reader: Reader, value: object) -> Iterator[Part]:
     """List parts without their names, which are a library's own business."""
     return (("", part) for _, part in reader(value))
 
@@ -197,8 +202,9 @@ def _list_attributes(slots: list[tuple[str, Any]], value: object) -> Iterator[Pa
     for name, slot in slots:
         with suppress(AttributeError):  # the slot is empty
             yield name, slot.__get__(value)
-    if type(value).__dictoffset__:
-        cached = list_cached_properties(type(value))
+    kind: Any = type(value)
+    if kind.__dictoffset__:
+        cached = list_cached_properties(kind)
         for name, part in [*object.__getattribute__(value, "__dict__").items()]:
             if not (is_reserved(name) or (name in cached and _is_mere_cache(cached[name], part))):
                 yield name, part
@@ -268,12 +274,13 @@ def _list_wrapped(wrapper: Any) -> Iterator[Part]:
     property. The rest of it is not the user's state.
     """
     held = [*getattr(wrapper, "__dict__", {}).items()]
-    if type(wrapper) is FunctionType:
+    wrapper_kind: Any = type(wrapper)
+    if wrapper_kind is FunctionType:
         held += _list_closure(wrapper)
     for name, part in held:
         kind = type(part)
         is_code = kind in (FunctionType, CACHED_FUNCTION, partial) or _is_from_playground(kind)
-        if is_code and callable(part) and name not in list_cached_properties(type(wrapper)):
+        if is_code and callable(part) and name not in list_cached_properties(wrapper_kind):
             yield "", part
 
 
@@ -282,7 +289,8 @@ def is_opaque(value: Any) -> bool:
 
     A stream that can only be written holds no state.
     """
-    if not is_handle(type(value)):
+    kind: Any = type(value)
+    if not is_handle(kind):
         return False
     if any(value is stream for stream in (sys.stdout, sys.stderr, sys.__stdout__, sys.__stderr__)):
         return False

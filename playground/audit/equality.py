@@ -33,7 +33,7 @@ def find_conflated(session: Session, trial: Trial) -> list[Remark]:
     groups: dict[Hashable, list[Any]] = {}
     for held in _list_candidates(trial):
         with suppress(Exception):  # nothing that a user's object does may end a search
-            if key := _choose_group(held):
+            if (key := _choose_group(held)) is not None:
                 groups.setdefault(key, []).append(held.value)
     remarks: dict[tuple[str, int], Remark] = {}
     with suppress(Exception):  # an `__eq__` may not end

@@ -50,7 +50,10 @@ class HandleLog:
             sys.setprofile(None)
 
     def _note(self, frame: FrameType, event: str, function: Any) -> None:
-        if event != "c_call" or not is_handle(type(function.__self__)):
+        if event != "c_call":
+            return
+        kind: Any = type(function.__self__)
+        if not is_handle(kind):
             return
         user = _find_user(frame)
         if user is None or self.first_use:

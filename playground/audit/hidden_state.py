@@ -11,7 +11,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from io import IOBase
-from os.path import dirname
+from pathlib import Path
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
@@ -121,7 +121,7 @@ def take_snapshot(session: Session) -> Snapshot:
     """Read everything that the session's protocol can reach."""
     snapshot = Snapshot()
     module = session.protocol.module
-    # The files beside it come first, so that an object that it imports is named where it is defined.
+    # Its siblings come first, so that an object that it imports is named where it is defined.
     for holder in (*_list_siblings(module), module):
         snapshot.add_scope(holder)
     for world in (session.first_world, session.world):
@@ -133,7 +133,8 @@ def take_snapshot(session: Session) -> Snapshot:
 def _list_siblings(protocol: ModuleType) -> list[ModuleType]:
     """Return the modules that a protocol imports from its own folder."""
     own = str(protocol.__file__)
-    files = {file for file in read_files(protocol) - {own} if dirname(file) == dirname(own)}
+    folder = Path(own).parent
+    files = {file for file in read_files(protocol) - {own} if Path(file).parent == folder}
     modules = [each for each in [*sys.modules.values()] if type(each) is ModuleType]
     return [each for each in modules if vars(each).get("__file__") in files] if files else []
 

@@ -52,7 +52,7 @@ class Inventory:
             if id(value) in met:
                 continue
             met[id(value)] = value
-            kind = type(value)
+            kind: Any = type(value)
             if not _is_regular(kind) or (issubclass(kind, Role) and _has_further_attribute(value)):
                 self._hold(value, owner, field)
             parts = list_parts(value)
@@ -85,7 +85,8 @@ def find_written_eq(kind: type) -> CodeType | None:
 
 
 def _has_further_attribute(node: Role) -> bool:
-    return not vars(node).keys() <= _list_declared(type(node))
+    role: Any = type(node)  # mypy confuses the hash of a class with that of its instances
+    return not vars(node).keys() <= _list_declared(role)
 
 
 @lru_cache(maxsize=1024)

@@ -8,7 +8,7 @@ happen. The others are random, with the crashes, losses and duplicates that the 
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
@@ -72,22 +72,24 @@ class Trial:
     sent: list[Envelope] = field(default_factory=list)
     inventory: Inventory = field(default_factory=Inventory)
     handles: HandleLog = field(default_factory=HandleLog)
-    watched: set[Hashable] = field(default_factory=set)
+    watched: set[tuple[type, ...]] = field(default_factory=set)
 
 
 def make_trial(session: Session, extra: Sequence[Action] = ()) -> Trial:
     """Run the workload from the session's start, which changes nothing in the session.
 
-    `extra` are inputs in its place, and further faults such as forgeries. A handler that raises ends its
-    run. One that loops or is slow ends the trial, which always has the first world.
+    `extra` are inputs in its place, and further faults such as forgeries. A handler that raises
+    ends its run. One that loops or is slow ends the trial, which always has the first world.
     """
     trial = Trial()
     start = session.first_world
     trial.worlds.append(start)
     trial.sent.extend(start.network)
     with suppress(Exception):  # it is for the search to report what the protocol's code raises
-        for held in (*start.nodes.values(), *(envelope.message for envelope in trial.sent)):
-            trial.inventory.add(held)
+        for node in start.nodes.values():
+            trial.inventory.add(node)
+        for envelope in trial.sent:
+            trial.inventory.add(envelope.message)
         _make_runs(trial, session, extra)
     return trial
 
@@ -115,7 +117,7 @@ def _list_asks(session: Session) -> list[Ask]:
     return [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
 
 
-def _classify(world: World, action: Action) -> Hashable:
+def _classify(world: World, action: Action) -> tuple[type, ...]:
     """Return a value that is the same for actions which run the same handler."""
     match action:
         case Deliver(envelope):
@@ -125,13 +127,13 @@ def _classify(world: World, action: Action) -> Hashable:
         case Ask(pid, asked):
             return type(world.nodes[pid]), type(asked)
         case Recover(pid):
-            return type(world.nodes[pid])
-    return type(action)
+            return type(world.nodes[pid]), Recover
+    return (type(action),)
 
 
 class _Run:
     def __init__(
-        self, trial: Trial, start: World, asks: list[Ask], faults: list[Action], seed: int
+        self, trial: Trial, start: World, asks: list[Ask], faults: Sequence[Action], seed: int
     ) -> None:
         self.world = start
         self._trial = trial

@@ -1,6 +1,7 @@
 """A doorman who admits one guest, with a slot for the code by which he remembers whom."""
 
 import warnings
+from pathlib import Path
 from textwrap import indent
 
 from playground.audit.equality import find_conflated
@@ -69,5 +70,4 @@ def list_remarks(session):
 
 
 def read_line(remark):
-    with open(remark.file, encoding="utf-8") as file:
-        return file.readlines()[remark.line - 1].strip()
+    return Path(remark.file).read_text(encoding="utf-8").splitlines()[remark.line - 1].strip()
