@@ -194,19 +194,23 @@ def _normalise_class(annotation: Any, scope: Scope) -> Any:
     cls: Any = get_origin(annotation) or annotation
     args = [each if each is ... else normalise(each, scope) for each in get_args(annotation)]
     first = args[0] if args else Any
-    is_bare = not hasattr(annotation, "__args__")  # unlike `tuple[()]`
-    if cls in _SEQUENCES or (cls is tuple and (is_bare or ... in args)):
-        return GenericAlias(tuple, (first, ...))
-    if cls is tuple and any(map(_is_unpacked, get_args(annotation))):
-        return tuple[Any, ...]
     if cls is tuple:
-        return GenericAlias(tuple, tuple(args))
+        is_bare = not hasattr(annotation, "__args__")  # unlike `tuple[()]`
+        is_open = is_bare or any(map(_is_unpacked, get_args(annotation)))
+        return GenericAlias(tuple, (Any, ...) if is_open else tuple(args))
+    if cls in _SEQUENCES:
+        return GenericAlias(tuple, (first, ...))
     if cls in _SETS:
         return GenericAlias(frozenset, first)
     if cls in _MAPS:
         return GenericAlias(Map, (first, args[1] if len(args) > 1 else Any))
     if cls in _ITERABLES:
         return _unite([GenericAlias(tuple, (first, ...)), GenericAlias(frozenset, first)])
+    return _normalise_record(cls, args)
+
+
+def _normalise_record(cls: Any, args: list[Any]) -> Any:
+    """Return the normal form of a class that is no collection. Only a record keeps arguments."""
     is_structural = getattr(cls, "_is_protocol", False) or typing.is_typeddict(cls)
     if is_structural or cls in (object, abc.Hashable):
         return Any
