@@ -56,8 +56,9 @@ class _Definition(NamedTuple):
     @property
     def name(self) -> str:
         """The name as a remark gives it, with that of a method's class."""
-        is_method = isinstance(self.scope, ast.ClassDef)
-        return f"{self.scope.name}.{self.node.name}" if is_method else self.node.name
+        if isinstance(self.scope, ast.ClassDef):
+            return f"{self.scope.name}.{self.node.name}"
+        return self.node.name
 
     @property
     def first_line(self) -> int:

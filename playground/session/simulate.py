@@ -224,7 +224,8 @@ def _measure_time(session: Session) -> dict[str, tuple[Number, ...]]:
 def workload(session: Session) -> list[str]:
     """Return the protocol's workload as lines of the notation."""
     asks = session.protocol.workload(session.nodes)
-    for pid, *_ in asks:
+    pids: list[object] = [ask[0] for ask in asks]  # a user's file need not keep to the types
+    for pid in pids:
         if not isinstance(pid, str):
             problem = f'workload() names the node {pid!r}; a name is a string, such as "p1"'
             raise session.protocol.locate_problem("workload", problem)
