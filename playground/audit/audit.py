@@ -10,6 +10,7 @@ from playground.audit.hidden_state import find_changes, take_snapshot
 from playground.audit.trial import Trial, make_trial
 from playground.audit.unhandled import find_unhandled
 from playground.catalog.mistakes import list_mistakes
+from playground.catalog.modules import is_users_module
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_file import ProtocolFile
 from playground.catalog.protocol_index import bundled_files
@@ -24,7 +25,10 @@ from playground.session.session import Session
 
 
 def is_audited(protocol: ProtocolFile) -> bool:
-    return not (protocol.name in bundled_files() or is_program(protocol.name))
+    """Check whether a user has written the protocol, or one of the layers that it runs on."""
+    if protocol.name in bundled_files():
+        return any(is_users_module(role.__module__) for role in protocol.below)
+    return not is_program(protocol.name)
 
 
 class Audit:
@@ -54,7 +58,8 @@ class Audit:
         ]
         properties = [p for p in session.properties if p.name in upheld]
         never_false = [*map(self._note_never_false, find_never_false(session, trial, properties))]
-        earlier = list_noted(read_files(session.protocol.module))
+        owners = (session.protocol.module, *session.protocol.below)
+        earlier = list_noted({file for owner in owners for file in read_files(owner)})
         found = [*list_mistakes(session.protocol), *earlier, *observed, *never_false]
         return tuple(dict.fromkeys(found))
 

@@ -8,12 +8,10 @@ raises, runs too long, or reads values that cannot be scrambled gets the benefit
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, redirect_stderr, redirect_stdout, suppress
 from dis import opname
 from io import StringIO
-from pathlib import Path
 from typing import Literal
 from warnings import catch_warnings
 
@@ -23,7 +21,7 @@ from playground.audit.metering import Meter, OutOfLines
 from playground.audit.scrambled_view import ScrambledView, collect_examples
 from playground.audit.scrambling import Scrambler
 from playground.audit.trial import Trial
-from playground.catalog.protocol_index import ROOT
+from playground.catalog.modules import is_users_module
 from playground.core import World
 from playground.model_checker.properties.view import track_reads, watch_role
 from playground.protocol import Property, Role
@@ -70,13 +68,7 @@ def find_never_false(
 def _is_own(p: Property) -> bool:
     """Check whether the user wrote the check, or the role to which it is applied."""
     parts = (find_function(p.check), p.each)
-    return any(_is_own_module(str(part.__module__)) for part in parts if part)
-
-
-def _is_own_module(name: str) -> bool:
-    file = getattr(sys.modules.get(name), "__file__", None)
-    is_bundled = file is not None and Path(file).resolve().is_relative_to(ROOT / "protocols")
-    return is_protocol_module(name) and not is_bundled
+    return any(is_users_module(str(part.__module__)) for part in parts if part)
 
 
 @contextmanager

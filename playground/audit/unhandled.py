@@ -9,10 +9,9 @@ from __future__ import annotations
 import ast
 import sys
 from collections.abc import Iterable, Iterator
-from pathlib import Path
 from typing import NamedTuple
 
-from playground.catalog.modules import ROOT
+from playground.catalog.modules import is_users_module
 from playground.catalog.source_file import SourceFile
 from playground.model_checker.packed.dispatches import Dispatch, DispatchLog
 from playground.protocol.accidents.sources import name_callee
@@ -75,12 +74,7 @@ def _list_modules(session: Session, home: str) -> dict[str, bool]:
     parts = (part for node in session.world.nodes.values() for part in kinds(node))
     names = {base.__module__ for part in parts for base in type(part).__mro__}
     loaded = (name for name in sorted({home, *names}) if name in sys.modules)
-    return {name: not _is_bundled(name) for name in loaded if is_protocol_module(name)}
-
-
-def _is_bundled(module: str) -> bool:
-    file = getattr(sys.modules[module], "__file__", None) or ""
-    return Path(file).resolve().is_relative_to(ROOT.resolve() / "protocols")
+    return {name: is_users_module(name) for name in loaded if is_protocol_module(name)}
 
 
 def _list_mentions(source: SourceFile, name: str) -> Iterator[_Mention]:

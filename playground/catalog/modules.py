@@ -30,12 +30,18 @@ from types import CodeType, ModuleType
 from typing import Any, cast
 
 from playground.catalog.packages import Member, find_member, find_rival, needs_package
+from playground.catalog.protocol_index import PROTOCOLS
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
 from playground.catalog.unreached import find_unreached_classes
 from playground.protocol.accidents.calls import supervise_import
 from playground.protocol.accidents.sources import find_definition, parse_python
 from playground.protocol.aliases import UNREACHED_NAME
-from playground.protocol.containment import describe_exception, find_line, name_exception
+from playground.protocol.containment import (
+    describe_exception,
+    find_line,
+    is_protocol_module,
+    name_exception,
+)
 from playground.protocol.remarks import forget_remarks
 from playground.text.errors import BadInput, Place
 
@@ -274,6 +280,13 @@ def _list_protocol_modules(packages: set[str]) -> dict[str, ModuleType]:
         for name, module in [*sys.modules.items()]
         if name.partition(".")[0] in packages or _find_protocol_file(module)
     }
+
+
+def is_users_module(name: str) -> bool:
+    """Check whether a loaded module has protocol code that does not come with the playground."""
+    file = getattr(sys.modules.get(name), "__file__", None)
+    is_bundled = file is not None and Path(file).resolve().is_relative_to(PROTOCOLS)
+    return is_protocol_module(name) and not is_bundled
 
 
 def list_sources(protocol: ModuleType) -> list[Path]:

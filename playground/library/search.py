@@ -239,27 +239,24 @@ def _search_world(world: World, request: _Request) -> Result:
 
 def _run_plain(protocol: ProtocolFile, request: _Request) -> Result:
     """Run one search, with the guards that `check_protocol` puts around those of a session."""
-    audit = _begin_audit(protocol, request)
-    result = _search_protocol(protocol, request)
+    nodes = protocol.setup(request.setup)
+    audit = _begin_audit(protocol, request) if is_audited(protocol.over(nodes)) else None
+    result = _search_nodes(protocol, nodes, request)
     if audit is None:
         return result
     is_clean = result.violation is None and result.stopped != "interrupt"
-    return add_remarks(
-        result, audit.conclude(result.checked if is_clean else (), result.dispatches)
-    )
+    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches)
+    return add_remarks(result, remarks)
 
 
 def _begin_audit(protocol: ProtocolFile, request: _Request) -> Audit | None:
-    if not is_audited(protocol):
-        return None
     # A session checks all properties of the first state, also those that the caller leaves out.
     with suppress(BadInput):
         return Audit(Session(extend_protocol(protocol, request.selected or ()), request.setup))
     return None
 
 
-def _search_protocol(protocol: ProtocolFile, request: _Request) -> Result:
-    nodes = protocol.setup(request.setup)
+def _search_nodes(protocol: ProtocolFile, nodes: Nodes, request: _Request) -> Result:
     if request.selected is None:
         checked = protocol.over(nodes).properties
         liveness = False  # whether to search the goals for dead ends and livelocks

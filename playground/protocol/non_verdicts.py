@@ -20,6 +20,7 @@ from weakref import WeakKeyDictionary
 
 from playground.nouns import add_article
 from playground.protocol.accidents.calls import supervise
+from playground.protocol.clashes import Clash
 from playground.protocol.containment import is_protocol_module, point_at, refuse_result
 from playground.protocol.remarks import Remark, note_remark
 
@@ -73,8 +74,6 @@ def find_function(check: Callable[..., object]) -> FunctionType | None:
 
 def _describe_refused(result: object) -> str:
     """Name a result that would be true, or false, whatever the check has found; else return ""."""
-    from playground.protocol.properties import Clash  # that module imports this one
-
     match result:
         case None:
             return "None"

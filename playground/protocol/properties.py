@@ -10,9 +10,12 @@ from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
 from playground.protocol.accidents.calls import supervise
+from playground.protocol.clashes import Clash as Clash
+from playground.protocol.clashes import Dispute as Dispute
+from playground.protocol.clashes import Unchecked as Unchecked
 from playground.protocol.containment import bounded, in_plain_words, location, point_at
 from playground.protocol.declared import record_property
-from playground.protocol.events import Output, Pid
+from playground.protocol.events import Pid
 from playground.protocol.execution import pair_layers
 from playground.protocol.labels import describe_distinctly, describe_in_full
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
@@ -49,37 +52,6 @@ class System(Protocol):
         """Return (sender, receiver, message) for each message in flight. The property must list
         `messages` in `sees`, as in sees=[transfers] for transfers = in_flight(Transfer).
         """
-
-
-class Clash(str):
-    """A false verdict with a message that explains the violation."""
-
-    __slots__ = ()
-
-    def __bool__(self) -> bool:
-        return False
-
-    def between(self, nodes: Iterable[Pid], valid: Iterable[Output] = ()) -> Clash:
-        """Add that the last decisions of these nodes conflict, as two grants of one lock do. The
-        screen marks them as wrong, except for those that are among the `valid` outputs.
-        """
-        dispute = Dispute(self)
-        dispute.nodes = tuple(nodes)
-        dispute.valid = tuple(valid)
-        return dispute
-
-
-class Dispute(Clash):
-    """The result of `Clash.between`."""
-
-    nodes: tuple[Pid, ...]
-    valid: tuple[Output, ...]
-
-
-class Unchecked(Clash):
-    """The verdict of a check that raised in a tampered run."""
-
-    __slots__ = ()
 
 
 Verdict = bool | Clash

@@ -14,7 +14,7 @@ from playground.portfolio.report import answer_request
 from playground.search.inputs import parse_inputs
 from playground.search.request import SearchRequest
 from playground.session.session import Session
-from playground.testing import Faults, fuzz, search
+from playground.testing import Bounds, Faults, fuzz, search
 from tests.cli.running import Ran
 
 SOUND = '''"""A counter."""
@@ -175,3 +175,26 @@ def test_a_goal_of_a_plain_search_is_only_sampled(capfd, tmp_path, monkeypatch):
     monkeypatch.setattr(random_runs, "LOOK_STEPS", 100)
     assert run(["search", write(tmp_path)]) == 0
     assert "Checked: small.\nChecked only in random runs: counted.\n" in capfd.readouterr().out
+
+
+LAYER = """
+from protocols.broadcast import abcast_sequencer as included
+from protocols.broadcast.abcast_sequencer import model, workload
+
+SENT = []
+
+class Counting(included.Process):
+    def submit(self, item):
+        SENT.append(item)
+        super().submit(item)
+
+def setup(n: int = 3):
+    return [Counting(node.pid, node.members) for node in included.setup(n)]
+"""
+
+
+def test_a_users_layer_below_an_included_protocol_is_examined(tmp_path):
+    (tmp_path / "layer.py").write_text(LAYER)
+    setup = {"order": str(tmp_path / "layer.py")}
+    result = search("consensus_from_abcast", setup=setup, bounds=Bounds(states=50))
+    assert [remark.line for remark in result.remarks] == [5]
