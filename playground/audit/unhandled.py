@@ -62,9 +62,9 @@ def _make_remark(session: Session, group: list[Dispatch]) -> Remark | None:
         return None
     place = min(own)
     roles = [each.receiver for each in group]
-    verb = "has" if len(roles) == 1 else "have"
     action = "set only by" if first.is_timer else "sent only to"
-    problem = f"{name} was {action} {join_words(roles)}, which {verb} no handler for it"
+    # Users' filters of warnings match the first words.
+    problem = f"no role handles {name} where it arrives: it was {action} {join_words(roles)}"
     remedy = f"add @upon({name}) there, or write {WAIVER} on this line if that is meant"
     return Remark("definition", place.file, place.line, problem, remedy)
 

@@ -81,22 +81,22 @@ def check(request, tmp_path):
 @pytest.mark.parametrize(
     ("old", "new", "problem"),
     [
-        (SEND, 'self.send(Note(), to="r")', "Note was sent only to Receiver,"),
-        (SEND, 'self.send(Card(), to=["b", "s"])', "Card was sent only to Role and Sender,"),
-        (SEND, "self.set_timer(Wake())", "Wake was set only by Sender,"),
-        ("start(self): pass", 'start(self): self.send(Note(), "r")', "Note was sent"),
-        ("recover(self): pass", 'recover(self): self.send(Note(), "r")', "Note was sent"),
+        (SEND, 'self.send(Note(), to="r")', "Note where it arrives: it was sent only to Receiver"),
+        (SEND, 'self.send(Card(), to=["b", "s"])', "it was sent only to Role and Sender"),
+        (SEND, "self.set_timer(Wake())", "Wake where it arrives: it was set only by Sender"),
+        ("start(self): pass", 'start(self): self.send(Note(), "r")', "handles Note"),
+        ("recover(self): pass", 'recover(self): self.send(Note(), "r")', "handles Note"),
     ],
 )
 def test_an_event_that_no_receiver_handles_gets_a_remark_at_its_line(check, old, new, problem):
     [(found, line)] = check((old, new))
-    assert found.startswith(problem) and new in line
+    assert problem in found and new in line
 
 
 def test_a_message_through_a_transport_needs_a_handler_too(check):
     assert check(LAYERED) == []
     [(problem, _)] = check(LAYERED, (SEND, 'self.send(Note(), to="r")'))
-    assert problem.startswith("Note was sent only to Host")
+    assert problem == "no role handles Note where it arrives: it was sent only to Host"
 
 
 @pytest.mark.parametrize(
