@@ -127,6 +127,8 @@ def _may_be_registered(definition: _Definition) -> bool:
 def _find_replaced(definition: _Definition, source: SourceFile) -> Remark | None:
     """Return a remark if a later function takes the name before anything has used it."""
     node = definition.node
+    if definition.scope is source.tree and node.name in _HOOKS:  # appending one is a way to edit
+        return None
     body = definition.scope.body
     later = body[body.index(node) + 1 :] if node in body else []
     rival = next((f for f in later if isinstance(f, Function) and f.name == node.name), None)
