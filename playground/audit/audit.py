@@ -7,14 +7,14 @@ from collections.abc import Collection, Iterable, Sequence
 from playground.audit.equality import find_conflated
 from playground.audit.falsify import find_never_false
 from playground.audit.hidden_state import find_changes, take_snapshot
-from playground.audit.trial import Trial, make_trial
+from playground.audit.trial import Trial, list_file_properties, make_trial
 from playground.audit.unhandled import find_unhandled
 from playground.catalog.mistakes import list_mistakes
 from playground.catalog.modules import is_users_module
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_file import ProtocolFile
 from playground.catalog.protocol_index import bundled_files
-from playground.core import Action
+from playground.core import Action, Ask
 from playground.model_checker.packed.dispatches import Dispatch
 from playground.protocol import Property
 from playground.protocol.accidents.sources import read_files
@@ -39,36 +39,50 @@ class Audit:
         self._before = take_snapshot(session) if is_audited(session.protocol) else None
 
     def conclude(
-        self, upheld: Collection[str], sent: Iterable[Dispatch] = (), extra: Sequence[Action] = ()
+        self,
+        upheld: Collection[str],
+        sent: Iterable[Dispatch] = (),
+        asks: Sequence[Ask] | None = None,
+        forgeries: Sequence[Action] = (),
     ) -> tuple[Remark, ...]:
-        """Return the remarks for a verdict.
+        """Return the remarks for a verdict, and give those that are warnings.
 
-        `upheld` names the properties for which a clean verdict vouches. Without any, the verdict
-        promises nothing, so no further runs are spent on testing it. `extra` are actions for
-        those runs; see `make_trial`. `sent` is what the nodes sent in the runs behind the verdict.
+        upheld  the properties for which a clean verdict vouches
+        sent    what the nodes sent in the runs behind the verdict
+
+        `asks` and `forgeries` are for the trial; see `make_trial`.
         """
         if self._before is None:
             return ()
         session = self._session
-        trial = make_trial(session, extra) if upheld else Trial()
-        observed = [
-            *find_changes(session, self._before, trial),
-            *find_conflated(session, trial),
-            *find_unhandled(session, sent),
-        ]
-        properties = [p for p in session.properties if p.name in upheld]
-        never_false = [*map(self._note_never_false, find_never_false(session, trial, properties))]
-        owners = (session.protocol.module, *session.protocol.below)
-        earlier = list_noted({file for owner in owners for file in read_files(owner)})
-        found = [*list_mistakes(session.protocol), *earlier, *observed, *never_false]
-        return tuple(dict.fromkeys(found))
+        # A verdict that vouches for nothing needs no test. And if the code has a memory, further
+        # runs would add to it.
+        is_tested = not find_changes(session, self._before) and bool(upheld)
+        trial = make_trial(session, asks, forgeries) if is_tested else Trial()
+        changes = find_changes(session, self._before, trial) if is_tested else []
+        observed = [*changes, *find_conflated(session, trial), *find_unhandled(session, sent)]
+        warnings = dict.fromkeys([*list_noted(self._list_files()), *observed])
+        for remark in warnings:
+            remark.warn()
+        tested = [p for p in list_file_properties(session) if is_tested and p.name in upheld]
+        notes = map(self._note_never_false, find_never_false(session, trial, tested))
+        return (*list_mistakes(session.protocol), *warnings, *notes)
+
+    def _list_files(self) -> set[str]:
+        """Return the files of the protocol, of its layers, and of properties that a test adds."""
+        protocol = self._session.protocol
+        checks = [find_function(p.check) for p in self._session.properties]
+        owners = (protocol.module, *protocol.below)
+        files = {file for owner in owners for file in read_files(owner)}
+        return files | {check.__code__.co_filename for check in checks if check}
 
     def _note_never_false(self, p: Property) -> Remark:
         function = find_function(p.check)
-        # A helper such as `monotone` can fail unless its role has no nodes, which `setup` decides.
         if function is None or not is_protocol_module(str(function.__module__)):
-            function = self._session.protocol.module.setup
+            function = self._session.protocol.module.setup  # a helper such as `monotone` made it
         code = function.__code__
         problem = f"{p.name} was never false, even in scrambled states"
         remedy = "check that it fails when you plant a bug"
+        if p.each and not self._session.world.members(p.each):
+            remedy = "the set-up has no node of its role, so correct the role or add a node"
         return Remark("never_false", code.co_filename, code.co_firstlineno, problem, remedy)

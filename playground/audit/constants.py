@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import partial
-from types import CodeType, FunctionType
+from types import FunctionType
 from typing import Any, NamedTuple
 
 from playground.protocol import Property
 from playground.protocol.containment import is_protocol_module
+from playground.protocol.function_parts import list_codes, read_closure
 from playground.values import fixed
 
 
@@ -64,18 +65,7 @@ def _list_named(holder: object) -> Iterable[object]:
 def _list_named_by_function(function: FunctionType) -> Iterator[object]:
     yield function.__defaults__
     yield vars(function).get("__wrapped__")
-    for cell in function.__closure__ or ():
-        try:
-            yield cell.cell_contents
-        except ValueError:  # the variable has no value yet
-            continue
-    for code in _list_codes(function.__code__):
+    yield from read_closure(function).values()
+    for code in list_codes(function.__code__):
         yield from code.co_consts
         yield from map(function.__globals__.get, code.co_names)
-
-
-def _list_codes(code: CodeType) -> Iterator[CodeType]:
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from _list_codes(constant)

@@ -40,6 +40,7 @@ from msgspec.structs import astuple
 from playground.protocol import Map, Role
 from playground.protocol.accidents.sources import is_installed
 from playground.protocol.containment import is_protocol_module
+from playground.protocol.function_parts import read_closure
 from playground.values import FixedSet
 
 Part = tuple[str, Any]
@@ -259,14 +260,8 @@ def _list_function_parts(function: FunctionType) -> Iterator[Part]:
     yield "", code
     yield from zip(parameters, reversed(function.__defaults__ or ()), strict=False)
     yield from (function.__kwdefaults__ or {}).items()
-    yield from _list_closure(function)
+    yield from read_closure(function).items()
     yield from _list_attributes([], function)
-
-
-def _list_closure(function: FunctionType) -> Iterator[Part]:
-    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=True):
-        with suppress(ValueError):  # the variable has no value yet
-            yield name, cell.cell_contents
 
 
 def _list_wrapped(wrapper: Any) -> Iterator[Part]:
@@ -276,7 +271,7 @@ def _list_wrapped(wrapper: Any) -> Iterator[Part]:
     held = [*getattr(wrapper, "__dict__", {}).items()]
     wrapper_kind: Any = type(wrapper)
     if wrapper_kind is FunctionType:
-        held += _list_closure(wrapper)
+        held += read_closure(wrapper).items()
     for name, part in held:
         kind = type(part)
         is_code = kind in (FunctionType, CACHED_FUNCTION, partial) or _is_from_playground(kind)

@@ -17,7 +17,7 @@ from warnings import catch_warnings
 
 from playground.audit.constants import Constants, collect_constants
 from playground.audit.examples import Examples, Place
-from playground.audit.metering import Meter, OutOfLines
+from playground.audit.metering import Meter, OutOfLines, TimeLimit
 from playground.audit.scrambled_view import ScrambledView, collect_examples
 from playground.audit.scrambling import Scrambler
 from playground.audit.trial import Trial
@@ -61,7 +61,8 @@ def find_never_false(
         return []
     with _silence(), suppress(Exception):  # comparing and hashing values runs the user's code
         examples = collect_examples(trial)
-        return [p for p in own if _Attempt(p, worlds, examples).is_never_false()]
+        limit = TimeLimit()
+        return [p for p in own if _Attempt(p, worlds, examples).is_never_false(limit)]
     return []
 
 
@@ -117,11 +118,13 @@ class _Attempt:
         self._reads = set[Place]()
         self._roles = {type(part) for world in worlds for part in world.members(Role)}
 
-    def is_never_false(self) -> bool:
+    def is_never_false(self, limit: TimeLimit) -> bool:
         if self._lacks_records:
             return False
         errors = 0
         for _ in range(TRIES):
+            if limit.has_ended:
+                return False
             try:
                 outcome = self._try()
             except (OutOfLines, EndlessLoop):

@@ -27,7 +27,6 @@ from playground.audit.contents import (
 from playground.audit.trial import Trial
 from playground.audit.variables import (
     Scope,
-    list_names_used,
     list_reached,
     locate_member,
     make_scope,
@@ -35,6 +34,7 @@ from playground.audit.variables import (
 from playground.protocol import Role
 from playground.protocol.accidents.sources import find_definition, read_files
 from playground.protocol.execution import stack
+from playground.protocol.function_parts import list_names_used
 from playground.protocol.remarks import Remark, note_remark
 from playground.session.session import Session
 
@@ -96,7 +96,7 @@ class Snapshot:
     def _follow(self, code: Any) -> None:
         if type(code) is FunctionType and code not in self._functions and is_own(code):
             self._functions.add(code)
-            names = [*list_names_used(code.__code__)]
+            names = list_names_used(code.__code__)
             self.used.update(names)
             self._todo += list_reached(code, names)
         elif issubclass(type(code), type | ModuleType) and id(code) not in self.scopes:

@@ -1,15 +1,35 @@
-"""Limits the total work of many calls of protocol code, by a count that no machine changes."""
+"""Limits the total work of many calls of protocol code.
+
+A count of lines does so alike on every machine. Only code whose single lines are slow, such as one
+that derives a key, meets the limit in seconds.
+"""
 
 from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from time import process_time
 from types import FrameType
 from typing import Any, TypeVar
 
+from playground.model_checker.timekeeping import is_overdue
 from playground.protocol.containment import is_protocol_module
 
 T = TypeVar("T")
+
+MAX_SECONDS = 2.0
+"""The processor time of one guard, which is usually done in a fiftieth of that."""
+
+
+class TimeLimit:
+    """Ends after MAX_SECONDS, or at the deadline of a time limit that the user has given."""
+
+    def __init__(self) -> None:
+        self._end = process_time() + MAX_SECONDS
+
+    @property
+    def has_ended(self) -> bool:
+        return process_time() > self._end or is_overdue()
 
 
 class OutOfLines(BaseException):

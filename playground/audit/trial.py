@@ -16,6 +16,7 @@ from random import Random
 
 from playground.audit.handles import HandleLog
 from playground.audit.inventory import Inventory
+from playground.audit.metering import TimeLimit
 from playground.core import (
     Action,
     Ask,
@@ -39,6 +40,7 @@ from playground.core import (
 )
 from playground.core.crash_bounds import crashable_nodes
 from playground.core.monitor import Monitor
+from playground.protocol import Property
 from playground.protocol.containment import bounded, is_accident
 from playground.session.session import Session
 
@@ -75,11 +77,22 @@ class Trial:
     watched: set[tuple[type, ...]] = field(default_factory=set)
 
 
-def make_trial(session: Session, extra: Sequence[Action] = ()) -> Trial:
+def list_file_properties(session: Session) -> list[Property]:
+    """Return the properties of the protocol's file. One that a test adds may collect what it is
+    shown, so it must see only the states of the search.
+    """
+    members = vars(session.protocol.module).values()
+    checks = {id(each.check) for each in members if type(each) is Property}
+    return [p for p in session.properties if id(p.check) in checks]
+
+
+def make_trial(
+    session: Session, asks: Sequence[Ask] | None = None, faults: Sequence[Action] = ()
+) -> Trial:
     """Run the workload from the session's start, which changes nothing in the session.
 
-    `extra` are inputs in its place, and further faults such as forgeries. A handler that raises
-    ends its run. One that loops or is slow ends the trial, which always has the first world.
+    `asks` are inputs in its place, and `faults` further ones such as forgeries. A handler that
+    raises ends its run. One that loops or is slow ends the trial, which always has the first world.
     """
     trial = Trial()
     start = session.first_world
@@ -90,22 +103,23 @@ def make_trial(session: Session, extra: Sequence[Action] = ()) -> Trial:
             trial.inventory.add(node)
         for envelope in trial.sent:
             trial.inventory.add(envelope.message)
-        _make_runs(trial, session, extra)
+        _make_runs(trial, session, _list_asks(session) if asks is None else asks, faults)
     return trial
 
 
-def _make_runs(trial: Trial, session: Session, extra: Sequence[Action]) -> None:
+def _make_runs(
+    trial: Trial, session: Session, asks: Sequence[Ask], faults: Sequence[Action]
+) -> None:
     start = trial.worlds[0]
-    asks = [action for action in extra if isinstance(action, Ask)] or _list_asks(session)
-    faults = [action for action in extra if not isinstance(action, Ask)]
-    monitor = Monitor(session.properties, start.rules.observed)
+    monitor = Monitor(tuple(list_file_properties(session)), start.rules.observed)
+    limit = TimeLimit()
     for seed in range(MAX_RUNS):
         steps = min(MAX_RUN_STEPS, MAX_STEPS - len(trial.worlds))
-        if steps <= 0:
+        if steps <= 0 or limit.has_ended:
             return
         run = _Run(trial, start, asks, faults, seed)
         try:
-            run.take_steps(steps)
+            run.take_steps(steps, limit)
             monitor.first(run.world)  # a property may have hidden state too
         except CannotStep as error:
             if is_accident(error):
@@ -133,7 +147,7 @@ def _classify(world: World, action: Action) -> tuple[type, ...]:
 
 class _Run:
     def __init__(
-        self, trial: Trial, start: World, asks: list[Ask], faults: Sequence[Action], seed: int
+        self, trial: Trial, start: World, asks: Sequence[Ask], faults: Sequence[Action], seed: int
     ) -> None:
         self.world = start
         self._trial = trial
@@ -143,10 +157,10 @@ class _Run:
         self._is_calm = seed == 0
         self._faults_left = 0 if self._is_calm else MAX_FAULTS
 
-    def take_steps(self, steps: int) -> None:
+    def take_steps(self, steps: int, limit: TimeLimit) -> None:
         for _ in range(steps):
             action = self._choose_action()
-            if action is None:
+            if action is None or limit.has_ended:
                 return
             if action in self._asks:
                 self._asks.remove(action)

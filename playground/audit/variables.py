@@ -10,7 +10,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from inspect import get_annotations
-from types import CodeType, FunctionType, ModuleType
+from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from playground.audit.contents import is_own, is_reserved
@@ -51,14 +51,6 @@ def make_scope(holder: ModuleType | type) -> Scope:
 def find_file(kind: type) -> str:
     """Return the file that defines a class, or ""."""
     return getattr(sys.modules.get(kind.__module__), "__file__", None) or ""
-
-
-def list_names_used(code: CodeType) -> Iterator[str]:
-    """Yield the globals and attributes that a function names, also in the functions within it."""
-    yield from code.co_names
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from list_names_used(constant)
 
 
 def list_reached(function: FunctionType, names: Iterable[str]) -> Iterator[tuple[Scope, str]]:

@@ -23,6 +23,7 @@ from typing import Any
 from playground.catalog.changes import Change
 from playground.protocol import Role
 from playground.protocol.aliases import find_current_name, is_own_member, uses_inherited
+from playground.protocol.function_parts import list_codes
 from playground.protocol.remarks import Remark
 from playground.text.errors import BadInput, Place, nearest_name
 
@@ -128,8 +129,7 @@ def _is_used(owner: Any, name: str) -> bool:
 
 def list_names(code: CodeType) -> set[object]:
     """Return the names and constants in a function, and in those that it contains."""
-    inner = [each for each in code.co_consts if isinstance(each, CodeType)]
-    return {*code.co_names, *code.co_consts}.union(*map(list_names, inner))
+    return {name for each in list_codes(code) for name in (*each.co_names, *each.co_consts)}
 
 
 def _find_code(member: Any) -> CodeType | None:

@@ -16,7 +16,6 @@ from __future__ import annotations
 import ast
 import sys
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from types import FunctionType, MethodType, ModuleType
@@ -27,6 +26,7 @@ from playground.catalog.source_file import WAIVER, SourceFile
 from playground.protocol import Property, Role
 from playground.protocol.containment import is_protocol_module
 from playground.protocol.declared import Declaration, list_declarations
+from playground.protocol.function_parts import read_closure
 from playground.protocol.remarks import Remark
 
 MAX_VISITED = 20_000
@@ -80,7 +80,7 @@ def _describe_own(source: SourceFile, lost: Declaration, checked: Sequence[Prope
         remedy = "give each a function with a name of its own"
     else:
         cause = "no global variable holds it"
-        remedy = "define it at the top level of the file, under a name of its own"
+        remedy = f"keep it at the top level under a name of its own, or mark it with {WAIVER}"
     problem = f"the property {holders[0] if holders else name} is never checked, because {cause}"
     return Remark("definition", source.path, lost.line, problem, remedy)
 
@@ -166,9 +166,7 @@ def _list_callees(value: Any) -> Iterable[Any]:
 def _list_references(function: FunctionType) -> list[Any]:
     """Return a function's defaults, its closure, and the globals and members that it names."""
     found: list[Any] = [function.__defaults__, function.__kwdefaults__]
-    for cell in function.__closure__ or ():
-        with suppress(ValueError):  # the variable was never assigned
-            found.append(cell.cell_contents)
+    found += read_closure(function).values()
     if is_protocol_module(str(function.__globals__.get("__name__"))):
         names = list_names(function.__code__)
         found += [value for name, value in function.__globals__.items() if name in names]

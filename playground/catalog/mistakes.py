@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Iterator
-from contextlib import suppress
 from types import ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 from warnings import warn_explicit
 
 from playground.catalog.idle_members import find_redefined_functions
@@ -18,6 +16,7 @@ from playground.catalog.protocol_index import bundled_files
 from playground.catalog.source_file import SourceFile
 from playground.catalog.unused_functions import find_unused_functions
 from playground.protocol import Role
+from playground.protocol.accidents.sources import find_definition
 from playground.protocol.remarks import Remark
 from playground.protocol.typed_values import fields_of
 from playground.text.value_types import types_in
@@ -38,6 +37,7 @@ def find_mistakes(protocol: ProtocolFile) -> Iterator[Remark]:
     source = SourceFile(protocol.module)
     found = [
         *_find_addresses(protocol),
+        *_find_hidden_tables(protocol),
         *find_lost_properties(source, protocol.properties),
         *find_redefined_functions(protocol.module, protocol.roles),
         *find_unused_functions(source, protocol.roles),
@@ -52,13 +52,7 @@ def find_mistakes(protocol: ProtocolFile) -> Iterator[Remark]:
 def warn_of_mistakes(protocol: ProtocolFile) -> None:
     """Give every warning about the source of a user's protocol, however that was loaded."""
     for remark in list_mistakes(protocol):
-        remark.warn(_get_shown(protocol.module))
-
-
-def _get_shown(module: ModuleType) -> dict[Any, Any]:
-    """Return the module's record of warnings, which keeps each from being shown again."""
-    shown: dict[Any, Any] = vars(module).setdefault("__warningregistry__", {})
-    return shown
+        remark.warn()
 
 
 def _find_addresses(protocol: ProtocolFile) -> Iterator[Remark]:
@@ -68,13 +62,20 @@ def _find_addresses(protocol: ProtocolFile) -> Iterator[Remark]:
         is_own_class = isinstance(kind, type) and kind.__module__ == protocol.module.__name__
         if is_own_class and kind.__repr__ is object.__repr__ and not kind.__subclasses__():
             name = kind.__name__
-            line = 1
-            with suppress(OSError, TypeError):  # an imported module may have no source
-                line = inspect.getsourcelines(kind)[1]
             problem = f"{name} does not print its contents, so runs can't be saved or repeated"
             fix = f"make it a Record, as in class {name}(Record): term: int"
             file = getattr(protocol.module, "__file__", None) or protocol.name
-            yield Remark("state", file, line, problem, fix)
+            yield Remark("state", file, find_definition(file, name), problem, fix)
+
+
+def _find_hidden_tables(protocol: ProtocolFile) -> Iterator[Remark]:
+    """Find fields that have the name of a table which each step reads from the node."""
+    file = getattr(protocol.module, "__file__", None) or protocol.name
+    for role in protocol.roles:
+        for name in sorted({"handlers", "layers"}.intersection(role.names())):
+            field = f"{role.__name__}.{name}"
+            problem = f"the field {field} hides the role's own {name}"
+            yield Remark("definition", file, find_definition(file, field), problem, "rename it")
 
 
 def warn_of_foreign_strategies(module: ModuleType, honest: type[Role]) -> None:
@@ -83,6 +84,6 @@ def warn_of_foreign_strategies(module: ModuleType, honest: type[Role]) -> None:
     for strategy in defined:
         if mismatch := describe_foreign_base(strategy, [honest]):
             message = f"the strategies for {honest.__name__} are not used: {mismatch}"
-            file = str(module.__file__)
-            warn_explicit(message, UserWarning, file, 1, registry=_get_shown(module))
+            shown = vars(module).setdefault("__warningregistry__", {})
+            warn_explicit(message, UserWarning, str(module.__file__), 1, registry=shown)
             return

@@ -35,7 +35,9 @@ _HOOKS = ("setup", "model", "workload", "forgeries", "demo")
 _FOREIGN_HOOK = re.compile(r"main|(test|pytest_|setup_|teardown_)\w*|__\w+__")
 """The names under which pytest, an installed script or Python itself calls a function."""
 
-_COMPUTED_ACCESS = ("getattr", "globals", "locals", "dir", "getmembers", "methodcaller", "eval")
+_GLOBAL_TABLES = ("globals", "locals", "getmembers", "eval", "modules")
+_MEMBER_TABLES = ("getattr", "vars", "__dict__", "dir", "getmembers", "methodcaller", "eval")
+"""The names by which code reaches a function, or a method, whose own name it computes."""
 
 _PROPERTY_DECORATORS = (always, between, eventually, each_result)
 _INERT_DECORATORS = (
@@ -174,7 +176,7 @@ def _describe(definition: _Definition) -> tuple[str, str]:
         remedy = "define it directly in a role's class"
     else:
         remedy = "call it, or add @always() if it is a property"
-    return f"nothing uses {name}, so it never runs", remedy
+    return f"nothing uses {name}, so it never runs", f"{remedy}; else mark it with {WAIVER}"
 
 
 def _is_unused_function(definition: _Definition, source: SourceFile) -> bool:
@@ -223,7 +225,8 @@ def _is_called_by_role(name: str, owner: type, role: type[Role], is_handler: boo
 def _is_named(definition: _Definition, source: SourceFile) -> bool:
     """Check whether the file may refer to a function, outside that function itself."""
     is_declared = definition.is_handler or definition.is_property
-    if not is_declared and any(map(source.list_uses, _COMPUTED_ACCESS)):
+    tables = _MEMBER_TABLES if isinstance(definition.scope, ast.ClassDef) else _GLOBAL_TABLES
+    if not is_declared and any(map(source.list_uses, tables)):
         return True
     node = definition.node
     own_lines = range(definition.first_line, (node.end_lineno or node.lineno) + 1)

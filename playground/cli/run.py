@@ -44,6 +44,8 @@ def run(arguments: list[str]) -> int:
         return resolving.print_candidates(ambiguous)
     except BadInput as bad:
         return print_error(str(bad))
+    except UserWarning as warning:  # the user has made warnings errors
+        return print_error(": ".join([*getattr(warning, "__notes__", ()), str(warning)]))
     except KeyboardInterrupt as interrupted:
         return print_error(str(interrupted) or "Interrupted.", EXIT_INTERRUPTED)
     except BrokenPipeError:

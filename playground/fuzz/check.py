@@ -27,5 +27,6 @@ def check_by_fuzzing(
     audit = Audit(session)
     result = fuzz(session, scope, budget, progress, load)
     is_clean = result.violation is None and result.stopped != "interrupt"
-    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches)
+    asks = None if scope.vary else scope.asks
+    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches, asks)
     return replace(result, remarks=remarks)

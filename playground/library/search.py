@@ -245,7 +245,8 @@ def _run_plain(protocol: ProtocolFile, request: _Request) -> Result:
     if audit is None:
         return result
     is_clean = result.violation is None and result.stopped != "interrupt"
-    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches)
+    asks = _choose_inputs(request.asks, protocol, nodes, result.start)
+    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches, asks)
     return add_remarks(result, remarks)
 
 

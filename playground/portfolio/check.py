@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from playground.audit.audit import Audit, is_audited
-from playground.core import Action, Forge
+from playground.core import Forge
 from playground.model_checker.result import (
     Progress,
     Result,
@@ -47,18 +47,19 @@ def check_protocol(
     audit = Audit(session)
     found = _run_searches(session, options, progress, spent)
     is_clean = found.result.violation is None and not found.is_interrupted
-    extra = _list_trial_actions(session, options)
-    remarks = audit.conclude(found.checked if is_clean else (), found.dispatches, extra)
+    # The trial begins where the session did, and so needs more than a later search's inputs.
+    asks = None if session.state.step else options.asks
+    forgeries = _list_remote_forgeries(session, options)
+    remarks = audit.conclude(found.checked if is_clean else (), found.dispatches, asks, forgeries)
     result = add_remarks(found.search.result, remarks)
     return replace(found, search=replace(found.search, result=result))
 
 
-def _list_trial_actions(session: Session, options: SearchOptions) -> list[Action]:
-    """Return the search's inputs, and its forgeries if only other machines have handled those."""
-    actions: list[Action] = [*options.asks]
+def _list_remote_forgeries(session: Session, options: SearchOptions) -> list[Forge]:
+    """Return the search's forgeries, if only other machines have handled them."""
     if options.cluster and options.forgeries != 0 and is_audited(session.protocol):
-        actions += map(Forge, select_forgeries(session))
-    return actions
+        return [*map(Forge, select_forgeries(session))]
+    return []
 
 
 def _run_searches(

@@ -59,8 +59,7 @@ def review_result(
         line = _find_return_line(check, arguments) or code.co_firstlineno
         what, remedy = _describe_true(result)
         problem = f"the property {name} returned {what}"
-        with suppress(Warning):  # if warnings are errors, this must not pass for the check's own
-            note_remark(Remark("result", code.co_filename, line, problem, remedy))
+        note_remark(Remark("result", code.co_filename, line, problem, remedy))
 
 
 def find_function(check: Callable[..., object]) -> FunctionType | None:

@@ -8,6 +8,7 @@ later verdict on the file can repeat it.
 from __future__ import annotations
 
 from collections.abc import Collection
+from contextlib import suppress
 from typing import Any, Literal, NamedTuple
 from warnings import warn_explicit
 
@@ -43,10 +44,18 @@ class Remark(NamedTuple):
         weight = "Warning" if self.is_warning else "Note"
         return f"{weight}: {name_place(self.file, self.line)}: {self.text}."
 
-    def warn(self, shown: dict[Any, Any] | None = None) -> None:
-        """Give the remark as a Python warning, unless the registry `shown` has it already."""
-        warn_explicit(self.text, UserWarning, self.file, self.line, registry=shown)
+    def warn(self) -> None:
+        """Give the remark as a Python warning, which by default is shown only once."""
+        shown = _shown.setdefault(self.file, {})
+        try:
+            warn_explicit(self.text, UserWarning, self.file, self.line, registry=shown)
+        except UserWarning as error:  # warnings are errors, and these have no place of their own
+            error.add_note(name_place(self.file, self.line))
+            raise
 
+
+_shown: dict[str, dict[Any, Any]] = {}
+"""For each file, the registry in which Python records the warnings that it has shown."""
 
 _noted: dict[str, dict[Remark, None]] = {}
 """The remarks about each file's running code, in the order in which they arose."""
@@ -57,7 +66,10 @@ def note_remark(remark: Remark) -> None:
     noted = _noted.setdefault(remark.file, {})
     if remark not in noted:
         noted[remark] = None
-        remark.warn()
+        # If warnings are errors, one must not pass for an exception of the running code. The
+        # verdict raises it.
+        with suppress(UserWarning):
+            remark.warn()
 
 
 def list_noted(files: Collection[str]) -> list[Remark]:
@@ -67,3 +79,4 @@ def list_noted(files: Collection[str]) -> list[Remark]:
 def forget_remarks(file: str) -> None:
     """Drop what was noted about a file's earlier code."""
     _noted.pop(file, None)
+    _shown.pop(file, None)

@@ -140,9 +140,6 @@ class Role(RoleBase):
             if name not in OVERRIDABLE_NAMES and callable(getattr(Role, name, None)):
                 problem = f"needs another name: every Role has a {name}()"
                 raise TypeError(f"{cls.__name__}.{name} {problem}")
-        for name in cls.names():
-            if name in ("handlers", "layers"):  # each step reads these tables from the node
-                raise TypeError(f"{cls.__name__}.{name} needs another name: every Role has {name}")
         for name in (*cls._over.values(), *(of for of, _ in cls._hears)):
             if name not in cls.layers:
                 raise TypeError(f"{cls.__name__} has no layer {name!r}")

@@ -3,14 +3,17 @@
 import subprocess
 import sys
 import warnings
+from itertools import count
 from pathlib import Path
 
 import pytest
 
+from playground.audit import metering
 from playground.catalog.catalog import load
 from playground.cli.run import run
 from playground.portfolio import random_runs
 from playground.portfolio.report import answer_request
+from playground.protocol import always
 from playground.search.inputs import parse_inputs
 from playground.search.request import SearchRequest
 from playground.session.session import Session
@@ -198,3 +201,52 @@ def test_a_users_layer_below_an_included_protocol_is_examined(tmp_path):
     setup = {"order": str(tmp_path / "layer.py")}
     result = search("consensus_from_abcast", setup=setup, bounds=Bounds(states=50))
     assert [remark.line for remark in result.remarks] == [5]
+
+
+@pytest.mark.parametrize("kind", ["state", "definition", "result"])
+def test_where_warnings_are_errors_every_verdict_fails_with_the_line(command, tmp_path, kind):
+    file = write(tmp_path, kind)
+    with warnings.catch_warnings(action="error"):
+        for _ in range(2):
+            with pytest.raises(UserWarning, match=SLIPS[kind][2]):
+                search(file)
+        ran = command("search", file)
+    assert ran.status == 2
+    assert ran.err.startswith("playground: counter.py:")
+
+
+def test_a_property_that_a_test_adds_sees_only_the_states_of_the_search(tmp_path):
+    protocol = load(write(tmp_path))
+    seen = set()
+
+    @always()
+    def collect(system):
+        seen.update(node.total for node in system.all(protocol.module.Counter))
+        return [True]
+
+    result = search(protocol, [collect], asks=[])
+    assert seen == {0}
+    assert [remark.kind for remark in result.remarks] == ["result"]
+
+
+def test_the_guards_give_no_inputs_that_the_search_lacked(tmp_path):
+    protocol = load(write(tmp_path, "state"))
+    search(protocol, asks=[])
+    assert protocol.module.CALLS == []
+
+
+def test_slow_code_is_not_scrambled_to_the_end(tmp_path, monkeypatch):
+    monkeypatch.setattr(metering, "process_time", count().__next__)  # a second for each call
+    assert search(write(tmp_path, "never_false")).remarks == ()
+
+
+def test_a_field_that_hides_a_table_of_the_role_is_accepted_with_a_warning(tmp_path):
+    path = tmp_path / "counter.py"
+    path.write_text(
+        SOUND.replace("    total: int = 0\n", "    total: int = 0\n    layers: tuple = ()\n")
+    )
+    [remark] = search(path).remarks
+    assert (remark.line, remark.problem) == (
+        10,
+        "the field Counter.layers hides the role's own layers",
+    )

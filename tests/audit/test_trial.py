@@ -41,7 +41,7 @@ def doze(self): SEEN.add("timer")"""
 def test_a_trial_delivers_the_forgeries_that_it_is_given(tmp_path):
     session = open_doorman(tmp_path, model="byzantine=1, auth='sig'")
     forgery = Forge(Envelope("d", "b", session.protocol.module.Welcome()))
-    worlds = make_trial(session, [forgery]).worlds
+    worlds = make_trial(session, faults=[forgery]).worlds
     assert any(world.nodes["a"].is_in and world.nodes["b"].is_in for world in worlds)
 
 

@@ -239,7 +239,6 @@ def test_an_exception_in_a_handler_has_a_line_and_json(cli, feed, command):
         ("def caught_up(s)", "def caught_up()", "@eventually"),
         ("lasting=False", "sees=[Entry]", "@eventually"),
         ("lasting=False", "each=[Log]", "@eventually"),
-        ("class Log(Role):", "class Log(Role):\n    layers: int = 0", "class Log"),
         ("Entry(n), to=src", "Entry(n), to=[self]", "@upon(Poll)"),
         ("def add(self, src, n)", "def add(self, n)", "@upon(Add)"),
         ("Entry(n), to=src", "Entry(n), to='x'", "@upon(Poll)"),

@@ -10,12 +10,12 @@ from __future__ import annotations
 
 import dis
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
 from functools import lru_cache
 from itertools import pairwise
 from types import CodeType, FunctionType
 
 from playground.protocol import Role
+from playground.protocol.function_parts import list_names_used, read_closure
 
 _GENERATED_METHODS = frozenset(
     {"__init__", "__eq__", "__hash__", "__repr__", "__replace__", "__annotate_func__"}
@@ -64,7 +64,7 @@ def find_callees(
                 return None
             if isinstance(value, FunctionType):
                 callees.append(value)
-                used = set(_list_names(value.__code__))
+                used = set(list_names_used(value.__code__))
                 names.update(used)
                 if "super" in used:
                     super_names.update(used)
@@ -107,18 +107,9 @@ def find_names(functions: Iterable[object], methods: Sequence[FunctionType] = ()
         function = pending.pop()
         if isinstance(function, FunctionType) and function not in seen:
             seen.add(function)
-            used = set(_list_names(function.__code__))
+            used = set(list_names_used(function.__code__))
             names |= used
             pending += map(function.__globals__.get, used)
             pending += [method for method in methods if method.__name__ in used]
-            for cell in function.__closure__ or ():
-                with suppress(ValueError):  # the variable was never assigned
-                    pending.append(cell.cell_contents)
+            pending += read_closure(function).values()
     return names
-
-
-def _list_names(code: CodeType) -> Iterator[str]:
-    yield from code.co_names
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from _list_names(constant)
