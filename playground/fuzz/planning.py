@@ -30,6 +30,7 @@ from playground.search.inputs import parse_inputs
 from playground.search.outcome import is_large
 from playground.search.traitors import select_forgeries, unlisted_forgeries
 from playground.search.unvaried import find_unvaried
+from playground.search.writable import reread_forgery
 from playground.session.live import needs_perfect_detector
 from playground.session.session import Session
 from playground.session.verdicts import is_guaranteed
@@ -92,6 +93,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         perfect_detector=needs_perfect_detector(session.properties) or is_synchronous,
         traitors=traitors,
         forgeries=cache(partial(_list_forgeries, session)),
+        reread=partial(reread_forgery, session.resolver),
         projections=projections,
         omens=omens,
         leads=scope.leads,
@@ -168,7 +170,7 @@ def find_unprepared(session: Session) -> tuple[UnvariedField, ...]:
     given = session.world.corrupt
     may_add = len(given) < tolerated_traitors(session.world)
     further = _list_traitors(session) if may_add else {}
-    if len(further) > MAX_COMPARED_TRAITORS or is_large(session):
+    if not (given or further) or len(further) > MAX_COMPARED_TRAITORS or is_large(session):
         return ()
     sets = filter(None, [given, *(given | {pid} for pid in further)])
     try:

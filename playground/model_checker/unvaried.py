@@ -10,15 +10,23 @@ from playground.protocol.accidents.sources import name_place
 MAX_NAMED_FIELDS = 6
 """The number of fields that a sentence names. JSON has them all."""
 
+REMEDIES = {
+    True: "To try other values, list them in the protocol's forgeries().",
+    False: "A message is forged only if a command can write it: check that each annotation fits "
+    "its values, and is a plain type such as int, str, a tuple or a record.",
+}
+"""What to do about a field, by whether the notation can write its message."""
+
 
 class UnvariedField(NamedTuple):
     """`name` is "Vote.term", or for a part of a field "Vote.ballot[0]". Only a field in a user's
-    file has a `file` and a `line`.
+    file has a `file` and a `line`. `writable` is whether the notation can write its message.
     """
 
     name: str
     file: str | None = None
     line: int | None = None
+    writable: bool = True
 
     def __str__(self) -> str:
         if self.file is None or self.line is None:
@@ -35,4 +43,5 @@ def describe_unvaried(
     names = ", ".join(map(str, fields[:MAX_NAMED_FIELDS]))
     if others := fields[MAX_NAMED_FIELDS:]:
         names += f" and {len(others)} more"
-    return [f"{heading}: {names}. To try other values, list them in the protocol's forgeries()."]
+    remedies = dict.fromkeys(REMEDIES[field.writable] for field in fields)
+    return [f"{heading}: {names}. {' '.join(remedies)}"]

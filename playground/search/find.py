@@ -34,7 +34,12 @@ from playground.search.lemmas import is_only_lemma
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome, is_large
 from playground.search.second_pass import search_in_two_passes
-from playground.search.traitors import has_listed_forgeries, select_forgeries, traitor_sets
+from playground.search.traitors import (
+    has_listed_forgeries,
+    propose_forgeries,
+    select_forgeries,
+    traitor_sets,
+)
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, is_guaranteed
 from playground.text.errors import BadInput
@@ -160,7 +165,7 @@ def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     # Without the protocol's own list of forgeries, no search covers what a traitor may send.
     are_forgeries_known = not session.world.corrupt or has_listed_forgeries(session)
     if session.world.corrupt and are_forgeries_known:
-        extra += map(Forge, select_forgeries(session))
+        extra += map(Forge, propose_forgeries(session))  # no run is shown, so all can be used
     world = session.world
     if Forge in map(type, extra):  # in a tampered world, a handler may raise on a forged value
         world = replace_record(world, tampered=True)
@@ -314,7 +319,9 @@ def _build_faults(
     are_all_loyal = options.corrupt and not byzantine
     forgeries = 0 if are_all_loyal else options.forgeries
     forgeable = select_forgeries(session, traitors) if forgeries != 0 else ()
-    if options.auto and not forgeable:  # it tries every traitor, also one that sends to nobody
+    # Having nothing to forge is an error, unless the notation is the cause. But `auto` tries every
+    # traitor, also one that sends to nobody.
+    if forgeries != 0 and not forgeable and (options.auto or propose_forgeries(session, traitors)):
         forgeries = 0
     time = session.world.time
     until = None if time is None or options.horizon is None else time.now + options.horizon

@@ -89,7 +89,8 @@ class SearchOutcome:
         if is_large(self.session) and self.result.stopped:  # honest runs would overrun the limit
             return ()
         has_traitors = bool(self.options.corrupt or self.session.world.corrupt)
-        return find_unvaried(self.session, self.forged | collect_forged(self.result), has_traitors)
+        forged = self.forged | collect_forged(self.result)
+        return find_unvaried(self.session, forged, has_traitors) if forged or self.forging else ()
 
     def never_taken(self) -> tuple[str, ...]:
         """Return the handlers that had no effect in any state."""

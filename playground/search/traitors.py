@@ -11,6 +11,7 @@ from playground.core.crash_bounds import require_members as nodes_of
 from playground.protocol import Map, Message, Pid
 from playground.protocol.containment import describe_exception
 from playground.search.forging import derive_forgeries
+from playground.search.writable import keep_writable
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
 
@@ -63,6 +64,11 @@ def has_listed_forgeries(session: Session) -> bool:
 
 
 def select_forgeries(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Envelope, ...]:
+    """Return those of the proposed forgeries that a command can send."""
+    return keep_writable(session.resolver, propose_forgeries(session, traitors))
+
+
+def propose_forgeries(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Envelope, ...]:
     """Return the protocol's listed forgeries, restricted to the Byzantine senders if there are any.
     If that leaves none, derive them from honest runs.
     """
@@ -78,7 +84,8 @@ def unlisted_forgeries(
     if not has_listed_forgeries(session):
         return ()
     known = set(listed)
-    return tuple(e for e in derive_forgeries(session, corrupt) if e not in known)
+    unlisted = (e for e in derive_forgeries(session, corrupt) if e not in known)
+    return keep_writable(session.resolver, unlisted)
 
 
 def list_forgeries(session: Session) -> list[Envelope]:

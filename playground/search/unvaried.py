@@ -17,6 +17,7 @@ from enum import Flag
 from types import NoneType
 from typing import Any, NamedTuple, Never
 
+from playground.core import Envelope
 from playground.model_checker.unvaried import UnvariedField
 from playground.protocol import Message, Pid, Signed
 from playground.protocol.accidents.sources import parse_file
@@ -33,6 +34,7 @@ from playground.protocol.typed_values import (
 from playground.search.candidates import list_all_values
 from playground.search.forging import list_honest_messages
 from playground.search.message_parts import UntypedPart, split_value
+from playground.search.writable import reread_forgery
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.value_types import has_fields
@@ -84,10 +86,9 @@ def find_unvaried(
 ) -> tuple[UnvariedField, ...]:
     """Return the fields, or their parts, that have no new value in any of these forgeries.
 
-    Kinds of message that were not forged at all are left out, as is whatever a signature protects.
+    Kinds of message that were not forged at all are left out, unless the notation can't write them.
+    So is whatever a signature protects.
     """
-    if not forged:
-        return ()
     model = session.world.rules.model
     pids = session.world.rules.pids
     try:
@@ -101,12 +102,23 @@ def find_unvaried(
     for message in forged:
         if type(message) in messages:
             messages[type(message)].forged[message] = None
+    writable = _find_writable_kinds(session, honest)
     found: list[UnvariedField] = []
     for kind, column in messages.items():
         can_only_be_replayed = kind.signed and model.auth == "sig" and not has_traitors
-        if column.forged and not can_only_be_replayed:
-            found += _list_in_message(kind, column, pids)
+        if (column.forged or kind not in writable) and not can_only_be_replayed:
+            fields = _list_in_message(kind, column, pids)
+            found += (field._replace(writable=kind in writable) for field in fields)
     return tuple(dict.fromkeys(found))
+
+
+def _find_writable_kinds(session: Session, honest: Iterable[Envelope]) -> set[type[Message]]:
+    """Return the kinds of which a command can forge at least one of these messages."""
+    kinds: set[type[Message]] = set()
+    for e in honest:
+        if type(e.message) not in kinds and reread_forgery(session.resolver, e):
+            kinds.add(type(e.message))
+    return kinds
 
 
 def _list_in_message(

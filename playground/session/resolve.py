@@ -175,10 +175,10 @@ class Resolver:
             (selector.src == ANY_NODE or envelope.src in map(self._restore_hyphen, selector.srcs))
             and (ANY_NODE in selector.dsts or envelope.dst in selector.dsts)
             and (wanted is None or _matches_fields(envelope.message, wanted))
-            and (not selector.layer or envelope.path == self._parse_path(selector.layer))
+            and (not selector.layer or envelope.path == self.parse_path(selector.layer))
         )
 
-    def _parse_path(self, layer: Sequence[str]) -> Path:
+    def parse_path(self, layer: Sequence[str]) -> Path:
         return tuple(notation.parse_value(step, Any, self._protocol.classes) for step in layer)
 
     def edit(self, state: State, command: c.EditCommand) -> EditInFlight:
@@ -191,7 +191,7 @@ class Resolver:
         """Return one forgery for each link."""
         message = self.build(Message, command.kind, command.fields)
         links = self._pair_up(command.srcs, command.dsts)
-        path = self._parse_path(command.layer)
+        path = self.parse_path(command.layer)
         for dst in command.dsts:
             _require_layer(self._initial_nodes[self.node(dst)], path)
         return [Forge(Envelope(src, dst, message, path=path)) for src, dst in links]

@@ -14,6 +14,7 @@ from playground.core import (
     Crash,
     Cut,
     Elapse,
+    Envelope,
     Fire,
     Forge,
     Heal,
@@ -53,9 +54,7 @@ def spell(before: State, action: SessionAction) -> str:
         case ReplayMessage(number, _, other):
             return str(c.ReplayCommand(f"m{number}", other or ""))
         case Forge(envelope):
-            kind = ".".join([*map(text, envelope.path), type(envelope.message).__name__])
-            link = link_text(envelope.src, envelope.dst)
-            return f"forge {kind} {link}{_spell_fields(envelope.message)}"
+            return spell_forgery(envelope)
         case Fire():
             return f"{find_verb(action)} {spell_timer(action)}"
         case Ask(pid, Oracle(who)) if find_verb(action) is not StepVerb.ASK:
@@ -81,6 +80,13 @@ def spell(before: State, action: SessionAction) -> str:
             return f"heal {link_text(*min(links))}" if links else "heal"
         case _:
             assert_never(action)
+
+
+def spell_forgery(envelope: Envelope) -> str:
+    """Return the command that forges this envelope."""
+    kind = ".".join([*map(text, envelope.path), type(envelope.message).__name__])
+    link = link_text(envelope.src, envelope.dst)
+    return f"forge {kind} {link}{_spell_fields(envelope.message)}"
 
 
 def spell_timer(fire: Fire) -> str:

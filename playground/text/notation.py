@@ -11,11 +11,13 @@ where the type is `Any` does the text decide.
 from __future__ import annotations
 
 import re
+from ast import literal_eval
 from collections.abc import Mapping
 from contextlib import suppress
 from enum import Enum, Flag
 from fractions import Fraction
 from functools import reduce
+from inspect import isabstract
 from operator import or_
 from types import NoneType
 from typing import Any
@@ -31,7 +33,14 @@ from playground.protocol.typed_values import (
 )
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
-from playground.text.syntax_trees import BareWord, BracketedItems, QuotedString, Tree, read
+from playground.text.syntax_trees import (
+    BYTES_PATTERN,
+    BareWord,
+    BracketedItems,
+    QuotedString,
+    Tree,
+    read,
+)
 from playground.text.value_types import TYPE_NAMES, describe_type, has_fields
 
 Classes = Mapping[str, type[Any]]
@@ -206,7 +215,7 @@ def _conform_enum(tree: BareWord | QuotedString, kind: type[Enum]) -> Enum:
 
 
 def _conform_atom(tree: BareWord | QuotedString, kind: Any) -> Any:
-    """Convert to a string, a number, a Boolean or None. Only a string may be in quotes."""
+    """Convert to a string, a number, bytes, a Boolean or None. Only a string may be in quotes."""
     if kind is Any:
         return _guess_value(tree, Map())
     if kind is str:
@@ -221,11 +230,18 @@ def _conform_atom(tree: BareWord | QuotedString, kind: Any) -> Any:
             return word == "true"
         if kind in _NUMBER_PATTERNS and re.fullmatch(_NUMBER_PATTERNS[kind], word):
             return kind(word)
+        if kind is bytes and re.fullmatch(BYTES_PATTERN, word):
+            with suppress(SyntaxError, ValueError):
+                return literal_eval(word)
     return _conform_subclass(tree, kind)
 
 
 def _conform_subclass(tree: BareWord | QuotedString, kind: Any) -> Any:
-    """Convert to a protocol's own subclass of str, int or float."""
+    """Convert to a protocol's own subclass of str, int or float, or to a value of an abstract class
+    such as `numbers.Real`.
+    """
+    if isabstract(kind) and isinstance(guess := _guess_value(tree, Map()), kind):
+        return guess
     for base in (str, int, float):
         if isinstance(kind, type) and issubclass(kind, base) and kind not in (base, bool):
             with suppress(TypeError, ValueError):  # the subclass may validate its value
@@ -239,7 +255,7 @@ def _guess_value(tree: Tree, known: Classes) -> Any:
         case QuotedString(string):
             return string
         case BareWord(word):
-            for kind in (NoneType, bool, int, float):
+            for kind in (NoneType, bool, int, float, bytes):
                 with suppress(TypeMismatch):
                     return _conform_atom(tree, kind)
             return word

@@ -50,9 +50,12 @@ class BracketedItems(Record):
 
 Tree = BareWord | QuotedString | BracketedItems
 
+BYTES_PATTERN = rf"b(?:{QUOTED_PATTERN}|'(?:[^'\\]|\\.)*')"
+"""Bytes as Python writes them. They are one word, whatever is inside the quotes."""
+
 _TOKEN = re.compile(
     rf"""\s*(?:(?P<quoted>{QUOTED_PATTERN})|(?P<single>'[^']*')"""
-    r"""|(?P<mark>[(){},:])|(?P<word>[^\s(){},:"=|>]+))"""
+    rf"""|(?P<mark>[(){{}},:])|(?P<word>{BYTES_PATTERN}(?![\w'])|[^\s(){{}},:"=|>]+))"""
 )
 
 

@@ -168,7 +168,8 @@ def test_the_report_has_the_line_and_the_remedy(cli: Cli, tmp_path: Path) -> Non
     assert "forgeries()" in lines
     report = cli("search", file, "--forgeries", "1", "--json").json
     assert report["never_forged"] == []
-    assert report["never_varied"] == [{"name": "Offer.amount", "file": file, "line": FIELD_LINE}]
+    field = {"name": "Offer.amount", "file": file, "line": FIELD_LINE, "writable": True}
+    assert report["never_varied"] == [field]
 
 
 @pytest.mark.parametrize(("kind", "honest", "listed"), [("bytes", b"x", b"y"), ("int", 7, 7)])

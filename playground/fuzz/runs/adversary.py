@@ -289,9 +289,9 @@ class Adversary:
         if self._forgery_depth > MAX_FORGERY_DEPTH or not self.limits.allows(run, forge):
             return
         forged = run.runner.forgery(forgery, run.corrupt).made  # as it will be in flight
-        if run.has_effect(Deliver(forged), forge):
+        if run.has_effect(Deliver(forged), forge) and (written := self.limits.plan.reread(forgery)):
             self._forgery_depth += 1
-            (sent,) = run.apply(forge)
+            (sent,) = run.apply(Forge(written))
             self.deliver(sent)
             self._forgery_depth -= 1
 

@@ -24,6 +24,7 @@ class Plan:
     perfect_detector  the oracle may suspect only crashed nodes
     traitors          the nodes that may be corrupted, each with its strategies, silence first
     forgeries         returns the prepared forgeries for a set of traitors
+    reread            returns a forgery as its command sends it, or None if no command does
     workload_goals    names of the goals that are expected only in runs without further inputs
     projections       the views of the state that the protocol declares
     omens             for a change, whether a state violates each of its lemmas (see `omens`)
@@ -42,6 +43,7 @@ class Plan:
     perfect_detector: bool
     traitors: Mapping[Pid, Sequence[type[Role]]]
     forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
+    reread: Callable[[Envelope], Envelope | None]
     projections: tuple[Projection, ...] = ()
     omens: tuple[Projection, ...] = ()
     leads: tuple[tuple[Action, ...], ...] = ()

@@ -59,15 +59,17 @@ def swap_twins(adversary: Adversary) -> None:
 
 def translate_twins(adversary: Adversary, actions: Iterable[Action]) -> Iterator[Action]:
     """Yield a run's actions in the model's terms: the traitors take no steps, and each of their
-    messages is forged just before it is delivered."""
+    messages is forged just before it is delivered, if a command can forge it."""
     run = adversary.run
     traitors = adversary.twins.keys()
     for action in actions:
         if isinstance(action, Corrupt) or traitors.isdisjoint(_list_involved(action)):
             yield action
         elif isinstance(action, Deliver) and action.envelope.dst not in traitors:
-            yield Forge(action.envelope)
-            yield Deliver(run.runner.forgery(action.envelope, run.corrupt).made)
+            written = adversary.limits.plan.reread(action.envelope)
+            if written:
+                yield Forge(written)
+                yield Deliver(run.runner.forgery(written, run.corrupt).made)
 
 
 def _list_involved(action: Action) -> tuple[Pid, ...]:
