@@ -25,7 +25,7 @@ def test_a_clean_search_is_complete_and_says_what_it_never_tried(cli: Cli) -> No
     assert list(ran.json) == [
         "verdict", "states", "transitions", "depth", "complete", "stopped", "seconds",
         "states_per_s", "violation", "why", "never_reached", "actions_never_taken",
-        "lines_never_run", "never_judged", "untried", "assumed",
+        "lines_never_run", "never_judged", "untried", "assumed", "remarks", "checked",
     ]  # fmt: skip
     assert ran.json["verdict"] == "complete" and ran.json["complete"] is True
     assert ran.json["violation"] is None
