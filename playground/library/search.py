@@ -51,7 +51,7 @@ from playground.search.options import GIVEN_INPUTS, SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.search.save_run import check_destination, save_counterexample
 from playground.search.second_pass import search_in_two_passes
-from playground.search.traitors import propose_forgeries, select_forgeries
+from playground.search.traitors import propose_forgeries
 from playground.search.unvaried import find_unvaried
 from playground.search.verdicts import (
     format_bounds,
@@ -277,9 +277,8 @@ def _search_nodes(protocol: ProtocolFile, nodes: Nodes, request: _Request) -> Re
     forging = None  # a session from which forgeries are derived, if they have to be
     if faults.forgeries != 0 and not faults.forgeable:  # the caller has not said what to forge
         forging = Session(protocol, request.setup)
-        faults = replace(faults, forgeable=select_forgeries(forging))
-        if not faults.forgeable and propose_forgeries(forging):  # no command can send them
-            faults = replace(faults, forgeries=0)
+        # A result holds actions and not commands, so all forgeries can be used.
+        faults = replace(faults, forgeable=propose_forgeries(forging))
     verify = _make_verifier(world, checked, liveness, is_selected=request.selected is not None)
     result = _drive(Start(world, faults), verify, request, [protocol.module], forging)
     if not result.violation and ((forged := collect_forged(result)) or forging):

@@ -64,8 +64,12 @@ def has_listed_forgeries(session: Session) -> bool:
 
 
 def select_forgeries(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Envelope, ...]:
-    """Return those of the proposed forgeries that a command can send."""
-    return keep_writable(session.resolver, propose_forgeries(session, traitors))
+    """Return the proposed forgeries, without derived ones that no command can send. A listed one
+    stays, because its author counts on it being tried.
+    """
+    proposed = propose_forgeries(session, traitors)
+    listed = set(list_forgeries(session))
+    return proposed if listed.issuperset(proposed) else keep_writable(session.resolver, proposed)
 
 
 def propose_forgeries(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Envelope, ...]:

@@ -168,16 +168,16 @@ def test_a_traitor_repeats_only_what_a_command_can_write(
     assert run_and_replay(cli, verb, file, *options, "--ask", "s Go") == status
 
 
-def test_a_listed_forgery_must_be_writable_too(cli: Cli, tmp_path: Path) -> None:
+def test_a_listed_forgery_is_never_dropped(cli: Cli, tmp_path: Path) -> None:
     file = write_protocol(tmp_path, "complex", "1j")
     file.write_text(file.read_text() + "def forgeries(nodes): return [('s', 'b', Offer(2j))]")
-    assert run_and_replay(cli, "search", file, *ONE_FORGERY) == 0
+    assert cli("search", file, *ONE_FORGERY).status != 0
+    assert search(file, faults=Faults(forgeries=1)).violation
 
 
-@pytest.mark.parametrize("auto", [False, True])
-def test_the_library_names_the_field_and_the_cause(tmp_path: Path, auto: bool) -> None:
-    result = search(
-        str(write_protocol(tmp_path, "str", "1")), faults=Faults(forgeries=1), auto=auto
-    )
+def test_the_library_forges_without_commands_unless_it_needs_a_session(tmp_path: Path) -> None:
+    file = write_protocol(tmp_path, "str", "1")
+    assert search(file, faults=Faults(forgeries=1)).violation
+    result = search(file, faults=Faults(forgeries=1), auto=True)
     assert [(each.name, each.writable) for each in result.never_varied] == [("Offer.amount", False)]
     assert "only if a command can write it" in str(result)
