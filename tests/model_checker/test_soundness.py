@@ -12,6 +12,9 @@ from playground.testing import Faults, load, search
 from protocols.commit import two_phase_commit
 from protocols.consensus import paxos
 
+# Some protocols replace the property in HEAD.
+pytestmark = pytest.mark.filterwarnings("ignore:the property safe is never checked")
+
 HEAD = """
 from typing import *
 from playground.protocol import *

@@ -190,6 +190,7 @@ UNDECLARED = PERMIT.replace("@answers(Take, refusal=True)", "")
     ],
     ids=["other inputs", "refused for good", "undeclared refusal", "nothing declared"],
 )
+@pytest.mark.filterwarnings("ignore:the property calm is never checked")  # PAIRS has one too
 def test_a_hang_that_the_runs_cannot_decide_is_mentioned(cli, tmp_path, source):
     path = write(tmp_path, source + ALWAYS_CALM)
     ran = cli("search", path)
