@@ -62,6 +62,7 @@ def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict
     request = read(run, "search crashes=0 timers=0")
     report = answer_request(run, request, parse_inputs(run))
     own = ("Bounds: ", "For longer runs", "Use :search auto", "Shortest counterexample: ")
+    own += ("Checked: ",)  # the screen has labels, and the command names
     shared = [each.text for each in report.grounds[:-1] if not each.text.startswith(own)]
     head = report.head.rpartition(": ")[2]  # the command begins with the property's name
     assert shared and [text for text in (head, *shared) if text not in printed] == []
