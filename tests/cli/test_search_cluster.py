@@ -145,7 +145,7 @@ def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(clust
     )
     screen.expect("[0-9]{2},[0-9]{3} states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ queued")
     screen.sendintr()
-    screen.expect("it was interrupted, with [0-9,]+ states unexplored")
+    screen.expect("it was interrupted, with [0-9,]+ states unexplored".replace(" ", r"\s+"))
     screen.expect(pexpect.EOF)
     screen.close()
     assert screen.exitstatus == 130
