@@ -33,7 +33,7 @@ from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
-from playground.protocol.steps import seen_if_listed
+from playground.protocol.steps import is_listed, seen_if_listed
 from playground.values import Record
 
 LONG_GAP = 20
@@ -79,6 +79,13 @@ class Confirmed(Output):
 submissions = inputs(Submit)
 commits = outputs(Committed)
 reads = trace(Committed, Confirm, Confirmed)
+
+
+def is_reported(system: System, slot: Slot) -> bool:
+    """Check that some server has output a slot, if the property lists `commits` in its `sees`."""
+    if not is_listed(system, commits):
+        return True
+    return any(committed.slot == slot for _, committed in system.seen(commits))
 
 
 @always(sees=[commits], label="Log Agreement")

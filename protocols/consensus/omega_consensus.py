@@ -35,11 +35,12 @@ Aliases  consensus using Omega, consensus with Omega and OFCons
 
 from playground.protocol import Ask, Clash, Instant, Layers, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Timer, Verdict, between, layer, showpiece, stable, upon
-from playground.protocol import consensus, detector
+from playground.protocol import consensus, detector, eventually
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.detector import Appoint, Detector, Leader
 from playground.protocol.display import OnDisk, Pane, layer_pane
 from playground.protocol.roles import stack
+from playground.protocol.steps import DroppedRequests, seen_if_listed
 from protocols.consensus import synod_ofcons as synod
 
 
@@ -165,7 +166,22 @@ ballots_never_fall = synod.ballots_never_fall
 chosen_stays = synod.chosen_stays
 chosen = synod.chosen
 leadership = detector.leadership
-decided = consensus.termination(Process)
+
+
+def _is_undecided(process: Process) -> bool:
+    return process.decided is None
+
+
+# `consensus.decisions` also has those of the Synod layer, which the user of a process does not see.
+_unreported = DroppedRequests(Process, requests=(), is_busy=_is_undecided)
+
+
+@eventually(sees=[consensus.decisions, _unreported], lasting=False, label="Termination")
+def decided(system: System) -> Verdict:
+    """Every process that is up has decided."""
+    deciders = {pid for pid, _ in system.seen(consensus.decisions)}
+    has_all = all(process.pid in deciders for process in system.up(Process))
+    return has_all and not seen_if_listed(system, _unreported)
 
 
 @showpiece(

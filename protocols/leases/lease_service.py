@@ -50,6 +50,7 @@ from playground.protocol.model import TRUST, Assumption, Link
 from playground.protocol.pictures import Bar, Timeline, on_the_clock, own_clocks, periods, picture
 from playground.protocol.replies import answers, no_reply
 from playground.protocol.results import each_result
+from playground.protocol.steps import DroppedRequests, seen_if_listed
 
 Epoch = Annotated[int, ranked]  # the sequence number of a grant
 Nonce = tuple[int, Annotated[int, ranked]]  # (incarnation, counter): unique across crashes
@@ -330,11 +331,19 @@ def acquired_is_held(holder: Holder, acquired: Acquired) -> bool:
     return holder.expiry is not None
 
 
-@eventually("LS.L1", sees=[acquisitions], lasting=False, label="Progress")
+def _lacks_lease(holder: Holder) -> bool:
+    return holder.expiry is None
+
+
+_unreported = DroppedRequests(Holder, requests=(), is_busy=_lacks_lease)
+
+
+@eventually("LS.L1", sees=[acquisitions, _unreported], lasting=False, label="Progress")
 def served(system: System) -> Verdict:
     """No request for the lease is pending, except for automatic renewals."""
     had = {pid for pid, _ in system.seen(acquisitions)}
-    return all(h.renew and h.pid in had for h in system.up(Holder) if h.wanted)
+    is_idle = all(h.renew and h.pid in had for h in system.up(Holder) if h.wanted)
+    return is_idle and not seen_if_listed(system, _unreported)
 
 
 def belief(node: Role, event: Event | None) -> tuple[str, Instant | None]:

@@ -49,6 +49,7 @@ from playground.protocol.display import Pane, as_list, as_log, label_as, phrase,
 from playground.protocol.model import CrashGroup
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.replies import answers, carries
+from playground.protocol.steps import NodeStep, StepCheck, list_outputs, seen_if_listed
 
 Epoch = Annotated[int, ranked]
 
@@ -356,11 +357,28 @@ def logs_match(system: System) -> Verdict:
     return True
 
 
-@eventually(lasting=False, label="Replicas catch up")
+class _SilentCommits(StepCheck):
+    """Finds a step in which a leader commits without an output. The outputs alone do not show that,
+    because a crash may come between the write of the high watermark and the output.
+    """
+
+    def find_fault(self, step: NodeStep) -> str:
+        old, new = step.before, step.after
+        if step.interrupted or not isinstance(old, Broker) or not isinstance(new, Broker):
+            return ""
+        is_silent = new.leads(new.epoch) and new.hw > old.hw and not list_outputs(step)
+        return "commits without an output" if is_silent else ""
+
+
+_silent_commits = _SilentCommits((Input, Message))
+
+
+@eventually(sees=[_silent_commits], lasting=False, label="Replicas catch up")
 def caught_up(system: System) -> Verdict:
     """Every running broker has the leader's whole log below its high watermark."""
     log = find_leader(system).log
-    return all(broker.log == log and broker.hw == len(log) for broker in system.up(Broker))
+    has_all = all(broker.log == log and broker.hw == len(log) for broker in system.up(Broker))
+    return has_all and not seen_if_listed(system, _silent_commits)
 
 
 @picture()

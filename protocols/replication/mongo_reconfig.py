@@ -373,7 +373,7 @@ def results_correct(server: Server, result: Committed) -> bool:
     return any(result == Committed(slot, e.command, server.term) for slot, e in entries)
 
 
-@eventually(lasting=False, label="Members catch up")
+@eventually(sees=[logs.commits], lasting=False, label="Members catch up")
 def caught_up(system: System) -> Verdict:
     """A primary has committed its oplog and made all requested changes, and every running member
     has its term, oplog and configuration.
@@ -383,7 +383,7 @@ def caught_up(system: System) -> Verdict:
         if p.state == "primary" and p.commit == len(p.log) and p.target == p.config.members:
             members = [s for s in running if s.pid in p.target]
             if all((s.term, s.log, s.config) == (p.term, p.log, p.config) for s in members):
-                return True
+                return logs.is_reported(system, p.commit)
     return False
 
 

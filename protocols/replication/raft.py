@@ -67,7 +67,6 @@ from playground.protocol.aliases import former_names
 from playground.protocol.logs import Submit
 from playground.protocol.model import CrashGroup, minority_of
 from playground.protocol.pictures import Table, picture
-from playground.protocol.steps import is_listed
 from protocols.replication._raft_basic import *  # noqa: F403  # users import all of Raft from here
 from protocols.replication._raft_basic import AppendEntries, BasicServer, Term
 from protocols.replication._raft_basic import _append_label, _entry_label  # noqa: F401  # likewise
@@ -169,13 +168,6 @@ def leaders_have_it_all(system: System) -> Verdict:
     return True
 
 
-def _is_output(system: System, slot: int) -> bool:
-    """Check that some server has output a slot. Others may skip it, as after a snapshot."""
-    if not is_listed(system, logs.commits):
-        return True
-    return any(committed.slot == slot for _, committed in system.seen(logs.commits))
-
-
 @eventually(sees=[logs.commits], lasting=False, label="Progress")
 def committed(system: System) -> Verdict:
     """All running members have the same, fully committed log, and no command is queued."""
@@ -183,7 +175,8 @@ def committed(system: System) -> Verdict:
     group = max(servers, key=lambda server: server.last()).members() if servers else frozenset()
     up = [server for server in servers if server.pid in group]
     done = all(s.commit_index == len(s.log) > 0 and not s.waiting for s in up)
-    return done and len({server.log for server in up}) == 1 and _is_output(system, len(up[0].log))
+    is_same = len({server.log for server in up}) == 1
+    return done and is_same and logs.is_reported(system, len(up[0].log))
 
 
 @picture(sees=[logs.commits])

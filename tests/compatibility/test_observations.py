@@ -20,10 +20,10 @@ RELEASED = {
         "snapshot_isolation.answered two_phase_locking.answered weighted_voting.answered "
         "heartbeat.accuracy heartbeat.completeness heartbeat.eventual_accuracy omega.leadership "
         "central_mutex.mutual_exclusion lamport_mutex.mutual_exclusion "
-        "megastore.durable "
+        "megastore.durable kafka.caught_up mongo_reconfig.caught_up "
     ),
     (0,): (
-        "fixed_timeout.outputs_faithful "
+        "fixed_timeout.outputs_faithful lease_service.served omega_consensus.decided "
         "dynamo.nothing_lost bft_vote.answered logical_clocks.times_grow "
         "logical_clocks.vectors_tell virtual_synchrony.same_view two_generals.nontriviality "
         "master_lease.no_gaps multi_paxos.no_gaps primary_backup.no_gaps raft.no_gaps "

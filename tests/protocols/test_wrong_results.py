@@ -89,11 +89,6 @@ UNJUDGED = {
     "The broadcast has one value, so a second delivery repeats a decision.": [
         ("bracha_broadcast", "two Delivered"),
     ],
-    "A gap: the goal reads a field, or the output of a layer, in place of this output.": [
-        ("kafka mongo_reconfig", "no Committed"),
-        ("lease_service", "no Acquired"),
-        ("omega_consensus", "no Decided"),
-    ],
 }
 """The protocols and mistakes that no property notices, by reason."""
 
