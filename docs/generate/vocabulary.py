@@ -51,7 +51,7 @@ ACCESSORS = {
     f"{ROOT}.display": ("pane_of", "declared_pane"),
     f"{ROOT}.replies": (
         "ReplyRule", "reply_rule", "payload_field", "expects_reply", "declared_reply",
-        "is_answered_remotely", "is_one_at_a_time",
+        "is_answered_remotely", "is_best_effort", "is_one_at_a_time",
     ),
 }  # fmt: skip
 """The names with which the playground reads a tool's declarations. They are listed as internals."""

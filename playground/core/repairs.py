@@ -14,7 +14,7 @@ from playground.core.network import find_reachable
 from playground.core.past import Past
 from playground.core.requests import ClientRequest, Requests, can_be_answered
 from playground.protocol import Input, Pid
-from playground.protocol.replies import declared_reply, expects_reply
+from playground.protocol.replies import declared_reply, expects_reply, is_best_effort
 from playground.values import Record, naturally
 
 
@@ -100,13 +100,14 @@ def is_allowed(repair: Repair, world: World, past: Past) -> bool:
 
 
 def list_repeats(requests: Requests, world: World, after_failure: bool = True) -> list[Repeat]:
-    """Return, for each node, the requests that were refused or ignored and, `after_failure`, those
-    that a node may have lost. To repeat any other would be a new operation.
+    """Return, for each node, the requests that were refused or ignored, and those that may be lost:
+    by their declaration or `after_failure`. To repeat any other would be a new operation.
     """
     latest = {(request.pid, request.input): request for request in requests}
     inputs: dict[Pid, list[Input]] = {}
     for request in latest.values():
-        is_due = request.is_turned_down or (after_failure and _may_be_lost(request, world))
+        is_at_risk = after_failure or is_best_effort(request.input)
+        is_due = request.is_turned_down or (is_at_risk and _may_be_lost(request, world))
         if is_due and request.pid not in world.corrupt:
             inputs.setdefault(request.pid, []).append(request.input)
     return [Repeat(pid, tuple(inputs[pid])) for pid in naturally(inputs)]

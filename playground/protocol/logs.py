@@ -31,7 +31,7 @@ from playground.protocol.observations import (
 )
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
-from playground.protocol.replies import answers, carries
+from playground.protocol.replies import answers, carries, may_be_lost
 from playground.protocol.roles import Role
 from playground.protocol.steps import is_listed, seen_if_listed
 from playground.values import Record
@@ -44,6 +44,7 @@ Command = Any
 """The application data in a slot; None is a no-op."""
 
 
+@may_be_lost
 @carries("command")
 class Submit(Input):
     """Append a command to the log."""

@@ -88,6 +88,14 @@ def one_at_a_time(request: In) -> In:
     return request
 
 
+def may_be_lost(request: In) -> In:
+    """Declare that the protocol may lose this request even if no node fails, as a log does when its
+    leader changes. A client that gets no answer then has to repeat it.
+    """
+    _mark(request, "__may_be_lost__", True)
+    return request
+
+
 def carries(field: str) -> Callable[[In], In]:
     """Declare which field of an input holds its payload. The request is shown as lost once no node
     or message holds that value.
@@ -130,6 +138,11 @@ def declared_reply(request: Input | type[Input]) -> Literal["each", "final"] | N
 def is_answered_remotely(request: Input) -> bool:
     """Return whether an input is declared with `@answered_remotely`."""
     return hasattr(request, "__answered_remotely__")
+
+
+def is_best_effort(request: Input) -> bool:
+    """Return whether an input is declared with `@may_be_lost`."""
+    return hasattr(request, "__may_be_lost__")
 
 
 def is_one_at_a_time(request: Input | type[Input]) -> bool:

@@ -40,7 +40,7 @@ ACQUITTALS = {
         "give them with --ask."
     ),
     "refused_request": (
-        f"{NOT_A_BUG}: a client whose request is refused or ignored has to ask again."
+        f"{NOT_A_BUG}: a client whose request is refused, ignored or lost has to ask again."
     ),
     "failed_node": f"{NOT_A_BUG}: after a node has failed, clients may have to ask again.",
     "not_promised": f"{NOT_A_BUG}: the model does not promise this goal.",

@@ -276,3 +276,26 @@ def test_a_client_may_start_its_requests_over(tmp_path):
 def test_an_election_may_be_called_again_after_the_leader_has_crashed():
     session = play(load("bully"), "ask p1 Elect; finish; crash p3")
     assert judge(session, session.protocol.property("elected")).outcome == "failed_node"
+
+
+LED_BY_P1 = "leader * p1; run fifo 40"
+LOST_FORWARD = "ask p2 Submit command=A; drop * p2>p1"
+DEPOSED = "ask p1 Submit command=A; drop *; cut {p1} | {p2, p3}; leader * p2; run fifo 40; heal"
+
+
+@pytest.mark.parametrize(
+    ("name", "script"),
+    [
+        *(
+            (name, f"{LED_BY_P1}; {LOST_FORWARD}")
+            for name in ("zab", "multi_paxos", "reconfiguration")
+        ),
+        *((name, f"{LED_BY_P1}; {DEPOSED}") for name in ("zab", "multi_paxos")),
+        ("viewstamped_replication", LOST_FORWARD),
+    ],
+)
+def test_a_log_may_lose_a_command_although_no_node_fails(name, script):
+    session = play(load(name), script)
+    ruling = judge(session, session.protocol.property("committed"))
+    assert ruling.outcome == "refused_request"
+    assert "repeats its request" in describe_ruling(ruling)

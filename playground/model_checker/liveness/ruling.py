@@ -3,7 +3,8 @@
 A *dead end* is a state from which no repair that the model allows (`core/repairs.py`) leads to the
 goal. It is a bug unless the run has broken a stated assumption. The model allows a recovery if it
 has recoveries, and a client repeats a request only if it has a reason: the request was refused or
-ignored, or it has no answer and a node has failed. Inputs that users owe are part of every run.
+ignored, or it has no answer and may be lost, by its declaration or because a node has failed.
+Inputs that users owe are part of every run.
 
 The two answers need different evidence. One run that reaches the goal acquits, so a few seeded
 *trials* come first, which are cheap. Only an exhaustive search convicts.
@@ -63,7 +64,7 @@ SEEDS = 3
 
 Exemption = Literal["not_promised", "failed_node", "refused_request"]
 """Why a missed goal is no bug: it is not promised after this run, or repairs lead to it after a
-fault, or after a request was refused or ignored."""
+fault, or after a request was refused, ignored or lost."""
 
 
 @dataclass(frozen=True)
