@@ -28,7 +28,7 @@ PROBLEMS = (
 )  # fmt: skip
 TOOLS = (
     "display", "pictures", "diaries", "replies", "model", "graphs", "nodes", "aliases", "results",
-    "demos", "offers", "steps", "given",
+    "demos", "offers", "steps", "counters", "given",
 )  # fmt: skip
 
 GROUPS = {

@@ -53,6 +53,7 @@ from typing import Annotated
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Timer, Verdict
 from playground.protocol import always, eventually, majority, pids, ranked, showpiece, stable, upon
 from playground.protocol import registers
+from playground.protocol.counters import require_incarnations
 from playground.protocol.display import OnDisk, Pane, as_list, describe, label_as, phrase, tally
 from playground.protocol.display import as_pairs as as_pairs  # importable in earlier releases
 from playground.protocol.model import CrashGroup
@@ -517,6 +518,9 @@ def stale_read(system: System) -> Verdict:
     side misses it.
     """
     return not regular(system)
+
+
+restarts_counted = require_incarnations(Client, QuorumClient).as_lemma()
 
 
 def _is_busy(client: Client) -> bool:

@@ -44,6 +44,7 @@ from playground.protocol import Ask, Clash, Deadline, Decision, Event, Input, In
 from playground.protocol import Message, Model, Moment, Nodes, Output, Pid, Record, Role, System
 from playground.protocol import Timer, Verdict, always, between, eventually, layer, outputs, pids
 from playground.protocol import ranked, stable, upon
+from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Appoint
 from playground.protocol.display import Pane, as_list, expiry_label, label_as, layer_pane, phrase
@@ -425,6 +426,9 @@ def sessions_follow_renewals(system: System) -> Verdict:
     It checks only the nodes that keep the role's design.
     """
     return _wrong_renewals.judge(system)
+
+
+restarts_counted = require_incarnations(Client, field="session").as_lemma()
 
 
 @eventually("LK.L1", lasting=False, label="Progress")

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from playground.protocol import Clash, Pid, Property, System, Timer, Verdict, always, between
+from playground.protocol import Clash, Pid, Property, System, Timer, Verdict, always
 from playground.protocol.detector import Detector
 from playground.protocol.steps import NodeStep, Observation, SetTimer, keeps_design
 
@@ -57,23 +57,3 @@ def require_growth(role: type[Detector], check: type[Timer]) -> Property:
         return not mistakes or Clash(min(mistakes))
 
     return timeouts_grow
-
-
-def require_incarnations(role: type[Detector]) -> Property:
-    """Return the property for a role that counts its restarts in `incarnation`."""
-
-    @between(label="New incarnations")
-    def restarts_counted(before: System, after: System) -> Verdict:
-        """Each restart raises the incarnation, which is the only evidence of it that others get.
-        This applies only to a process with no further variable, disk or kind of event.
-        """
-        restarted = {p.pid for p in after.up(role)} - {p.pid for p in before.up(role)}
-        for old, new in zip(before.all(role), after.all(role), strict=True):
-            is_uncounted = new.pid in restarted and new.incarnation == old.incarnation
-            if is_uncounted and keeps_design(new, role):
-                return Clash(f"{new.pid} restarts without a new incarnation")
-            if new.incarnation < old.incarnation and keeps_design(new, role):
-                return Clash(f"{new.pid} forgets its incarnation")
-        return True
-
-    return restarts_counted

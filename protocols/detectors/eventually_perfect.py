@@ -36,6 +36,7 @@ Aliases  diamond P, eventually perfect detector, EPFD, increasing timeout
 
 from playground.protocol import Ask, Clash, Instant, Map, Message, Model, Nodes, Pid, System, Timer
 from playground.protocol import Verdict, between, detector, pids, showpiece, stable, upon
+from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
@@ -157,7 +158,7 @@ demo = Demo(cues={6: "crash p3"})
 accuracy = detector.accuracy
 freshness = detector.freshness
 outputs_faithful = detector.outputs_faithful
-restarts_counted = _mechanisms.require_incarnations(Process)
+restarts_counted = require_incarnations(Process)
 timeouts_grow = _mechanisms.require_growth(Process, Check)
 
 

@@ -33,10 +33,10 @@ Aliases  timeout, timeout failure detector
 from playground.protocol import Ask, Instant, Map, Message, Model, Moment, Nodes, Pid, Timer
 from playground.protocol import System, Verdict, detector, outputs, pids, showpiece, stable, upon
 from playground.protocol import Clash, between
+from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as, phrase
-from protocols.detectors import _mechanisms
 from protocols.detectors import _reports as _reports  # importable in earlier releases
 
 NEVER: Sign = (0, 0)  # older than every heartbeat
@@ -205,7 +205,7 @@ withdrawals = outputs(Trust)
 accuracy = detector.accuracy
 freshness = detector.freshness
 outputs_faithful = detector.outputs_faithful
-restarts_counted = _mechanisms.require_incarnations(Process)
+restarts_counted = require_incarnations(Process, Tuned)
 
 
 @between(each=Process, label="Consecutive misses")

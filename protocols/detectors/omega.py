@@ -41,6 +41,7 @@ from typing import Literal
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, Timer
 from playground.protocol import Clash, System, Verdict, always
 from playground.protocol import detector, pids, showpiece, stable, upon
+from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Leader, Seq, Sign
 from playground.protocol.display import Pane, as_pairs, label_as
@@ -218,7 +219,7 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
 
 freshness = detector.freshness
 outputs_faithful = detector.outputs_faithful
-restarts_counted = _mechanisms.require_incarnations(Process)
+restarts_counted = require_incarnations(Process, Beacon)
 timeouts_grow = _mechanisms.require_growth(Process, Check)
 
 

@@ -31,11 +31,11 @@ from itertools import permutations
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid
 from playground.protocol import System, Verdict, detector, eventually, pids, showpiece, stable, upon
+from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Sign
 from playground.protocol.display import Pane, as_pairs, label_as
 from playground.protocol.model import TRUST
-from protocols.detectors import _mechanisms
 
 
 # fmt: off
@@ -110,7 +110,7 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
 
 accuracy = detector.accuracy.known_as(needs=TRUST)  # nothing is concluded from silence
 outputs_faithful = detector.outputs_faithful
-restarts_counted = _mechanisms.require_incarnations(Process)
+restarts_counted = require_incarnations(Process)
 completeness = detector.completeness
 
 

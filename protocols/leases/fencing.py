@@ -51,6 +51,7 @@ from playground.protocol import showpiece, stable, upon
 from playground.protocol import Decision as Decision  # importable in earlier releases
 from playground.protocol import Input as Input  # importable in earlier releases
 from playground.protocol.aliases import former_names
+from playground.protocol.counters import require_incarnations
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, describe, expiry_label, label_as, phrase
 from playground.protocol.model import TRUST, Link
@@ -493,6 +494,9 @@ def read_is_fenced(system: System) -> Verdict:
                 unrecorded = f"which {storage.pid} has not recorded"
                 return Clash(f"{pid} has read in epoch {loaded.epoch}, {unrecorded}")
     return True
+
+
+restarts_counted = require_incarnations(Client).as_lemma()
 
 
 def _is_busy(client: Client) -> bool:

@@ -40,6 +40,7 @@ from playground.protocol import Ask, Clash, Deadline, Decision, Input, Instant, 
 from playground.protocol import Moment, Nodes, Pid, Record, Role, System, Timer, Verdict, always
 from playground.protocol import between, eventually, inputs, majority, pids, projection, ranked
 from playground.protocol import stable, upon
+from playground.protocol.counters import require_incarnations
 from playground.protocol.display import Pane, expiry_label, label_as, tally
 from playground.protocol.model import TRUST, Link
 from playground.protocol.offers import offer
@@ -317,6 +318,9 @@ def validity_bounded(before: Client, after: Client) -> Verdict:
         return Clash(f"{after.pid} moves the start of its attempt")
     is_bounded = after.validity is None or after.validity <= before.started + before.ttl
     return is_bounded or Clash(f"{after.pid}'s lock may outlast its keys")
+
+
+restarts_counted = require_incarnations(Client).as_lemma()
 
 
 @eventually(lasting=False, label="Deadlock freedom")

@@ -39,6 +39,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, showpiece, stable, upon
 from playground.protocol import registers
+from playground.protocol.counters import require_incarnations
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
@@ -234,6 +235,7 @@ atomic = registers.atomic.known_as("RG.S5")
 regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
 t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps").as_lemma()
+restarts_counted = require_incarnations(Reader).as_lemma()
 
 
 @showpiece(("w1", Write("A")), ("r1", Read()))

@@ -36,6 +36,7 @@ from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, registers, showpiece, stable, upon
+from playground.protocol.counters import require_incarnations
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
@@ -221,6 +222,7 @@ atomic = registers.atomic.known_as("RG.S5")
 regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
 t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps").as_lemma()
+restarts_counted = require_incarnations(Writer, Reader).as_lemma()
 
 
 @always("RG.S3", label="Durability", lemma=True)

@@ -42,6 +42,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import outputs, pids, showpiece, stable, upon
 from playground.protocol import registers
+from playground.protocol.counters import require_incarnations
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
@@ -239,6 +240,7 @@ regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
 atomic = registers.atomic
 t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps").as_lemma()
+restarts_counted = require_incarnations(Reader, RememberingReader).as_lemma()
 
 
 returns = outputs(Returned)

@@ -37,6 +37,7 @@ from collections.abc import Collection
 from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Map, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, at_most_one_per, eventually, pids, registers, stable, upon
+from playground.protocol.counters import require_incarnations
 from playground.protocol.display import Pane, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, NodeStep, StepCheck, keeps_design
@@ -213,6 +214,7 @@ regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
 answered_once = registers.answered_once
 t_monotone = abd.t_monotone
+restarts_counted = require_incarnations(Writer, Reader).as_lemma()
 
 
 @always("RG.S4", label="Unique timestamps", lemma=True)

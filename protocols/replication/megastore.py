@@ -1,3 +1,5 @@
+# This file holds the algorithm, the set-up and the promises. The messages are in
+# `_megastore_messages.py`, and the checks of how the roles work in `_megastore_lemmas.py`.
 """Megastore: a Paxos log with local reads at every replica (Baker et al.).
 
 Promise  Reads and writes are linearizable, at whichever replica they start. So a read observes the
@@ -39,8 +41,8 @@ Limits   Chubby is one node, with one lock for each coordinator; in the paper, a
          position is retried, where the paper returns a conflict error to the application. Only a
          later request completes an abandoned write. Left out are transactions, timestamps, snapshot
          and inconsistent reads, and witness and read-only replicas.
-Checks   A search is short, and random runs seldom delay a Validate or a Status past another write.
-         So a clean verdict says little about rule 7, or about late replies to an earlier request.
+Checks   A search is short, and random runs seldom invalidate a coordinator twice, choose a no-op,
+         or have three ballots at one position. A clean verdict says little about these cases.
 Cost     With n replicas and no failures, a read takes 2 messages, both within its datacenter. A
          write adds 3(n-1) messages, and 2 delays at the leader or up to 4 at another replica. The
          leader is the previous writer, at first r1. An invalidation adds a timeout and 2 delays.
@@ -52,63 +54,29 @@ Aliases  Google Megastore
 from collections import Counter
 from collections.abc import Sequence
 from itertools import count
-from typing import Annotated, Literal
+from typing import Literal
 
-from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Model, Moment, Nodes
-from playground.protocol import Pid, Record, Role, System, Timer, Verdict, always, between
-from playground.protocol import from_setup, in_flight, majority, name_fields, pids, projection
-from playground.protocol import ranked, registers, stable, upon
-from playground.protocol.display import Pane, as_log, describe, expiry_label, label_as, tally
+from playground.protocol import Ask, Clash, Deadline, Instant, Map, Model, Moment, Nodes, Pid, Role
+from playground.protocol import System, Verdict, always, from_setup, in_flight, majority, pids
+from playground.protocol import projection, registers, stable, upon
+from playground.protocol.counters import require_incarnations, require_numbering
+from playground.protocol.display import Pane, as_log, describe, expiry_label, tally
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.registers import Read, Returned, Value, Write, Written
-from playground.protocol.steps import keeps_design, told_if_listed
+from playground.protocol.steps import told_if_listed
+from protocols.replication import _megastore_lemmas as _lemmas
+from protocols.replication._megastore_messages import *  # noqa: F403  # users import them from here
+from protocols.replication._megastore_messages import NO_ENTRY, NONE, Ballot, Entry, Epoch, Position
+from protocols.replication._megastore_messages import Proposal, Round, Query, Status, FindPosition
+from protocols.replication._megastore_messages import Highest, Validate, Prepare, Promise, Accept
+from protocols.replication._megastore_messages import Accepted, Refused, Invalidate, Invalidated
+from protocols.replication._megastore_messages import Apply, KeepAlive, Extended, CheckLock
+from protocols.replication._megastore_messages import LockLost, Retry, Renew
 
-Round = Annotated[int, ranked]
-Ballot = tuple[Round, Pid]  # the proposal number; totally ordered and unique to one proposer
-NONE: Ballot = (0, "none")  # below all ballots
-
-Position = int  # in the log, from 1
-Epoch = Annotated[int, ranked]
 Phase = Literal["idle", "query", "find", "leader", "prepare", "accept", "backoff", "invalidate"]
 
 CHUBBY = "chubby"
-
-
-class Entry(Record):
-    """A write, or a no-op if it has no value. Its writer is the leader of the next position."""
-
-    value: Value | None
-    writer: Pid
-    number: int
-
-
-Proposal = tuple[Ballot, Entry]
-
-NO_ENTRY = Entry(None, "none", 0)
-
-
-# fmt: off
-class Query(Message):         number: int
-class Status(Message):        number: int; valid: bool; epoch: Epoch
-class FindPosition(Message):  number: int
-class Highest(Message):       number: int; position: Position
-class Validate(Message):      position: Position; epoch: Epoch
-class Prepare(Message):       position: Position; n: Ballot
-class Promise(Message):       position: Position; n: Ballot; accepted: Proposal | None
-class Accept(Message):        position: Position; n: Ballot; entry: Entry
-class Accepted(Message):      position: Position; n: Ballot; entry: Entry
-class Refused(Message):       position: Position; n: Ballot; seen: Ballot
-class Invalidate(Message):    position: Position
-class Invalidated(Message):   position: Position
-class Apply(Message):         position: Position; entry: Entry
-class KeepAlive(Message):     asked: Moment
-class Extended(Message):      asked: Moment
-class CheckLock(Message):     position: Position; coordinator: Pid
-class LockLost(Message):      position: Position; coordinator: Pid
-class Retry(Timer):           pass
-class Renew(Timer):           pass
-# fmt: on
 
 
 class Acceptor(Role):
@@ -475,38 +443,6 @@ class Chubby(Role):
         return Pane("locks", held=" ".join(held))
 
 
-def describe_entry(entry: Entry) -> str:
-    if entry == NO_ENTRY:
-        return "-"
-    return "no-op" if entry.value is None else describe(entry.value)
-
-
-def describe_status(status: Status) -> str:
-    state = "valid" if status.valid else f"invalid · epoch {status.epoch}"
-    return f"{state} · request {status.number}"
-
-
-label_as(Entry, describe_entry)
-label_as(Query, "request {number}")
-label_as(Status, describe_status)
-label_as(FindPosition, "request {number}")
-label_as(Highest, "#{position} · request {number}")
-label_as(Validate, "#{position} · epoch {epoch}")
-label_as(Prepare, "#{position} · {n}")
-label_as(Promise, "#{position} · {n} · accepted {accepted}")
-label_as(Accept, "#{position} {entry} · {n}")
-label_as(Accepted, "#{position} {entry} · {n}")
-label_as(Refused, "#{position} · {n} · seen {seen}")
-label_as(Invalidate, "#{position}")
-label_as(Invalidated, "#{position}")
-label_as(Apply, "#{position} {entry}")
-label_as(KeepAlive, "at {asked}")
-label_as(Extended, "from {asked}")
-label_as(CheckLock, "{coordinator} · #{position}")
-label_as(LockLost, "{coordinator} · #{position}")
-name_fields(Prepare, Promise, Accept, Accepted, Refused, n="ballot")
-
-
 def setup(n: int = 3, lease: Instant = Instant(20), timeout: Instant = Instant(4)) -> Nodes:
     """Replicas r1..rn, their coordinators c1..cn, and Chubby. A lock lasts for `lease` unless it is
     renewed. A replica waits for replies for `timeout`.
@@ -596,103 +532,15 @@ def accepted_or_invalidated(system: System) -> Verdict:
     return True
 
 
-@between(label="Promises are kept", lemma=True)
-def promises_kept(before: System, after: System) -> Verdict:
-    """Until a replica has applied a position, its promise there never decreases. It accepts no
-    lower ballot, and only one entry in each.
-
-    It checks only the nodes that keep the role's design.
-    """
-    for old, new in zip(before.all(Replica), after.all(Replica), strict=True):
-        for position in sorted({*old.promised, *new.accepted} - {*new.log}):
-            if keeps_design(new, Replica) and (problem := _find_broken_promise(old, new, position)):
-                return Clash(f"{new.pid} {problem} at #{position}")
-    return True
-
-
-def _find_broken_promise(old: Replica, new: Replica, position: Position) -> str:
-    promised = old.promised.get(position, NONE)
-    if new.promised.get(position, NONE) < promised:
-        return f"forgets its promise to {describe(promised)}"
-    last, latest = old.accepted.get(position), new.accepted.get(position)
-    if latest is None or latest == last:
-        return ""
-    if latest[0] < promised:
-        return f"accepts {describe(latest[0])} after promising {describe(promised)}"
-    if last and latest[0] <= last[0]:
-        return f"accepts {describe(latest[1])} after {describe(last[1])}, without a higher ballot"
-    return ""
-
-
-@always(label="Votes are counted in their ballot", lemma=True)
-def votes_counted(system: System) -> Verdict:
-    """A proposer counts only nodes that have promised or accepted its ballot, or a later one.
-
-    It checks only the nodes that keep the role's design.
-    """
-    replicas = {r.pid: r for r in system.all(Replica) if keeps_design(r, Replica)}
-    for proposer in replicas.values():
-        at, n = proposer.position, proposer.n
-        promises = proposer.promises if proposer.phase == "prepare" else ()  # else left over
-        for pid in sorted({*promises, *proposer.accepts} & {*replicas}):
-            voter = replicas[pid]
-            accepted, _ = voter.accepted.get(at, (NONE, NO_ENTRY))
-            reached = accepted if pid in proposer.accepts else voter.promised.get(at, NONE)
-            if reached < n and at not in voter.log:
-                return Clash(f"{proposer.pid} counts {pid} for {describe(n)} at #{at} by mistake")
-    return True
-
-
-@always(label="Ballots are prepared", lemma=True)
-def ballots_prepared(system: System) -> Verdict:
-    """Except for proposal zero, a replica accepts only a ballot that a majority has promised.
-
-    It checks only the nodes that keep the role's design.
-    """
-    replicas = system.all(Replica)
-    if not all(keeps_design(replica, Replica) for replica in replicas):
-        return True
-    for replica in replicas:
-        for position, (n, _) in replica.accepted.items():
-            bound = [
-                r for r in replicas if position in r.log or r.promised.get(position, NONE) >= n
-            ]
-            if n[0] > 0 and len(bound) < majority(replicas):
-                accepted = f"{replica.pid} has accepted {describe(n)} at #{position}"
-                return Clash(f"{accepted}, which no majority has promised")
-    return True
-
-
-ballots_prepared = ballots_prepared.assuming_majorities()
-
-
-@always(needs=CLOCKS, label="Valid only with the lock", lemma=True)
-def valid_with_lock(system: System) -> Verdict:
-    """Unless its lease is renewed, a coordinator is invalid by the time that it loses its lock.
-
-    It checks only the nodes that keep the role's design.
-    """
-    for chubby in system.all(Chubby):
-        for c in system.up(Coordinator):
-            now = system.local_time(chubby.pid)
-            left = max(chubby.leases.get(c.pid, now), now) - now
-            is_checked = keeps_design(chubby, Chubby) and keeps_design(c, Coordinator)
-            if is_checked and c.is_valid_at(system.local_time(c.pid) + left):
-                return Clash(f"{c.pid} would stay valid after its lock at {chubby.pid} has expired")
-    return True
-
-
-@between(label="Expiry invalidates", lemma=True)
-def expiry_invalidates(before: System, after: System) -> Verdict:
-    """A coordinator is invalid when it gets a lease that begins only after its last has expired.
-
-    It checks only the nodes that keep the role's design.
-    """
-    # It reads no clock, which in a `between` property would deny searches their proofs.
-    for old, new in zip(before.all(Coordinator), after.all(Coordinator), strict=True):
-        if new.valid and new.expiry - new.lease >= old.expiry and keeps_design(new, Coordinator):
-            return Clash(f"{new.pid} stays valid although its lease had expired")
-    return True
+promises_kept = _lemmas.require_kept_promises(Replica)
+votes_counted = _lemmas.require_true_counts(Replica)
+ballots_prepared = _lemmas.require_prepared_ballots(Replica)
+late_replies_ignored = _lemmas.require_current_replies(Replica)
+numbers_kept = require_numbering(Replica, "number").as_lemma()
+valid_with_lock = _lemmas.require_lock(Coordinator, Chubby).known_as(needs=CLOCKS)
+expiry_invalidates = _lemmas.require_invalidation(Coordinator)
+validations_current = _lemmas.require_current_validations(Replica, Coordinator)
+restarts_counted = require_incarnations(Coordinator, field="epoch").as_lemma()
 
 
 def list_applied(system: System) -> list[tuple[Position, Entry]]:

@@ -20,6 +20,9 @@ from protocols.replication.megastore import (
     Chubby,
     Coordinator,
     Extended,
+    Highest,
+    Invalidate,
+    Invalidated,
     LockLost,
     Promise,
     Query,
@@ -273,6 +276,46 @@ class AcknowledgeLostWrite(Replica):
         super().apply(src, position, entry)
 
 
+class NumberInMemory(Replica):
+    number: int = 0
+
+
+class EpochInMemory(Coordinator):
+    epoch: int = 0
+
+
+class ReadOnAnyStatus(Replica):
+    @upon(Status)
+    def find_position(self, src, number, valid, epoch):
+        super().find_position(src, self.number, valid, epoch)
+
+
+class CountAnyHighest(Replica):
+    @upon(Highest)
+    def count_report(self, src, number, position):
+        super().count_report(src, self.number, position)
+
+
+class CountAnyInvalidation(Replica):
+    @upon(Invalidated)
+    def count_invalidated(self, src, position):
+        super().count_invalidated(src, self.position)
+
+
+class ValidateTooHigh(Replica):
+    def catch_up(self):
+        if self.epoch is not None and self.find_hole() > self.target:
+            self.send(Validate(self.find_hole(), self.epoch), to=self.coordinators[self.pid])
+        super().catch_up()
+
+
+class ForgetInvalidation(Coordinator):
+    @upon(Invalidate)
+    def invalidate(self, src, position):
+        super().invalidate(src, position)
+        self.invalidated = 0
+
+
 CHECK_LOCK = ["fire r1 Retry", "drop Invalidate r1>c3", "deliver CheckLock r1>chubby"]
 SKIP = [*CHECK_LOCK, "deliver LockLost chubby>r1", "drop Apply r1>*"]
 SKIP_C3 = [*choose_without_r3("A"), "advance 20", *SKIP]
@@ -290,7 +333,26 @@ RIVAL = [*ask(3, "Write value=B"), "deliver Accept r3>r1"]
 PREPARING = [*ask(1, "Write value=A"), *RIVAL, "deliver Refused r1>r3"]
 PREEMPTED = [*PREPARING, "deliver Accept r1>r3", "deliver Refused r3>r1", "drop *"]
 
+LATE_STATUS = ["ask r3 Read", "deliver Query r3>c3", *write_without_r3("A"), "ask r3 Read"]
+FINDING = [*RESTART, *ask(3, "Read"), "deliver FindPosition r3>r2"]
+INVALIDATING = ["advance 4", "fire r1 Retry", "deliver Invalidate r1>c3"]
+LATE_INVALIDATED = [
+    *choose_without_r3("A"), *INVALIDATING, "duplicate Invalidated c3>r1",
+    "deliver Invalidated c3>r1", *choose_without_r3("B"), "advance 4", "fire r1 Retry",
+    "deliver Invalidated c3>r1",
+]  # fmt: skip
+
 MISTAKES = [
+    (NumberInMemory, "numbers_kept", ["ask r3 Read", "crash r3", "recover r3"]),
+    (EpochInMemory, "restarts_counted", [*RESTART, *RESTART]),
+    (ReadOnAnyStatus, "late_replies_ignored", [*LATE_STATUS, "deliver Status c3>r3"]),
+    (ReadOnAnyStatus, "atomic", [*LATE_STATUS, "deliver Status c3>r3"]),
+    (CountAnyHighest, "late_replies_ignored", [*FINDING, *ask(3, "Read"), "deliver Highest r2>r3"]),
+    (CountAnyInvalidation, "late_replies_ignored", LATE_INVALIDATED),
+    (ValidateTooHigh, "validations_current", [*FINDING, "deliver Highest r2>r3"]),
+    (ForgetInvalidation, "validations_current", write_without_r3("A")),
+    (ValidateAnyPosition, "validations_current", [*LATE_VALIDATE, VALIDATE]),
+    (ValidateAnyEpoch, "validations_current", [*LATE_VALIDATE, *RESTART, VALIDATE]),
     (PromiseInMemory, "promises_kept", [*PREPARING, "crash r3", "recover r3"]),
     (OnePromiseSuffices, "ballots_prepared", PREPARING),
     (KeepEarlierAccepts, "votes_counted", [*PREEMPTED, "advance 4", "fire r1 Retry"]),

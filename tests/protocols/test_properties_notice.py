@@ -235,10 +235,16 @@ def test_a_goal_is_not_reached_too_early(protocol, name, script):
 DETECTORS = ["heartbeat", "ping_ack", "eventually_perfect", "fixed_timeout"]
 DETECTORS += ["omega", "recovery_notice", "scripted"]
 
+COUNTING_CLIENTS = ["abd_regular", "abd_atomic", "abd_mwmr", "weighted_voting", "rowaa", "fencing"]
+COUNTING_CLIENTS += ["redlock", "lock_service", "megastore"]
+
 PLANTED = [
     ("dynamo", "siblings_returned"),
     *(("megastore", name) for name in ("promises_kept", "ballots_prepared")),
     *(("megastore", name) for name in ("votes_counted", "valid_with_lock", "expiry_invalidates")),
+    *(("megastore", name) for name in ("late_replies_ignored", "validations_current")),
+    ("megastore", "numbers_kept"),
+    *((name, "restarts_counted") for name in COUNTING_CLIENTS),
     ("bayou", "bookings_kept"),
     ("bayou", "served_at_once"),
     ("crdt", "served_at_once"),
@@ -266,7 +272,7 @@ PLANTED = [
     *(("weighted_voting", name) for name in ("answered_once", "quorum_suffices")),
     *(("weighted_voting", name) for name in ("same_value", "written_is_stored")),
 ]
-"""Properties that a wrong subclass violates in the protocol's own test file."""
+"""Properties that a wrong subclass violates in the protocol's own tests, or `test_counters.py`."""
 
 
 @cache
