@@ -147,6 +147,7 @@ MISTAKES = [
     ("omega_consensus", "one_value_per_ballot", "p1 Impose(1, A); p1 Impose(1, B)"),
     ("eventually_perfect", "freshness", "p1.last={p2: (0, 2)}; p1.last={p2: (0, 1)}"),
     ("fixed_timeout", "freshness", "p1.last={p2: (0, 2)}; p1.last={p2: (0, 1)}"),
+    ("ping_ack", "freshness", "p1.last={p2: (0, 2)}; p1.last={p2: (0, 1)}"),
     ("virtual_synchrony", "self_inclusion", "p1 Installed(2, (p2, p3))"),
     ("ben_or", "irrevocable", TWO_DECISIONS),
     ("ben_or", "unanimous_at_once", "p1.r=2"),
