@@ -194,3 +194,9 @@ def test_the_checks_of_the_mechanism_spare_another_design():
     assert "takes_over" in list_mechanisms("bully", WaitsForever, script)
     script = "ask p1 Elect; run fifo 9"
     assert "announcement_ends" in list_mechanisms("ring_lcr", AlwaysForwards, script)
+
+
+def test_a_search_from_the_middle_of_an_election_knows_the_running_timers() -> None:
+    run = played("bully", "ask p1 Elect")
+    options = SearchOptions(properties=("takes_over",), bounds=Bounds(states=200))
+    assert find_violation(run, options).result.violation is None

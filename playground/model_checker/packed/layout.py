@@ -135,8 +135,10 @@ class Layout:
             body_number = self.body_id(self.behaviour.body_id(i, body))  # numbered, then checked
             packed |= body_number << self.body_fields[i].at
             packed |= self.fact_tables[i].number(own_facts) << self.fact_fields[i].at
-        if traced != self.behaviour.no_traces:
-            packed = self.with_events(packed, traced)
+        if isinstance(self.network, HistoryNetwork):
+            # It is not appended: a trace may keep a summary of its events, and not the events.
+            history = self.network.history
+            packed |= history.number(traced) << history.at
         for name, most in self._totals.items():
             packed |= most << self.budgets[name].at
         for group, count in self.outages:
