@@ -61,6 +61,9 @@ UNJUDGED = {
     "A process may leave the critical section without saying so.": [
         ("central_mutex lamport_mutex maekawa_mutex ricart_agrawala token_mutex", "no Left"),
     ],
+    "A client need not report a lock that it gives back, which is all that this run has.": [
+        ("lock_service", "no Lost"),
+    ],
     "It shows a replica's work, which is judged by the results that clients receive.": [
         (BFT, "Executed.n, Executed.result"),
         ("state_machine universal_construction", "no Executed, Executed.number"),
