@@ -19,8 +19,6 @@ gained has a new name and no twin. The first of three steps that gives a verdict
 3. Otherwise the member overrides, except in the two cases of `_guess_new_name`. So the class means
    what it did in the last release that accepted it. It gets a warning unless the member can hardly
    be anything but an override.
-
-docs/compatibility.md states the same rules for users.
 """
 
 from __future__ import annotations
