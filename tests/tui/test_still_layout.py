@@ -20,12 +20,15 @@ SAMPLE = [
 async def check_script(name, size):
     async with playing(name, size) as d:
         stage, narrator = d.play.query_one("#stage"), d.play.narrator
-        place = stage.region.offset, stage.region.width
+        places = set()
+        if narrator.sheet is None:
+            places.add((stage.region.offset, stage.region.width))
         while d.play.opened.scripted or narrator.open:
             await d.press("space")
             await d.until(lambda: d.where == "Play")
             if narrator.sheet is None:  # a page of rules may take the whole screen
-                assert (stage.region.offset, stage.region.width) == place and stage.rows > 0
+                places.add((stage.region.offset, stage.region.width))
+                assert len(places) == 1 and stage.rows > 0
             shown = "".join(f"{d.prose('story')}{d.prose('prompt')}".split())
             _, text, prompt = narrator.page()
             whole = all("".join(plain_text(each).split()) in shown for each in (*text, *prompt))
