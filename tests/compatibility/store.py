@@ -21,7 +21,13 @@ from playground.tui.session.first_lessons import record_completed
 from playground.tui.session.open_session import OpenSession
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run, link_to_start
-from tests.compatibility.stored import INSTALLATION, LINKS, OWN_FOLDER, WRITTEN_BY_HAND
+from tests.compatibility.stored import (
+    COURSE_FILES,
+    INSTALLATION,
+    LINKS,
+    OWN_FOLDER,
+    WRITTEN_BY_HAND,
+)
 
 # For each run: what it opens, up to which step of the script, and what the user then types.
 SESSIONS = {
@@ -36,6 +42,9 @@ SEARCH = "search two_phase_commit --set bug=hasty_answer --set participants=2 --
 COMMANDS = {
     "check lesson.toml course.toml index.toml": 0,
     "export lesson.toml --until 1 --to slides -o slides": 0,
+    "export lesson.toml --until 1 --to markdown -o markdown": 0,
+    "export lesson.toml --until 1 --to pptx -o deck.pptx": 0,
+    "search hopeful.py --set bug=hopeful --timers 1 --save changed.toml": 1,
     f"{SEARCH} --save found.toml": 1,
     f"{SEARCH} --save test_found.py": 1,
 }
@@ -54,6 +63,14 @@ def store_run(name, host):
     opened.close()
     shutil.copyfile(opened.journal.path, f"{name}.journal")
     return link_to_run(opened, host).suffix()
+
+
+def store_claim():
+    """Claim that the question's goal is impossible, and save that as a student does."""
+    opened = OpenSession.open("question.toml", 1)
+    opened.claim_impossible()
+    opened.begin_save("claim.toml").finish()
+    opened.close()
 
 
 def link_to_parts(name):
@@ -87,10 +104,11 @@ def store_all():
     """Write all files into the working directory."""
     for command, status in COMMANDS.items():
         assert run(command.split()) == status, command
-    host = VisitorHost(None, WRITTEN_BY_HAND, ())
+    host = VisitorHost(None, COURSE_FILES, ())
     runs = {name: store_run(name, host) for name in SESSIONS}
     parts = dict(link for name in LINKED_COURSES for link in link_to_parts(name))
     Path(LINKS).write_text(json.dumps({"runs": runs, "parts": parts}, indent=2) + "\n", "utf-8")
+    store_claim()
     store_progress()
 
 

@@ -1,7 +1,12 @@
 """The layout of a folder of stored files, which `store` writes and `test_stored_files` reads."""
 
-WRITTEN_BY_HAND = ("lesson.toml", "course.toml", "index.toml")
+COURSE_FILES = ("lesson.toml", "course.toml", "index.toml")
 """A lecturer's lesson, course and slide index, with the keys that the release knows."""
+
+EXAM_FILES = ("question.toml", "timeline.txt", "hopeful.py")
+"""Since 0.4: a challenge that begins in a given state, a timeline, and a changed rule."""
+
+WRITTEN_BY_HAND = (*COURSE_FILES, *EXAM_FILES)
 
 RUNS = ("free_play", "included_lesson", "own_lesson")
 """Each run is stored in three forms: NAME.journal, the saved NAME.toml, and a link."""

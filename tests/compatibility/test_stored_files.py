@@ -5,6 +5,7 @@ only the kinds of file that this build knew. A saved run states the verdicts and
 at its end, so it is the reference for the journal and the link of the same run.
 """
 
+import csv
 import json
 import runpy
 import shutil
@@ -15,6 +16,7 @@ from pathlib import Path
 
 import msgspec
 import pytest
+from pptx import Presentation
 
 from playground import __version__
 from playground.catalog import course, scenario, scenarios
@@ -30,7 +32,7 @@ from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.opening import open_link
 from tests import releases
 from tests.compatibility.playing import played
-from tests.compatibility.stored import LINKS, OWN_FOLDER, RUNS, WRITTEN_BY_HAND
+from tests.compatibility.stored import COURSE_FILES, LINKS, OWN_FOLDER, RUNS, WRITTEN_BY_HAND
 from tests.helpers import ROOT
 
 HERE = Path(__file__).parent
@@ -61,7 +63,7 @@ def read_links(folder):
 
 def follow(link):
     """Return the session that a link opens on the lecturer's site."""
-    first = open_link(links.parse(link), VisitorHost(None, WRITTEN_BY_HAND, ()))
+    first = open_link(links.parse(link), VisitorHost(None, COURSE_FILES, ()))
     first.session.close()
     assert not first.problem
     return first.session
@@ -115,7 +117,7 @@ def keep_written(loaded, written):
 
 @for_folders_with("lesson.toml")
 def test_a_lesson_a_course_and_an_index_keep_all_their_values(folder):
-    paths = [folder / name for name in WRITTEN_BY_HAND if (folder / name).exists()]
+    paths = [folder / name for name in COURSE_FILES if (folder / name).exists()]
     assert run(["check", *map(str, paths)]) == 0
     lesson, *courses = paths
     assert played(lesson).warnings() == []
@@ -126,18 +128,63 @@ def test_a_lesson_a_course_and_an_index_keep_all_their_values(folder):
 
 
 def read_files(folder):
-    return {path.name: path.read_bytes() for path in folder.iterdir()}
+    files = [path for path in folder.rglob("*") if path.is_file()]
+    return {path.relative_to(folder): path.read_bytes() for path in files}
+
+
+def export_to(kind):
+    return ["export", "lesson.toml", "--until", "0", "--to", kind, "-o"]
 
 
 @for_folders_with("slides")
 def test_an_export_replaces_earlier_slides_unless_they_were_edited(folder):
-    export = ["export", "lesson.toml", "--until", "0", "--to", "slides", "-o"]
+    export = export_to("slides")
     edited = shutil.copytree(folder / "slides", folder / "edited") / "slide-001.svg"
     edited.write_bytes(edited.read_bytes().replace(b"Two votes", b"Both votes"))
     assert run([*export, "edited"]) == 2
     assert run([*export, "slides"]) == 0
     assert run([*export, "fresh"]) == 0
     assert read_files(folder / "slides") == read_files(folder / "fresh")
+
+
+@for_folders_with("markdown")
+def test_an_export_replaces_earlier_markdown_unless_it_was_edited(folder):
+    export = export_to("markdown")
+    edited = shutil.copytree(folder / "markdown", folder / "edited") / "slides.md"
+    edited.write_bytes(edited.read_bytes().replace(b"Two votes", b"Both votes"))
+    assert run([*export, "edited"]) == 2
+    assert run([*export, "markdown"]) == 0
+    assert run([*export, "fresh"]) == 0
+    assert read_files(folder / "markdown") == read_files(folder / "fresh")
+
+
+@for_folders_with("deck.pptx")
+def test_an_export_replaces_an_earlier_deck_unless_it_was_edited(folder):
+    deck = Presentation("deck.pptx")
+    deck.slides[0].shapes.title.text = "Both votes"
+    deck.save("edited.pptx")
+    assert run([*export_to("pptx"), "edited.pptx"]) == 2
+    assert run([*export_to("pptx"), "deck.pptx"]) == 0
+    assert len(Presentation("deck.pptx").slides) < len(deck.slides)
+
+
+@for_folders_with("claim.toml")
+def test_a_claim_about_a_given_state_still_solves_its_challenge(folder, capsys):
+    assert run(["grade", "--challenge", "question.toml", "claim.toml", "--csv"]) == 0
+    [row] = csv.DictReader(capsys.readouterr().out.splitlines())
+    assert (row["claim"], row["verdict"]) == ("impossible", "solved")
+
+
+@for_folders_with("timeline.txt")
+def test_a_timeline_keeps_its_verdict(folder):
+    assert run(["lincheck", "timeline.txt"]) == 1
+    assert run(["lincheck", "timeline.txt", "--guarantee", "sequential"]) == 0
+
+
+@for_folders_with("changed.toml")
+def test_the_counterexample_of_a_change_still_shows_its_bug(folder):
+    [broken, *_] = played(folder / "changed.toml").session.state.broken
+    assert (broken.property, broken.bug) == ("unanimity", True)
 
 
 @for_folders_with("completed.txt")
