@@ -1,7 +1,7 @@
 """The end of a test, as in Maelstrom: the faults stop, time passes, and every node is asked.
 
 It adapts to the program, so a saved counterexample that ends in `finish` still makes sense after a
-fix.
+fix. A counter may count a retransmitted add twice, so its nodes' timers fire once before the reads.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
 """Searches for a change's violation from the lessons of known bugs that change the same rule.
 
 Some mistakes, such as that of Raft's figure 8, need a run that neither a search nor the fuzzer
-reaches from the start. A lesson has its first steps.
+reaches from the start. A lesson has its first steps. It is played with its own set-up, so it is
+left out if the user has given a setting that differs.
 """
 
 from __future__ import annotations
