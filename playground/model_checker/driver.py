@@ -10,6 +10,13 @@ of them from every `Start`, and stops at the first violation that the request ca
 Which passes run is decided first, in a `_Plan`. They share one time limit, and their results are
 merged into one. After a lesser finding, they run again for its rivals (`severity`).
 
+Some questions take a further search, with a limit of its own because its states may never end:
+
+    with time steps of 1     if a timed protocol sets no timer (`_check_safety_with_time_steps`)
+    without forgeries        if code raises an exception after a forgery (`retry_past_failures`)
+    with derived forgeries   after the protocol's own (`playground.search.second_pass`)
+    without merging ballots  after a complete search that merged some (`liveness.dead_end_search`)
+
 The invariant is that a result never claims more than was checked. If pass 1 or 2 is cut off, or
 time ends any pass, the result is not complete. A result without a violation lists in `untried` the
 checks that were left out, and the bounds that are tighter than the model (`caveats`).

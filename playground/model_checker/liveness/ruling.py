@@ -4,7 +4,8 @@ A *dead end* is a state from which no repair that the model allows (`core/repair
 goal. It is a bug unless the run has broken a stated assumption. The model allows a recovery if it
 has recoveries, and a client repeats a request only if it has a reason: the request was refused or
 ignored, or it has no answer and may be lost, by its declaration or because a node has failed.
-Inputs that users owe are part of every run.
+Inputs that users owe are part of every run. The oracles may repeat a report, so a protocol that
+needs one twice is not found to hang.
 
 The two answers need different evidence. One run that reaches the goal acquits, so a few seeded
 *trials* come first, which are cheap. Only an exhaustive search convicts.
