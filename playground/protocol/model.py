@@ -81,8 +81,11 @@ def minority_of(members: Collection[str]) -> CrashGroup:
 
 @dataclass(frozen=True)
 class Model:
-    """The system model: a protocol's assumptions about timing, links and faults.
+    """The system model: a protocol's assumptions about timing, links and faults. `timing` is
+    `"async"`, `"rounds"` or `"timed"`, and `links` is a tuple of `"lossy"`, `"duplicating"`,
+    `"reordering"` and `"fifo"`.
 
+    timing      whether nodes have no notion of time, run in synchronous rounds, or have clocks
     links       the link faults that may occur; reordering is allowed unless links are "fifo"
     crashes     how many nodes may be down at the same time
     byzantine   how many nodes may be Byzantine; each crash beyond `crashes` counts as one

@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import ast
+import inspect
+import re
 from fractions import Fraction
+from typing import get_args
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from playground.protocol import Instant, Model
-from playground.protocol.model import AUTHS, LINKS, Assumption
+from playground.protocol.model import AUTHS, LINKS, Assumption, Partitions, Timing
+from tests.helpers import ROOT
 
 models = st.builds(
     Model,
@@ -69,3 +74,24 @@ def test_rounds_and_clocks_do_not_go_together() -> None:
     with pytest.raises(ValueError, match="uses rounds with one that uses clocks"):
         Model(timing="rounds").over(Model(timing="timed"))
     assert Model(timing="rounds").over(Model()).timing == "rounds"
+
+
+@pytest.mark.parametrize("name", ["timing", "links", "auth", "partitions"])
+def test_the_reference_gives_every_value_of_an_argument_in_python(name: str) -> None:
+    page = (ROOT / "docs/protocol_reference.md").read_text("utf-8")
+    rows = re.findall(rf"(?m)^\| `{name}=(.*?)` \| (.*) \|$", page)
+    meanings = {ast.literal_eval(value): meaning for value, meaning in rows}
+    allowed = {
+        "timing": get_args(Timing),
+        "links": ((), *((link,) for link in LINKS)),
+        "auth": AUTHS,
+        "partitions": get_args(Partitions),
+    }
+    assert tuple(meanings) == allowed[name]
+    defaults = [value for value, meaning in meanings.items() if "This is the default" in meaning]
+    assert defaults == [getattr(Model(), name)]
+
+
+def test_the_summary_of_the_model_gives_every_timing_and_link() -> None:
+    summary, _ = inspect.getdoc(Model).split("\n\n", 1)
+    assert re.findall(r'"(\w+)"', summary) == [*get_args(Timing), *LINKS]
