@@ -15,8 +15,9 @@ import typer.main
 from playground.catalog import scenarios
 from playground.catalog.entries import Entry, list_installed
 from playground.cli.app import app
-from playground.cli.table import COMMANDS
-from playground.search.option_table import OPTIONS, screen_defaults
+from playground.cli.table import COMMANDS, OLDER_HEADING, OPTION_GROUPS
+from playground.cli.usage import long_flags
+from playground.search.option_table import OLDER, OPTIONS, Option, screen_defaults
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import COMMAND_WORDS
 from playground.text.terms import TERMS
@@ -48,11 +49,18 @@ name is optional. `make docs` writes this page, and a test compares it with the 
 """
 
 SEARCH_OPTIONS = """\
+To look for a bug, [`--auto`](choosing.md) is enough. The other options ask narrower questions.
+
 Where the command line and the screen name an option differently, both accept both names. The screen
 allows a crash only while the model does, and limits timers only in a `search`.
 
 In Python, options are arguments of [`search()`](search.md#in-your-own-tests) or fields of its
 `Faults` and `Bounds`, which have [defaults of their own](testing.md#faults-and-bounds).
+"""
+
+OLDER_OPTIONS = """\
+These options of `search` keep working, but
+[a new script does not need them](choosing.md#options-for-older-scripts).
 """
 
 VERDICT_LINK = "A [verdict](verdicts.md#the-words)."
@@ -121,9 +129,14 @@ def catalog() -> str:
     return "\n".join(parts)
 
 
-def _option_rows() -> Iterator[tuple[str, ...]]:
+def _option_table(options: Iterable[Option]) -> str:
+    head = ("Flag, with its default", "On the screen", "In Python", "Meaning")
+    return format_table(head, _option_rows(options))
+
+
+def _option_rows(options: Iterable[Option]) -> Iterator[tuple[str, ...]]:
     defaults = screen_defaults()
-    for option in OPTIONS.values():
+    for option in options:
         default = option.default
         shown = f" {default}" if str(default)[:1].isdigit() else ""
         value = defaults.get(option.screen_name)
@@ -156,9 +169,10 @@ def reference() -> str:
         "Searches may end with [options](#search-options), as in `search crashes=2 time=any`.\n",
         "## Search options\n",
         SEARCH_OPTIONS,
-        format_table(
-            ("Flag, with its default", "On the screen", "In Python", "Meaning"), _option_rows()
-        ),
+        _option_table(option for option in OPTIONS.values() if option not in OLDER),
+        f"### {OLDER_HEADING}\n",
+        OLDER_OPTIONS,
+        _option_table(OLDER),
         "## Keys\n",
         *_keys(PLAY_ACTIONS),
         "In the menu:\n",
@@ -246,10 +260,22 @@ def _commands() -> Iterator[str]:
 
 
 def _options(command: Any) -> str:
-    """Return the long names of a command's options, except the common ones."""
-    options = (p for p in command.params if _named(p) and not p.hidden)
-    names = (name for p in options for name in p.opts if name.startswith("--"))
-    return " ".join(f"`{name}`" for name in names if name not in _USUAL)
+    """Return the long names of a command's options in the order of its help, except the common
+    ones. Those for older scripts are set apart.
+    """
+    groups = OPTION_GROUPS.get(command.name, {})
+    order = " ".join(groups.values()).split()
+    options = [p for p in command.params if _named(p) and not p.hidden]
+    if order:
+        options.sort(key=lambda option: order.index(long_flags(option)[0]))
+    names = [name for option in options for name in long_flags(option) if name not in _USUAL]
+    older = groups.get(OLDER_HEADING, "").split()
+    current = _format_flags(name for name in names if name not in older)
+    return f"{current}; for older scripts, {_format_flags(older)}" if older else current
+
+
+def _format_flags(flags: Iterable[str]) -> str:
+    return " ".join(f"`{flag}`" for flag in flags)
 
 
 def _named(parameter: Any) -> bool:

@@ -24,6 +24,7 @@ from playground.cli.opening import open_follower, open_screen
 from playground.cli.out import print_json, print_warning, reserve_stdout
 from playground.cli.resolving import is_recognised, join_name, resolve_arguments
 from playground.cli.table import (
+    AUTHOR_STEPS,
     COMMAND_GROUPS,
     COMMANDS,
     COMPLETION_VARIABLE,
@@ -182,6 +183,7 @@ class CommandGroup(TyperGroup):
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         _write_section(formatter, "Start here", FIRST_STEPS)
+        _write_section(formatter, "Write a protocol in four commands", AUTHOR_STEPS)
         width = max(map(len, COMMANDS))
         for heading, group in COMMAND_GROUPS.items():
             rows = [(name.ljust(width), entry.help) for name, entry in group.items()]

@@ -76,10 +76,8 @@ def _create_protocol(path: Path) -> None:
             source = (SCAFFOLD / template).read_text("utf-8")
             write_text(re.sub(r"\b[Ee]cho\b", lambda m: words[m[0]], source), file)
     print_text(f"Created {path} and its test {test}. Try these:")
-    print_text(f"playground explain {_quote_path(path)}", indent=2)
-    random_runs = "--runs 100 --schedule random --loss 0.2"
-    print_text(f"playground simulate {_quote_path(path)} {random_runs}", indent=2)
-    print_text(f"playground fuzz {_quote_path(path)} --steps 2000", indent=2)
+    print_text(f"playground search {_quote_path(path)} --auto", indent=2)
+    print_text(f"playground {_quote_path(path)}", indent=2)
     print_text(f"python -m pytest {quote(test)}", indent=2)
 
 

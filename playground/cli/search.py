@@ -56,11 +56,14 @@ def command(
     verbose: Verbose = False,
     **given: Any,
 ) -> int:
-    """Explore every run within the bounds, and show the shortest one that violates a property.
+    """Look for a bug in a protocol. Start with --auto, which needs no other option:
 
-    Without bounds or inputs, brief random runs follow, for violations and dead ends.
-    --auto is the most thorough check: it also raises the bounds, and searches the goals.
-    If --property names a goal, look for states from which it is unreachable, and for livelocks.
+    playground search my.py --auto
+
+    Without --auto, explore every run within the bounds, and show the shortest one that violates a
+    property. If you give no bounds or inputs, brief random runs follow. If --property names a goal,
+    look for states from which it is unreachable, and for livelocks.
+
     Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
     With --way, it exits with 0 if the condition is possible, 1 if impossible, and 3 if unknown.
     """

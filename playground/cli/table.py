@@ -45,23 +45,23 @@ COMMAND_GROUPS = {
         ),
     },
     "Find and explain bugs": {
-        "simulate": CommandEntry(
-            "simulate:command",
-            "Run a protocol with random faults and measure its costs.",
-            accepts=("protocol",),
-        ),
         "search": CommandEntry(
             "search:command",
-            "Search all runs within bounds for a property violation.",
+            "Look for any bug with --auto, or search all runs within bounds.",
             accepts=("protocol", "scenario"),
+        ),
+        "why": CommandEntry(
+            "why:command", "Explain a scenario's failure or its faults.", accepts=("scenario",)
         ),
         "fuzz": CommandEntry(
             "fuzz:command",
             "Find bugs in random runs with every allowed fault.",
             accepts=("protocol", "scenario"),
         ),
-        "why": CommandEntry(
-            "why:command", "Explain a scenario's failure or its faults.", accepts=("scenario",)
+        "simulate": CommandEntry(
+            "simulate:command",
+            "Run a protocol with random faults and measure its costs.",
+            accepts=("protocol",),
         ),
     },
     "Test real systems": {
@@ -114,7 +114,17 @@ FIRST_STEPS = (
     ("playground", "Choose from the menu."),
 )
 
+AUTHOR_STEPS = (
+    ("playground new protocol my", "Create my.py from a template."),
+    ("playground my.py", "Play it on the screen."),
+    ("playground search my.py --auto", "Look for a bug; --save bug.toml keeps it."),
+    ("playground why bug.toml", "Explain the saved run."),
+)
+
 MAELSTROM_HEADING = "Maelstrom's options, for a program"
+
+OLDER_HEADING = "Options for older scripts"
+"""The last heading of a command's help. Its options keep working, but newer ones replace them."""
 
 OPTION_GROUPS = {
     "playground": {
@@ -129,14 +139,16 @@ OPTION_GROUPS = {
         "Output": "--histogram --json --verbose",
     },
     "search": {
+        "Look for any bug": "--auto --time --save",
         "What to search": "--set --ask --until --property --way --do --auth",
         "Faults in one run": "--crashes --recoveries --timers --drops --duplicates --reports",
         "Byzantine faults": "--corrupt --forgeries",
         "Clocks": "--drifts --horizon --grain",
-        "Limits": "--depth --states --time --memory",
-        "Method": "--auto --exact --symmetry --walks --seed --cluster",
-        "Output": "--save --force --json --verbose",
-        "Other options": "--help --fast",
+        "Limits": "--depth --states --memory",
+        "Method": "--exact --symmetry --seed --cluster",
+        "Output": "--force --json --verbose",
+        "Other options": "--help",
+        OLDER_HEADING: "--walks --fast",
     },
     "fuzz": {
         "What to test": "--set --ask --until --property",

@@ -81,6 +81,13 @@ def _parse_horizon(flag: str, given: str) -> Fraction | None:
 
 DEFAULT_HORIZON = 30
 
+AUTO = Option(
+    "auto", "", False,
+    "Look for any bug within --time: raise the bounds that are not given, search the goals, and "
+    "fuzz.",
+    "auto",
+)  # fmt: skip
+
 BUDGETS = (
     Option(
         "crashes", "N|ROLE=N,..", "0",
@@ -159,27 +166,31 @@ EFFORT = (
 """The options that stop a search before it is complete."""
 
 METHOD = (
-    Option(
-        "auto", "", False,
-        "Look for any bug within --time: raise the bounds that are not given, and fuzz.",
-        "auto",
-    ),
     Option("exact", "", False, "Turn off reductions: explore even redundant events.", "exact"),
     Option(
         "symmetry", "ROLE|auto", "",
         "Treat the nodes of this role as interchangeable; auto detects such roles.", "symmetry",
     ),
-    Option("walks", "N", 0, "Take N random walks instead of searching exhaustively.", "walks"),
     Option("seed", "N", 0, "Seed of the random runs and walks.", "seed", "seed of the random runs"),
     Option(
         "cluster", "ADDRESS|local", "",
         "Search on a Dask cluster (needs the extra 'cluster'), or on all local cores.", "cluster",
     ),
-    Option("fast", "", False, "Has no effect; accepted for older scripts.", "fast"),
 )  # fmt: skip
 """The options that choose how and where to search."""
 
-OPTIONS = {option.name: option for option in (*BUDGETS, *EFFORT, *METHOD)}
+OLDER = (
+    Option(
+        "walks", "N", 0,
+        "Take N random walks within the bounds instead of searching exhaustively. To look for a "
+        "bug, use --auto instead.",
+        "walks",
+    ),
+    Option("fast", "", False, "Has no effect.", "fast"),
+)  # fmt: skip
+"""The options that are kept for scripts written for earlier releases. They are listed last."""
+
+OPTIONS = {option.name: option for option in (AUTO, *BUDGETS, *EFFORT, *METHOD, *OLDER)}
 
 SCREEN_OPTIONS = {option.screen_name: option for option in OPTIONS.values() if option.hint}
 """The options that the search form and the search commands of the screen take."""

@@ -1,12 +1,21 @@
 """The help lists every command and option once, under a heading, within 80 columns."""
 
 import re
+from pathlib import Path
 
 import pytest
 import typer
 
 from playground.cli.app import app
-from playground.cli.table import COMMANDS, FIRST_STEPS, MAELSTROM_HEADING
+from playground.cli.table import (
+    AUTHOR_STEPS,
+    COMMANDS,
+    FIRST_STEPS,
+    MAELSTROM_HEADING,
+    OLDER_HEADING,
+)
+from playground.search.option_table import OLDER
+from tests.helpers import ROOT
 
 GROUP = typer.main.get_command(app(COMMANDS))
 LISTED = {name: command for name, command in GROUP.commands.items() if not command.hidden}
@@ -29,7 +38,7 @@ def read_sections(text):
 
 def test_the_help_starts_with_the_tutorial_and_lists_each_command_once(cli):
     text = cli("--help").out
-    (first, _), *sections = read_sections(text)
+    (first, _), _author_steps, *sections = read_sections(text)
     assert first == "Start here" and "playground tutorial" in text and "playground semester" in text
     groups = [words for _, words in sections if not words[0].startswith("-")]
     assert sorted(name for group in groups for name in group) == sorted(LISTED)
@@ -51,9 +60,48 @@ def test_each_option_is_listed_once_under_its_heading(cli, name):
     spellings = ([f for f in p.opts if f.startswith("--")] for p in LISTED.get(name, GROUP).params)
     flags = [each[0] for each in spellings if each]
     assert sorted(shown) == sorted([*flags, "--help"])
-    assert shown[-1] == ("--fast" if "--fast" in flags else "--help")
     headings = dict(sections)
+    older = headings.get(OLDER_HEADING, [])
+    assert shown[shown.index("--help") + 1 :] == older
     assert len(headings) == len(sections), "a heading is repeated; add the option to OPTION_GROUPS"
     assert set(headings.get(MAELSTROM_HEADING, ())) == MAELSTROM_FLAGS.intersection(flags)
     if name and len(flags) > 5:
-        assert set(headings["Other options"]) <= {"--help", "--fast"}
+        assert headings["Other options"] == ["--help"]
+
+
+def test_the_four_commands_of_an_author_lead_from_a_template_to_an_explained_bug(
+    cli, tmp_path, monkeypatch
+):
+    monkeypatch.chdir(tmp_path)
+    shown = cli("--help").out
+    assert [line for line, _ in AUTHOR_STEPS if line not in shown] == []
+    create, play, search, explain = (line.split()[1:] for line, _ in AUTHOR_STEPS)
+    assert cli(*create).status == 0
+    protocol = Path("my.py")
+    wrong = protocol.read_text("utf-8").replace("Answer(text), to", 'Answer("no"), to')
+    protocol.write_text(wrong, "utf-8")
+    assert "A scenario of" in cli(*play).out
+    assert cli(*search, "--save", "bug.toml").status == 1
+    assert cli(*explain).out.startswith("Validity (right) is violated")
+
+
+def test_the_help_of_search_begins_with_auto_and_ends_with_the_older_options(cli):
+    text = cli("search", "--help").out
+    first, *_, last = (each for each in read_sections(text) if each[1][0].startswith("-"))
+    assert first[1][0] == "--auto"
+    assert last == (OLDER_HEADING, [f"--{option.name}" for option in OLDER])
+
+
+def test_the_older_options_keep_working(cli):
+    ran = cli("search", "paxos", "--walks", "3", "--fast", "--json")
+    assert (ran.status, ran.json["walks"], ran.json["odds_of_a_miss"]) == (0, 3, 0)
+
+
+@pytest.mark.parametrize("page", ["choosing.md", "protocol_guide.md"])
+def test_a_page_for_authors_begins_with_auto_and_ends_with_the_older_options(page):
+    text = (ROOT / "docs" / page).read_text("utf-8")
+    current, older = text.split(f"\n## {OLDER_HEADING}\n")
+    assert re.findall(r"--[a-z]+", current)[0] == "--auto"
+    assert "\n## " not in older
+    for option in OLDER:
+        assert f"--{option.name}" in older and f"--{option.name}" not in current

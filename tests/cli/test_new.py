@@ -64,8 +64,10 @@ def test_what_it_suggests_to_try_works(cli: Cli, folder: Path) -> None:
         for line in made.out.splitlines()
         if line.startswith("  playground")
     ]
-    assert len(suggested) == 5
-    assert [cli(*words).status for words in suggested] == [0] * 5
+    search, *others = suggested
+    assert search == ["search", "./my_ring.py", "--auto"]
+    assert cli(*search, "--time", "1").status == 0
+    assert [cli(*words).status for words in others] == [0] * 3
 
 
 @posix_only

@@ -112,6 +112,7 @@ def setup(clients: int = 1) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
+    """The faults to tolerate. `playground search ./echo.py --auto` looks for a bug under them."""
     return Model(links=("lossy", "duplicating", "reordering"))
 
 

@@ -1,4 +1,8 @@
-"""Tests of Echo. Run them with `python -m pytest`."""
+"""Tests of Echo. Run them with `python -m pytest`.
+
+To look for a new bug, run `playground search ./echo.py --auto`. If you add `--save test_bug.py`,
+a bug that it finds becomes another test.
+"""
 
 from __future__ import annotations
 
