@@ -1,4 +1,4 @@
-"""playground grade: replay solutions of challenges and report a verdict for each."""
+"""playground grade: replay solutions of challenges and report the verdicts."""
 
 from __future__ import annotations
 
@@ -108,28 +108,31 @@ def _is_one_unreadable_file(rows: list[Row], submissions: Sequence[Submission]) 
     return all(submission.explicit for submission in submissions)
 
 
-def _print_report(rows: list[Row], warnings: list[str], as_json: bool, as_csv: bool) -> int:
-    """Print the grades and return the exit status. Raises PartialResult after Ctrl-C."""
+def _print_report(all_rows: list[Row], warnings: list[str], as_json: bool, as_csv: bool) -> int:
+    """Print the gradebook and return the exit status. Raises PartialResult after Ctrl-C."""
     from playground.teaching.grading import rows as row_formats
+    from playground.teaching.grading.gradebook import choose_rows
 
+    rows, omissions = choose_rows(all_rows)
+    warnings = [*omissions, *warnings]
     if as_csv:
         sys.stdout.buffer.write(row_formats.as_csv(rows))
     elif not as_json:
         _print_rows(rows)
     for warning in warnings:
         print_warning(warning)
-    graded = [row for row in rows if not row.is_skipped]
     report = {
-        "verdict": "pass" if all(row.solved for row in graded) else "fail",
+        "verdict": "pass" if all(row.solved or row.is_skipped for row in rows) else "fail",
         "results": [row_formats.as_json(row) for row in rows],
         "warnings": warnings,
     }
-    if len(graded) < len(rows):
-        files = format_count(len(rows), "file")
+    graded = [row for row in all_rows if not row.is_skipped]
+    if len(graded) < len(all_rows):
+        files = format_count(len(all_rows), "file")
         raise PartialResult(f"Interrupted after {len(graded)} of {files}.", report)
     if as_json:
         print_json(report)
-    return _choose_status(graded)
+    return _choose_status(rows)
 
 
 def _choose_status(rows: list[Row]) -> int:

@@ -1,4 +1,4 @@
-"""Grading a class: submissions are untrusted, and each gets a row."""
+"""Grading a class: submissions are untrusted, and no student is missing."""
 
 import csv
 import io
@@ -13,7 +13,8 @@ from playground.catalog import scenarios
 from playground.catalog.scenario import load
 from playground.teaching.grading.grader import warnings
 from playground.teaching.grading.rows import Row, as_csv
-from playground.teaching.grading.submissions import collect, student_name
+from playground.teaching.grading.students import find_student
+from playground.teaching.grading.submissions import collect
 from playground.teaching.grading.worker import JobLimits, Worker
 from playground.text.errors import BadInput
 from tests.cli.challenges import BEGIN, GOOD, TASK, WIN, solution, write
@@ -61,10 +62,11 @@ def test_a_challenge_matched_by_the_shell_never_judges_silently(cli):
     }
     write(files)
     ran = cli("grade", "--json", *files)
-    _, installed, _, *handed_in = ran.json["results"]
+    _, installed, _, handed_in = ran.json["results"]
     assert "the limit is 1" in installed["why"]
-    assert all(not row["solved"] and "--challenge" in row["why"] for row in handed_in)
-    [warning] = ran.json["warnings"]
+    assert not handed_in["solved"] and "--challenge" in handed_in["why"]
+    left_out, warning = ran.json["warnings"]
+    assert "--challenge" in left_out
     assert warning.startswith("in/one_forged_yes.toml set the goal for 1 solution")
     assert warning in ran.err
 
@@ -110,10 +112,12 @@ def test_nobody_is_missing_from_a_nested_download(names):
     assert [Path(each.file) for each in found] == [Path("in/lab", n) for n in [*names, empty]]
 
 
-@pytest.mark.parametrize("course", ["cs_451_2026_fall", "2026-27 - Systems - Lab 1"])
+@pytest.mark.parametrize(
+    "course", ["cs_451_2026_fall", "2026-27 - Systems - Lab 1", "15-440 - Systems - Fall 2026"]
+)
 def test_a_course_folder_is_not_a_student(course):
-    assert student_name(f"{course}/student1_111_222_s.toml") == "student1"
-    assert student_name(f"{course}/task.toml") == student_name(f"{course}.toml") == ""
+    assert find_student(Path(course, "student1_111_222_s.toml")).name == "student1"
+    assert find_student(Path(course, "task.toml")) is None
 
 
 def test_the_time_limit_must_be_a_number(cli):
@@ -154,6 +158,7 @@ def test_every_file_gets_a_row_with_its_reason(cli):
     reasons = {
         "": "empty",
         "%PDF-1.7": "PDF",
+        "<p>See my file.</p>": "HTML",
         "#" * 4_000_001: "size limit",
         "a = " + "[" * 5000: "nested",
         TASK: "copy of the challenge",

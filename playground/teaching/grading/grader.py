@@ -1,4 +1,4 @@
-"""Matches each submission to its challenge, and turns every outcome into a gradebook row.
+"""Matches each submission to its challenge, and turns every outcome into a row.
 
 A submission is a run, or the claim that a goal is impossible. A run is replayed on each challenge
 that it may be meant for, until it solves one. A claim is compared with the challenge's *proof*: the
@@ -47,7 +47,7 @@ def grade(
     limits: JobLimits,
     warn: Callable[[str], None],
 ) -> list[Row]:
-    """Return a gradebook row for each submission, graded against one of the named challenges.
+    """Return a row for each submission, graded against one of the named challenges.
 
     Without submissions, verify each challenge's par or answer. After Ctrl-C, the remaining rows
     are "ungraded", as are claims that no search has decided. Raises BadInput only for a mistake
@@ -65,6 +65,9 @@ def grade(
             rows[row.file] = row
         for name, why in grader.unknown_pars.items():
             warn(f"{name}: {why}")
+    for each in submissions:
+        if rows[each.file].kind != "challenge":
+            rows[each.file] = rows[each.file]._replace(student=each.student)
     return list(rows.values())
 
 

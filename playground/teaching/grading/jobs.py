@@ -33,6 +33,7 @@ SIGNATURES = {
     b"PK\x03\x04": "a ZIP archive or an office document",
     b"%PDF": "a PDF document",
     b"{\\rtf": "a rich text document",
+    b"<": "an HTML or XML document",
     b"\x89PNG": "an image",
     b"\xff\xd8\xff": "an image",
 }

@@ -8,7 +8,7 @@ import re
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
-from playground.teaching.grading.submissions import find_student_id, student_name
+from playground.teaching.grading.students import Student
 from playground.text.styled_text import make_visible
 
 _MONTH = "(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*"
@@ -25,6 +25,8 @@ _INTACT_NUMBER_PATTERN = re.compile(r"[1-9][0-9]{0,10}")
 """Matches the numbers that a spreadsheet shows as they are: it drops leading zeros, and writes
 twelve digits with an exponent.
 """
+
+_NOBODY = Student("")
 
 
 class Row(NamedTuple):
@@ -44,6 +46,7 @@ class Row(NamedTuple):
     kind: Literal["solution", "challenge", "unreadable", "ungraded"] = "solution"
     judged_by: str = ""
     claim: str = ""
+    student: Student | None = None
 
     @property
     def is_skipped(self) -> bool:
@@ -64,8 +67,8 @@ class Row(NamedTuple):
 
 
 def as_json(row: Row) -> dict[str, object]:
-    student = {"student": student_name(row.file), "student_id": find_student_id(row.file)}
-    return row._asdict() | student
+    student = row.student or _NOBODY
+    return row._asdict() | {"student": student.name, "student_id": student.id}
 
 
 def as_csv(rows: Sequence[Row]) -> bytes:
@@ -78,12 +81,13 @@ def as_csv(rows: Sequence[Row]) -> bytes:
         columns.append("claim")
     writer.writerow([*columns, "student_id"])  # last, since users' sheets count the columns
     for row in rows:
+        student = row.student or _NOBODY
         # The column "challenge" has `judged_by`, the full name, and not the short `row.challenge`.
-        names = map(_escape_cell, (row.file, student_name(row.file), row.judged_by))
+        names = map(_escape_cell, (row.file, student.name, row.judged_by))
         cells = [*names, row.verdict, _award_point(row), row.moves, row.par, _escape_cell(row.why)]
         if has_claims:
             cells.append(row.claim)
-        writer.writerow([*cells, _escape_id(find_student_id(row.file))])
+        writer.writerow([*cells, _escape_id(student.id)])
     text = out.getvalue()
     return text.encode("utf-8" if text.isascii() else "utf-8-sig")
 

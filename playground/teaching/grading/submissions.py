@@ -10,38 +10,22 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from playground.teaching.grading.students import (
+    BLACKBOARD_ATTEMPT,
+    Student,
+    find_student,
+    find_students,
+    is_ambiguous,
+    is_toml,
+)
 from playground.text.errors import BadInput
-
-_ATTEMPT_PATTERN = r"_attempt_\d{4}(?:-\d\d){5}"
 
 CLUTTER_PATTERN = re.compile(
     r"\._.*|\.(?!.*toml$).*|__MACOSX|__pycache__|Thumbs\.db|desktop\.ini"
-    rf"|index\.html|.*{_ATTEMPT_PATTERN}\.txt",
+    rf"|index\.html|.*{BLACKBOARD_ATTEMPT}\.txt",
     re.IGNORECASE,
 )
 """Matches the files that operating systems, archivers and learning platforms add to a download."""
-
-# In each pattern, group 1 is the student's name. The student chooses the rest of a file's name,
-# which may look like a classmate's, so the first number counts. They match, in this order,
-# "Ada Byron_123_assignsubmission_file", "Lab 1_abyron_attempt_2026-01-31-09-30-00_a.toml" and
-# "123-456 - Ada Byron - Jan 31".
-STUDENT_PATTERNS = (
-    re.compile(r"(.+?)_(?P<id>\d+)_assignsubmission_"),  # Moodle
-    re.compile(rf".*_([^_]+){_ATTEMPT_PATTERN}"),  # Blackboard
-    re.compile(r"(?!20\d\d-(?:20)?\d\d )\d+-\d+ - (.+?) ?- "),  # Brightspace; not an academic year
-)
-CANVAS_PATTERN = re.compile(r"(.+?)_(?:LATE_|late_)?(?P<id>\d{3,})_(?!20\d\d_)(?=\d{3,}_)")
-"""Matches the student's name and IDs at the start of a file name from the Canvas platform, as in
-"byronada_LATE_1234_56789_a.toml". The first number is the user's ID.
-
-A year is not accepted as an ID, because course names such as cs_451_2026_fall look similar.
-"""
-
-CANVAS_ANONYMOUS_NAMES = ("anon", "LATE_anon")
-"""What anonymous grading puts in place of a name. A random code follows, and not the user ID."""
-
-CANVAS_QUIZ_MARK = "_question"
-"""What follows the name in a file that answers a quiz. The number after it is the question's."""
 
 
 class Submission(NamedTuple):
@@ -49,17 +33,18 @@ class Submission(NamedTuple):
 
     file: str
     explicit: bool
+    student: Student | None = None
 
     @property
     def may_be_challenge(self) -> bool:
-        """Whether the file may serve as a challenge: an argument whose path names no student."""
-        return self.explicit and not student_name(self.file)
+        """Whether the file may serve as a challenge: an argument that is not clearly handed in."""
+        return self.explicit and (self.student is None or is_ambiguous(Path(self.file)))
 
 
 def collect(
     arguments: Sequence[str], ignore: Callable[[Path], bool]
 ) -> tuple[list[Submission], list[Path]]:
-    """Return the submissions, each once, and the other files in students' folders.
+    """Return the submissions, each once, and the attachments in folders that name no student.
 
     Raises BadInput for a folder or pattern without any file.
     """
@@ -77,30 +62,9 @@ def collect(
             raise BadInput(f"there are no submissions in {argument}")
         for path in paths:
             found.setdefault(path.absolute(), Submission(str(path), False))
-    return list(found.values()), skipped
-
-
-def student_name(file: str) -> str:
-    """Return the student's name that a learning platform put into a path, or ""."""
-    label = _match_student(Path(file))
-    return label[1] if label else ""
-
-
-def find_student_id(file: str) -> str:
-    """Return Moodle's participant identifier or Canvas's user ID from a path, or ""."""
-    label = _match_student(Path(file))
-    if label is None or label[1] in CANVAS_ANONYMOUS_NAMES:
-        return ""
-    if label[1].endswith(CANVAS_QUIZ_MARK):
-        return ""
-    # A Moodle name that ends like Canvas's name and IDs leaves it open which number is meant.
-    fits_both_platforms = CANVAS_PATTERN.match(f"{label[1]}_")
-    return "" if fits_both_platforms else label.groupdict().get("id", "")
-
-
-def _match_student(file: Path) -> re.Match[str] | None:
-    matches = (pattern.match(part) for part in file.parts for pattern in STUDENT_PATTERNS)
-    return next(filter(None, matches), None) or CANVAS_PATTERN.match(file.name)
+    students = find_students([Path(each.file) for each in found.values()])
+    pairs = zip(found.values(), students, strict=True)
+    return [each._replace(student=student) for each, student in pairs], skipped
 
 
 def _expand_argument(argument: str) -> list[Path] | None:
@@ -130,27 +94,15 @@ def _stop_at_link(match: Path, pattern: Path) -> Path:
 def _collect_files(entry: Path, skipped: list[Path]) -> list[Path]:
     """Return the files to grade at or below `entry`, and add the others to `skipped`.
 
-    If a student has exactly one TOML file, that student's other files are skipped as attachments.
-    Otherwise all are kept, so that no student is missing from the gradebook.
+    Where paths name no student, a folder with exactly one TOML file is taken for one student's,
+    and its other files for attachments. All other files are graded, so that nobody is missing.
     """
     files = sorted(_walk_files(entry)) or [entry]
-    solutions = Counter(_owner(file) for file in files if _is_toml(file))
-    attachments = {file for file in files if not _is_toml(file) and solutions[_owner(file)] == 1}
+    unlabeled = [file for file in files if find_student(file) is None]
+    solutions = Counter(file.parent for file in unlabeled if is_toml(file))
+    attachments = {file for file in unlabeled if not is_toml(file) and solutions[file.parent] == 1}
     skipped += sorted(attachments)
     return [file for file in files if file not in attachments]
-
-
-def _owner(file: Path) -> str | Path:
-    """Return a key for the student who submitted a file.
-
-    It is the name and ID that the learning platform put into the path, or else the file's folder.
-    """
-    label = _match_student(file)
-    return label[0] if label else file.parent
-
-
-def _is_toml(path: Path) -> bool:
-    return ".toml" in path.name.lower()  # browsers and editors append ".txt" or " (1)"
 
 
 def _walk_files(top: Path) -> Iterator[Path]:
@@ -158,7 +110,7 @@ def _walk_files(top: Path) -> Iterator[Path]:
     while pending:
         path = pending.pop()
         entries = None if os.path.islink(path) else _list_folder(path)  # noqa: PTH114 - never raises
-        if entries is None or (not entries and _match_student(Path(path.name))):
+        if entries is None or (not entries and find_student(Path(path.name))):
             yield path  # a file, or an empty submission
         else:
             pending += entries

@@ -1,0 +1,62 @@
+"""Chooses the rows of a gradebook: one for each student and challenge.
+
+Of a student's files for one challenge, the best counts. A file that counts for no challenge, such
+as an attachment, has a row only if the student has no other, so that nobody is missing. A file
+without a student, or one that Ctrl-C has kept from being graded, always has a row.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from pathlib import Path
+
+from playground.teaching.grading.rows import Row
+from playground.teaching.grading.students import Student, is_toml
+
+
+def choose_rows(rows: Sequence[Row]) -> tuple[list[Row], list[str]]:
+    """Return the rows that count, in their order, and a warning for each of the others."""
+    by_student: dict[Student, list[Row]] = defaultdict(list)
+    for row in rows:
+        if row.student:
+            by_student[row.student].append(row)
+    warnings: dict[Row, str] = {}
+    for own_rows in by_student.values():
+        warnings |= _find_omissions(own_rows)
+    return [row for row in rows if row not in warnings], list(warnings.values())
+
+
+def _find_omissions(rows: Sequence[Row]) -> dict[Row, str]:
+    """Return those of one student's rows that do not count, each with its warning."""
+    # The sort is stable, so the last of equals counts: platforms number uploads in ascending order.
+    ranked = sorted(rows, key=_rank)
+    best_attempts = {row.judged_by: row for row in ranked if _is_attempt(row)}
+    omissions = {}
+    for row in rows:
+        counted = best_attempts[row.judged_by] if _is_attempt(row) else ranked[-1]
+        if row != counted and not row.is_skipped:
+            omissions[row] = _explain_omission(row, counted)
+    return omissions
+
+
+def _is_attempt(row: Row) -> bool:
+    """Check whether the file was read and matched to a challenge."""
+    return row.kind != "unreadable" and bool(row.judged_by)
+
+
+def _rank(row: Row) -> tuple[bool, bool, bool, bool, int, bool]:
+    """Return a key by which a better file is greater. An ungraded one may yet be right."""
+    return (
+        row.solved,
+        row.kind == "ungraded",
+        _is_attempt(row),
+        row.kind != "unreadable",
+        -(row.moves or 0),
+        is_toml(Path(row.file)),
+    )
+
+
+def _explain_omission(row: Row, counted: Row) -> str:
+    result = f"{row.verdict}: {row.why}" if row.why else row.verdict
+    return f"left out {row.file} ({result}); its student has a row for {counted.file}"
