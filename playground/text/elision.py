@@ -7,14 +7,15 @@ informative, and returns the first that fits.
 A *label* is the text of a value, such as "term 2 · commit 5", whose parts are joined by
 `SEPARATOR`. A *listing* is the labels of a collection's entries.
 
-    function     shortens       and keeps         as in
-    elide_line   a styled line  its first words   term 2 …
-    elide        a label        its first parts   term 2, commit 5 …
-    fit_change   a label        what has changed  … commit 5
-    fit_listing  a listing      one of its ends   a:1 b:2 +3
-    fit_entry    a listing      a given entry     +2 c:3 +2
+    function       shortens       and keeps         as in
+    elide_line     a styled line  its first words   term 2 …
+    elide          a label        its first parts   term 2, commit 5 …
+    elide_or_clip  a label        at least a stump  candid…
+    fit_change     a label        what has changed  … commit 5
+    fit_listing    a listing      one of its ends   a:1 b:2 +3
+    fit_entry      a listing      a given entry     +2 c:3 +2
 
-Only the changed word of `fit_change` and `fit_entry` is ever cut, if it alone is too long.
+Only `elide_or_clip`, `fit_change` and `fit_entry` ever cut a word, if it alone is too long.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ from typing import TYPE_CHECKING
 from playground.nouns import SEPARATOR
 from playground.text.styled_text import (
     Line,
+    clip,
     line_width,
     make_visible,
     plain_text,
@@ -81,6 +83,15 @@ def elide(label: str, columns: int) -> str:
             if width(kept) <= columns:
                 return kept
     return plain_text(elide_line(((label, ""),), columns))
+
+
+def elide_or_clip(label: str, columns: int, too_few: int = len("…")) -> str:
+    """Fit a label into `columns` by whole words, or cut a word if too little would be left.
+
+    `too_few` is the greatest width, with the ellipsis, at which the whole words say too little.
+    """
+    whole_words = elide(label, columns)
+    return whole_words if width(whole_words) > too_few else clip(label, columns)
 
 
 def fit_listing(listing: Listing, columns: int) -> str:

@@ -19,8 +19,8 @@ from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord
 from playground.session.verbs import StepVerb
-from playground.text.elision import elide
-from playground.text.styled_text import Cell, Line, clip, line, merge_cells, pad, width
+from playground.text.elision import elide_or_clip
+from playground.text.styled_text import Cell, Line, line, merge_cells, pad, width
 from playground.values import Record
 from playground.views.event_text import event_text
 from playground.views.message_labels import Label
@@ -259,9 +259,8 @@ class Canvas:
         x = self.lanes.x(pid)
         self.put(x, sign, tag)
         if not self.lanes.narrow or self.lanes.can_fit(text):
-            room = self.lanes.text_columns
-            whole_words = elide(text, room).removesuffix("…").rstrip()
-            self.put(x + 2, _replace_if_wide(whole_words or clip(text, room)), tag)
+            shown = elide_or_clip(text, self.lanes.text_columns).removesuffix(" …")
+            self.put(x + 2, _replace_if_wide(shown), tag)
 
     def _draw_message(self, event: StepRecord, label: ArrowLabel, tag: str, shaft: str) -> None:
         """Draw a delivery or a loss as an arrow, or as a mark if a node has sent it to itself."""

@@ -17,9 +17,8 @@ from typing import Any
 
 from playground.protocol import Role
 from playground.protocol.execution import copy_in_handler
-from playground.text.elision import elide
+from playground.text.elision import elide, elide_or_clip
 from playground.text.signatures import format_labelled
-from playground.text.styled_text import clip
 from playground.values import Map, Record, replace
 
 UNSAFE_NODES = (ast.Await, ast.Yield, ast.YieldFrom, ast.NamedExpr)
@@ -120,9 +119,7 @@ def _format_short(value: object) -> str:
             value = frozenset(value)
         case dict():
             value = Map(value)
-    whole = format_labelled(value)
-    short = elide(whole, MAX_VALUE_LENGTH)
-    return clip(whole, MAX_VALUE_LENGTH) if short == "…" else short
+    return elide_or_clip(format_labelled(value), MAX_VALUE_LENGTH)
 
 
 class _Placeholders(ast.NodeTransformer):

@@ -34,7 +34,7 @@ from playground.core import Envelope, World
 from playground.protocol import Event
 from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR, describe
-from playground.text.elision import count_common, elide
+from playground.text.elision import count_common, elide, elide_or_clip
 from playground.text.layer_names import name_field, name_layer
 from playground.text.styled_text import clip, format_short, make_visible, width
 from playground.values import naturally, parts_of
@@ -267,7 +267,7 @@ def _clip_value(value: str, rivals: Iterable[str], columns: int) -> str:
     If a rival value begins with all that this would show, its start is dropped instead: beside
     "no-op₁ A₁", the value "no-op₁ B₁" becomes "…B₁".
     """
-    start = _clip_words(value, columns)
+    start = elide_or_clip(value, columns)
     shared = max((count_common(value, rival) for rival in rivals), default=0)
     hides_difference = len(start.rstrip(" …")) <= shared < len(value)
     if not hides_difference or not shared or columns < len("…x…"):
@@ -276,12 +276,7 @@ def _clip_value(value: str, rivals: Iterable[str], columns: int) -> str:
     rest = value[max(word_starts, default=0) :]
     if width(rest) >= columns:  # no room for all of it, so begin at the very difference
         rest = value[shared:]
-    return f"…{_clip_words(rest, columns - 1)}"
-
-
-def _clip_words(text: str, columns: int) -> str:
-    words = elide(text, columns)
-    return clip(text, columns) if words == "…" else words
+    return f"…{elide_or_clip(rest, columns - 1)}"
 
 
 class Label:

@@ -43,11 +43,11 @@ from playground.session.transitions import CrashInStep, Transition
 from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.commands import CorruptCommand
 from playground.text.delta import format_delta
-from playground.text.elision import elide
+from playground.text.elision import elide_or_clip
 from playground.text.english import join_words
 from playground.text.layer_names import name_field, name_variable
 from playground.text.signatures import format_labelled
-from playground.text.styled_text import clip, width
+from playground.text.styled_text import width
 from playground.values import naturally, text
 from playground.views.node_rows import headline_rows
 from playground.why.facts import Fact, list_changes
@@ -99,11 +99,7 @@ def format_value(value: Any) -> str:
 
 
 def _shorten(whole: str) -> str:
-    """Cut a text between words, or within one if little would be left."""
-    short = elide(whole, VALUE_COLUMNS)
-    if short == whole or width(short) > VALUE_COLUMNS // 2:
-        return short
-    return f"{clip(whole, VALUE_COLUMNS - 1).removesuffix('…')}…"
+    return elide_or_clip(whole, VALUE_COLUMNS, too_few=VALUE_COLUMNS // 2)
 
 
 def describe_facts(facts: Sequence[Fact], world: World) -> str:

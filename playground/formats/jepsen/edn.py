@@ -265,7 +265,7 @@ class _Reader:
                 return Decimal(found[1]) if found[2] else float(found[1])
         except (ValueError, ArithmeticError):  # thousands of digits, or a huge exponent
             pass
-        raise self.error_at(f"{_clip(word)} is not a number", at)
+        raise self.error_at(f"{clip_quotation(word)} is not a number", at)
 
     def _parse_string(self, quoted: str, at: int) -> str:
         def unescape(escape: re.Match[str]) -> str:
@@ -288,7 +288,7 @@ class _Reader:
             return name
         if re.fullmatch(r"u[0-9a-fA-F]{4}", name):
             return chr(int(name[1:], 16))
-        raise self.error_at(f"\\{_clip(name)} is not a valid character", at)
+        raise self.error_at(f"\\{clip_quotation(name)} is not a valid character", at)
 
     def _token_error(self, at: int) -> BadInput:
         while self.source.text[at].isspace() or self.source.text[at] == ",":
@@ -297,7 +297,7 @@ class _Reader:
             return self.error_at("the string that begins here is never closed", at)
         word = re.compile(r"[^\s,()\[\]{}\";]*").match(self.source.text, at)
         found = word.group() if word and word.group() else self.source.text[at]
-        return self.error_at(f"{json.dumps(_clip(found))} is not valid EDN", at)
+        return self.error_at(f"{json.dumps(clip_quotation(found))} is not valid EDN", at)
 
 
 def _add_namespace(space: str, key: Hashable) -> Hashable:
@@ -306,8 +306,9 @@ def _add_namespace(space: str, key: Hashable) -> Hashable:
     return key
 
 
-def _clip(word: str) -> str:
-    return word if len(word) <= MAX_QUOTED_LENGTH else f"{word[:MAX_QUOTED_LENGTH]}..."
+def clip_quotation(words: str, limit: int = MAX_QUOTED_LENGTH) -> str:
+    """Shorten input for an error message. A number is cut too, since it may be the mistake."""
+    return words if len(words) <= limit else f"{words[:limit]}..."
 
 
 def format_edn(value: Hashable) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable
 from dataclasses import dataclass
 
-from playground.formats.jepsen.edn import Keyword, Symbol
+from playground.formats.jepsen.edn import Keyword, Symbol, clip_quotation
 from playground.values import text
 
 TYPES = ("invoke", "ok", "fail", "info")
@@ -45,4 +45,4 @@ def bare_name(value: Hashable) -> str:
 def format_briefly(value: Hashable) -> str:
     """Format a value for an error message, shortened if necessary."""
     words = value if isinstance(value, str) else text(value)
-    return words if len(words) <= MAX_QUOTED_LENGTH else f"{words[:MAX_QUOTED_LENGTH]}..."
+    return clip_quotation(words, MAX_QUOTED_LENGTH)

@@ -12,6 +12,7 @@ from playground.maelstrom.clients import Operation, Request, history, pair_opera
 from playground.protocol import Clash, Pid, Property, System, Verdict
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Picture
+from playground.text.styled_text import clip
 from playground.values import text
 
 History = Sequence[Operation]
@@ -111,5 +112,4 @@ def first_clash(sentences: Iterable[str]) -> Verdict:
 
 def format_briefly(value: Any) -> str:
     """Return a value for a sentence, shortened if it is long."""
-    words = "null" if value is None else text(value)
-    return words if len(words) <= MAX_VALUE_LENGTH else f"{words[: MAX_VALUE_LENGTH - 1]}…"
+    return clip("null" if value is None else text(value), MAX_VALUE_LENGTH)

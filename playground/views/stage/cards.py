@@ -30,7 +30,7 @@ from typing import NamedTuple
 
 from playground.core import Fire
 from playground.protocol.labels import MAX_ITEMS, SEPARATOR
-from playground.text.elision import elide, elide_line
+from playground.text.elision import elide, elide_line, elide_or_clip
 from playground.text.styled_text import Line, clip, dim, justify, line, line_width, pad, width
 from playground.views.node_rows import NO_VALUE, VariableRow, fit_value
 from playground.views.node_view import NodeView
@@ -343,7 +343,7 @@ def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]
         is_plain = not is_important or status == view.role  # else it would read as a field
         if is_plain and width(f"({status})") <= columns:
             status = f"({status})"
-        text = _shorten(status, columns)
+        text = elide_or_clip(status, columns)
         if view.status_changed:
             yield Entry(line((text, "now")), RESULT)
         elif is_important:
@@ -353,12 +353,6 @@ def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]
     if rest.bug:
         text = f"({rest.bug})"
         yield Entry(line(text if width(text) <= columns else "(bug …)"), OTHER)
-
-
-def _shorten(text: str, columns: int) -> str:
-    """Drop whole words, or cut the first one if nothing else would be left."""
-    short = elide(text, columns)
-    return clip(text, columns) if short == "…" else short
 
 
 @lru_cache(maxsize=512)

@@ -8,8 +8,8 @@ from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
-from playground.text.elision import elide
-from playground.text.styled_text import Line, clip, line, width
+from playground.text.elision import elide, elide_or_clip
+from playground.text.styled_text import Line, line, width
 from playground.views.event_text import event_text
 from playground.views.node_view import NodeView
 from playground.views.requests import PLAINLY_PENDING, is_refused, request_outcome
@@ -111,5 +111,4 @@ def _shorten(sign: str, event: str, columns: int) -> str:
     for text in (event, first, first.partition(" ")[2]):
         if text and width(text) + 2 <= columns:
             return f"{sign} {text}"
-    whole_words = elide(f"{sign} {first}", columns)
-    return whole_words if whole_words.strip(f"{sign} …") else clip(f"{sign} {first}", columns)
+    return elide_or_clip(f"{sign} {first}", columns, too_few=width(f"{sign} …"))
