@@ -19,7 +19,7 @@ from playground.protocol.roles import stack, variables
 from playground.session.playback.playback import Playback
 from playground.session.schedule import RandomSchedule
 from playground.text.styled_text import plain_text
-from playground.tui.widgets.queue import AGE_COLUMNS, queue_line
+from playground.tui.widgets.queue import AGE_COLUMNS, fit_row
 from playground.values import parts_of
 from playground.views.event_text import event_text
 from playground.views.hues import Hues
@@ -100,7 +100,8 @@ def chip(maker, flight, columns=CHIP):
 
 
 def queue_text(state, flight, columns=QUEUE):
-    return plain_text(queue_line(queue_row(state, flight), (4, 9), columns - AGE_COLUMNS))
+    fitted = fit_row(queue_row(state, flight), (4, 9), columns - AGE_COLUMNS, mark="  ", alike=1)
+    return plain_text(fitted.cells)
 
 
 def text_problems(lines, unabridged):

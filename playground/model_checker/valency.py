@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from playground.core import World
 from playground.model_checker.engine import run
 from playground.model_checker.faults import Faults
-from playground.model_checker.result import Bounds, Progress
+from playground.model_checker.result import Bounds
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Pid, Property, System
 from playground.protocol.observations import Observation, decisions
@@ -39,7 +38,6 @@ def find_valence(
     world: World,
     faults: Faults = Faults(),
     bounds: Bounds = Bounds(states=20_000),
-    progress: Callable[[Progress], None] = lambda _: None,
 ) -> Valence:
     """Search for a path to one decision, then for a path to a different one. Only decisions that
     the world observes count. Raises the same errors as `run`.
@@ -51,9 +49,9 @@ def find_valence(
         nothing_new = _no_other_decision(observations, tuple(values), world.corrupt)
         result = None
         if world.corrupt:  # forgeries have too many orders for an exhaustive search
-            result = walk(world, [nothing_new], faults, bounds, walks=WALK_COUNT, progress=progress)
+            result = walk(world, [nothing_new], faults, bounds, walks=WALK_COUNT)
         if result is None or result.violation is None:
-            result = run(world, [nothing_new], faults, bounds, progress=progress)
+            result = run(world, [nothing_new], faults, bounds)
         if result.violation is None:
             return Valence(tuple(values), result.complete)
         values += sorted(

@@ -20,10 +20,10 @@ def format_abridged(value: object) -> str:
     return text(_abridge(value))
 
 
-def format_compact(value: object, signers: bool = True) -> str:
-    """Format a value like `format_abridged`, without optional spaces, with or without signers."""
+def format_compact(value: object) -> str:
+    """Format a value like `format_abridged`, without optional spaces."""
     # `squeeze` also removes the space before "signed", which is not optional.
-    return squeeze(text(_abridge(value, signers))).replace(",signed ", ", signed ")
+    return squeeze(text(_abridge(value))).replace(",signed ", ", signed ")
 
 
 def format_labelled(value: object) -> str:
@@ -47,19 +47,19 @@ class _Verbatim:
         return self._words
 
 
-def _abridge(value: Any, signers: bool = True) -> Any:
+def _abridge(value: Any) -> Any:
     """Return a copy of a value with a placeholder for each signed record, at any depth."""
     match value:
         case Signed(Record() as body, by) if not isinstance(body, Signed):
-            return _Verbatim(f"{_body_text(body)}, signed {by}" if signers else _body_text(body))
+            return _Verbatim(f"{_body_text(body)}, signed {by}")
         case tuple() if type(value) is tuple:
-            return tuple(_abridge(part, signers) for part in value)
+            return tuple(_abridge(part) for part in value)
         case frozenset():
-            return frozenset(_abridge(part, signers) for part in value)
+            return frozenset(_abridge(part) for part in value)
         case Map():
-            return Map((key, _abridge(held, signers)) for key, held in value.items())
+            return Map((key, _abridge(held)) for key, held in value.items())
         case Message():
-            return type(value)(*(_abridge(part, signers) for part in value))
+            return type(value)(*(_abridge(part) for part in value))
         case _:
             return value
 

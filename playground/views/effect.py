@@ -107,10 +107,10 @@ def _try_action(
 
 def describe_effect(session: Session, state: State, key: int, columns: int) -> Line:
     """Say within `columns` what delivering a message would do, and what it would violate."""
-    return describe_trial(session, try_delivery(session, state, key), columns)
+    return describe_trial(try_delivery(session, state, key), columns)
 
 
-def describe_trial(session: Session, trial: TriedStep, columns: int) -> Line:
+def describe_trial(trial: TriedStep, columns: int) -> Line:
     """Return the most detailed sentence that fits. A violation is the last thing to be cut."""
     if trial.step is None:
         return elide_line(line((make_visible(trial.obstacle), "warn")), columns)

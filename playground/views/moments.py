@@ -20,6 +20,8 @@ from playground.views.timers import timer_views
 MAX_SHOWN_MESSAGES = 12
 """The maximum number of messages to list individually."""
 
+BRANCH_COLUMNS = 21
+
 
 def branch_lines(history: History) -> list[tuple[Line, str]]:
     """Return a line for each branch, with the `goto` argument that leads to its last step."""
@@ -57,20 +59,20 @@ def _describe_span(first: int, last: int) -> str:
     return f"events {first} to {last}"
 
 
-def _draw_branch(history: History, branch: Branch, longest: int, columns: int = 21) -> str:
+def _draw_branch(history: History, branch: Branch, longest: int) -> str:
     """Draw a branch to scale, with its bookmarks and the current step.
 
-    Column 0 is the start of the run, and column `columns` the step `longest`. If both are 10, a
-    branch from step 3 to 8 with a bookmark at 5 and the current step at 8 is "   └─⚑──●  ".
+    Column 0 is the start of the run, and column `BRANCH_COLUMNS` the step `longest`. If both are
+    10, a branch from step 3 to 8 with a bookmark at 5 and the current step at 8 is "   └─⚑──●  ".
     """
 
     def scale(step: int) -> int:
-        return round(step * columns / longest)
+        return round(step * BRANCH_COLUMNS / longest)
 
     begin = scale(branch.fork)
     end = scale(branch.tip)
     rule = " " * begin + ("└" if branch.parent else "") + "─" * (end - begin)
-    drawn = list(rule.ljust(columns + 1))
+    drawn = list(rule.ljust(BRANCH_COLUMNS + 1))
     for there, step in history.bookmarks.values():
         if there.owner(step) is branch:
             drawn[scale(step)] = "⚑"

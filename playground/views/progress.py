@@ -21,7 +21,6 @@ from playground.session.state import State
 from playground.session.verdicts import quick_verdicts, run_to_end
 from playground.text.english import join_words
 from playground.text.styled_text import Cell
-from playground.text.verdict import Verdict
 from playground.values import replace
 from playground.views.causes import describe_cause, name_nodes
 from playground.views.event_text import event_text
@@ -36,11 +35,6 @@ SERVICE_VERBS = {"Committed": ("commits", "commit"), "Delivered": ("delivers", "
 def judge_rows(session: Session) -> list[PropertyRow]:
     """Return the verdict on each property after the session's run so far."""
     return list_rows(session, session.state, run_to_end(session.foresee()))
-
-
-def judge_goals(session: Session) -> dict[str, Verdict]:
-    """Return the verdict on each goal, as the screen states it."""
-    return {row.name: row.verdict for row in judge_rows(session) if row.goal}
 
 
 def list_rows(session: Session, state: State, outlook: Outlook) -> list[PropertyRow]:

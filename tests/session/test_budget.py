@@ -9,10 +9,10 @@ from playground.session import schedule
 from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, Budget, estimate_step
 from playground.session.verdicts import look_ahead, run_to_end
 from playground.text.styled_text import plain_text
-from playground.views.progress import judge_goals
 from playground.why import describe_no_failure, explain, explain_in_slices, explain_unanswered
 from playground.why.replay import Undecided
 from tests.helpers import playback, played, with_workload
+from tests.session.goals import judge_goals
 from tests.why.explanations import lesson
 
 COUNTER = '''

@@ -18,10 +18,11 @@ from playground.session.playback.playback import Playback
 from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
 from playground.text.verdict import STUCK, Word
-from playground.views.progress import judge_goals, judge_rows
+from playground.views.progress import judge_rows
 from playground.why import explain
 from playground.why.continuation import continue_fairly
 from tests.helpers import ROOT, playback, played, with_workload
+from tests.session.goals import judge_goals
 
 PROPOSED = ("ask p1 Propose value=A", "run fifo 2")
 VOTED = ("ask c Begin", "deliver Prepare *")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from playground.text.styled_text import plain_text
-from playground.tui.widgets.queue import Queue, queue_line
+from playground.tui.widgets.queue import Queue, fit_row
 from playground.views.queue_rows import Flag, QueueRow
 from tests.tui.driver import Driver, on_screen, playing
 
@@ -105,7 +105,7 @@ async def test_an_age_counts_the_steps_since_a_message_was_sent() -> None:
 def test_a_narrow_row_abbreviates_its_flags_and_keeps_its_count() -> None:
     flags = Flag("copy", "copy of m7", "m7"), Flag("held", "held")
     row = QueueRow(1, "m7'", "p1", "a1", "2a", "Accept (1,p1) A", 3, flags, "")
-    wide, narrow = (plain_text(queue_line(row, (5, 9), n, alike=12)) for n in (70, 50))
+    wide, narrow = (plain_text(fit_row(row, (5, 9), n, "  ", alike=12).cells) for n in (70, 50))
     assert wide.endswith(" ‶ copy of m7 ‖ held ×12")
     assert "Accept (1,p1) A" in narrow and narrow.endswith(" ‶ m7 ‖ held ×12")
 

@@ -9,13 +9,15 @@ from playground.views.diagram import diagram_line
 from playground.views.picture_export import picture_lines
 from playground.views.step_log import StepLog
 
+COLUMNS = 120
 
-def as_text(session: Session, columns: int = 120) -> str:
+
+def as_text(session: Session) -> str:
     """Return the diagram as text: the node names, then one line per step so far."""
     log = StepLog(session)
-    lanes = Lanes.fit(session.world.rules.pids, columns, session.state.step)
+    lanes = Lanes.fit(session.world.rules.pids, COLUMNS, session.state.step)
     rows = [lanes.head()]
     rows += [diagram_line(lanes, log[n], 0) for n in range(1, session.state.step + 1)]
-    if picture := picture_lines(session, columns):
+    if picture := picture_lines(session, COLUMNS):
         rows += [(), *picture]
     return "".join(f"{make_visible(plain_text(row)).rstrip()}\n" for row in rows)

@@ -87,7 +87,6 @@ def find_livelock(
     bounds: Bounds = Bounds(),
     *,
     walks: int = 400,
-    seed: int = 0,
 ) -> Violation | None:
     """Find a fault-free run that avoids the goal and ends in a fair cycle.
 
@@ -95,7 +94,7 @@ def find_livelock(
     crash has been reported by then. It is found by random walks, so None proves nothing. `start`
     must record the goal's observations.
     """
-    random = Random(seed)
+    random = Random(0)  # the same world always gets the same verdict
     stepper = _Stepper()
     began = read_clock()
     best: Lasso | None = None

@@ -51,9 +51,9 @@ class Journal:
     `problem` gives the reason.
     """
 
-    def __init__(self, path: Path, problem: str | None = None) -> None:
+    def __init__(self, path: Path) -> None:
         self.path = path
-        self.problem = problem
+        self.problem: str | None = None
         self._file: int | None = None
         self._inherited_lines = 1  # the header, and the lines that another journal has too
 

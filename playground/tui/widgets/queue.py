@@ -28,7 +28,7 @@ FAULT_SYMBOLS = {"forged": "!", "edited": "~", "bad tag": "✗"}
 FLAG_SYMBOLS = {"held": "‖", "copy": "‶", "replay": "‶", **FAULT_SYMBOLS}
 
 
-class _FittedRow(NamedTuple):
+class FittedRow(NamedTuple):
     """A row without its age, and whether it shows the whole message."""
 
     cells: Line
@@ -72,7 +72,7 @@ class Queue(CursorLines):
         age = state.step - state.flights[self.selection.keys[index]].step
         return (*self._fit(index, self.columns).cells, (f"{age:>{AGE_COLUMNS}}", "dim"))
 
-    def _fit(self, index: int, columns: int) -> _FittedRow:
+    def _fit(self, index: int, columns: int) -> FittedRow:
         selection = self.selection
         state = self.selection.state
         flight = state.flights[selection.keys[index]]
@@ -80,7 +80,7 @@ class Queue(CursorLines):
         mark = "▸" if self.is_highlighted(index) else " "
         mark += "*" if flight.key in selection.marks else " "
         row = queue_row(state, flight)
-        return _fit_row(row, self._widths(), columns - AGE_COLUMNS, mark, alike)
+        return fit_row(row, self._widths(), columns - AGE_COLUMNS, mark, alike)
 
     def head(self) -> Line:
         ids, link = self._widths()
@@ -93,17 +93,12 @@ class Queue(CursorLines):
         return len(f"m{self.selection.state.numbers}'"), self._link
 
 
-def queue_line(
-    row: QueueRow, widths: tuple[int, int], columns: int, mark: str = "  ", alike: int = 1
-) -> Line:
-    """Return a row without its age: "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7"."""
-    return _fit_row(row, widths, columns, mark, alike).cells
-
-
-def _fit_row(
+def fit_row(
     row: QueueRow, widths: tuple[int, int], columns: int, mark: str, alike: int
-) -> _FittedRow:
+) -> FittedRow:
     """Fit the message on the left and its flags on the right into exactly `columns`.
+
+        ▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7
 
     If they are too wide, first the flags become brief, then the message's name in the paper is
     left out, and then its fields are shortened. `mark` holds the cursor and the asterisk of a
@@ -127,7 +122,7 @@ def _fit_row(
     kind_tag = "refusal" if row.refusal else "kind"
     left = line(*head, (alias, "dim"), (kind, dimmed or kind_tag), (f" {shown}".rstrip(), dimmed))
     is_whole = shown == fields and line_width(left) <= columns
-    return _FittedRow(_join_ends(left, right, columns), is_whole)
+    return FittedRow(_join_ends(left, right, columns), is_whole)
 
 
 def _join_ends(left: Line, right: Line, columns: int) -> Line:

@@ -222,5 +222,5 @@ def _describe_action(
         what = event_text(action.input)
     else:
         return line((make_visible(spell(state, action)), "key")), ()
-    effect = describe_trial(session, try_at_node(session, state, action), columns)
+    effect = describe_trial(try_at_node(session, state, action), columns)
     return line((f"{action.pid} {how} ", "key"), (what, "strong")), effect
