@@ -65,7 +65,7 @@ class _NodeSteps(NamedTuple):
     deliveries: dict[Envelope, Steps]
 
 
-class _Group(NamedTuple):
+class _NodeGroup(NamedTuple):
     """The indices of some nodes, and the cache of all their steps."""
 
     members: tuple[int, ...]
@@ -123,7 +123,7 @@ class Space(MoveGenerator):
         combinations = len(smallest.cache) * len(second.cache)
         if combinations <= min(states // MIN_WORLDS_PER_ENTRY, MAX_MERGED_CACHE):
             members = tuple(sorted(smallest.members + second.members))
-            merged = _Group(members, StepCache(self._merge_caches(members)))
+            merged = _NodeGroup(members, StepCache(self._merge_caches(members)))
             others = [group for group in self._groups if group not in (smallest, second)]
             self._groups = sorted([*others, merged], key=lambda group: group.members)
 
@@ -202,8 +202,8 @@ class Space(MoveGenerator):
             steps += self._compile_moves(self._link_fault_moves(i, bits, arriving))
         return steps + last
 
-    def _single_node_groups(self) -> list[_Group]:
-        return [_Group((i,), cache) for i, cache in enumerate(self._node_caches)]
+    def _single_node_groups(self) -> list[_NodeGroup]:
+        return [_NodeGroup((i,), cache) for i, cache in enumerate(self._node_caches)]
 
     def _merge_caches(self, members: tuple[int, ...]) -> Callable[[int], Steps]:
         """Return the function that fills a group's cache from those of its members."""

@@ -42,7 +42,7 @@ _SOURCE_NAMES = frozenset(
 """The names of the built-in functions, outside the module `time`, that may be such a source."""
 
 
-class Use(NamedTuple):
+class ChanceCall(NamedTuple):
     """A call in a protocol's file that led to a random number or to the time."""
 
     code: CodeType
@@ -68,7 +68,7 @@ def call_checked(files: frozenset[str], call: Callable[[], T]) -> T:
     """
     if sys.getprofile() is not None:  # an outer call is checked, or another tool has the profiler
         return call()
-    uses: dict[Use, None] = {}
+    uses: dict[ChanceCall, None] = {}
     sys.setprofile(_make_profiler(files, uses))
     try:
         result = call()
@@ -79,7 +79,7 @@ def call_checked(files: frozenset[str], call: Callable[[], T]) -> T:
     return result
 
 
-def _make_profiler(files: frozenset[str], uses: dict[Use, None]) -> Callable[..., None]:
+def _make_profiler(files: frozenset[str], uses: dict[ChanceCall, None]) -> Callable[..., None]:
     """Return a profiler that adds to `uses`, an ordered set. A generator that the call itself has
     seeded is repeatable, so its numbers do not count.
     """
@@ -99,7 +99,7 @@ def _make_profiler(files: frozenset[str], uses: dict[Use, None]) -> Callable[...
             source = _classify(function)
             if source and (site := _find_call_site(frame, files)):
                 code = site.f_code
-                uses[Use(code, code.co_filename, site.f_lasti, source == "clock")] = None
+                uses[ChanceCall(code, code.co_filename, site.f_lasti, source == "clock")] = None
 
     return note
 
@@ -129,7 +129,7 @@ def _find_call_site(frame: FrameType | None, files: frozenset[str]) -> FrameType
     return frame
 
 
-def _review(use: Use, files: frozenset[str]) -> None:
+def _review(use: ChanceCall, files: frozenset[str]) -> None:
     """Raise NotDeterministic for a use that can affect a node, and note a remark on any other."""
     found = _judge(use, tuple(sources.parse_file(file) for file in sorted(files)))
     if found is None:
@@ -141,7 +141,7 @@ def _review(use: Use, files: frozenset[str]) -> None:
 
 
 @lru_cache(maxsize=1024)
-def _judge(use: Use, trees: tuple[ast.Module, ...]) -> tuple[Remark, bool] | None:
+def _judge(use: ChanceCall, trees: tuple[ast.Module, ...]) -> tuple[Remark, bool] | None:
     """Describe a use, and say whether it can affect a node. Return None if it is repeatable."""
     instruction = use.offset // 2  # each takes two bytes
     line, end_line, _, end_column = next(islice(use.code.co_positions(), instruction, None))

@@ -10,7 +10,7 @@ from itertools import groupby
 
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import (
-    Row,
+    TextRow,
     abridge,
     measure,
     measure_height,
@@ -82,12 +82,12 @@ def draw_heading(title: str, place: str) -> Iterator[Element]:
         yield Text(x, PLACE_BASELINE, MIN_SIZE, right)
 
 
-def wrap_caption(caption: str) -> list[Row]:
+def wrap_caption(caption: str) -> list[TextRow]:
     """Return the rows of a title page that stand above its title."""
     return abridge(line((caption, "dim")), CAPTION_SIZE, 3, PAGE_WIDTH) if caption else []
 
 
-def wrap_title(title: str) -> list[Row]:
+def wrap_title(title: str) -> list[TextRow]:
     return abridge(line((" ".join(title.split()), "title")), TITLE_SIZE, 4, PAGE_WIDTH)
 
 
@@ -118,7 +118,7 @@ def _draw_below_figure(page: Page) -> Iterator[Element]:
         yield from place_rows(rows, MARGIN, top + TEXT_PADDING)
 
 
-def wrap_alarms(alarms: Sequence[Line]) -> list[Row]:
+def wrap_alarms(alarms: Sequence[Line]) -> list[TextRow]:
     return [row._replace(gap=0) for alarm in alarms for row in abridge(alarm, ALARM_SIZE, 2)]
 
 
@@ -127,7 +127,7 @@ def measure_alarms(alarms: Sequence[Line]) -> int:
     return measure_height(wrap_alarms(alarms)) + 2 * ALARM_PADDING if alarms else 0
 
 
-def wrap_narration(paragraphs: Sequence[Paragraph], size: int) -> list[Row]:
+def wrap_narration(paragraphs: Sequence[Paragraph], size: int) -> list[TextRow]:
     return wrap_paragraphs(pack_choices(paragraphs, size), size, NARRATION_WIDTH)
 
 

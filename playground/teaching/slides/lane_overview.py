@@ -18,7 +18,7 @@ from collections.abc import Iterator, Sequence
 from playground.teaching.compare.overview.rows import LaneRow
 from playground.teaching.slides.geometry import trace_zigzag
 from playground.teaching.slides.lane_boxes import PADDING, Area, PlacedBox, draw_boxes
-from playground.teaching.slides.prose import Row, abridge, measure, shorten
+from playground.teaching.slides.prose import TextRow, abridge, measure, shorten
 from playground.teaching.slides.slide import (
     MARGIN,
     MIN_SIZE,
@@ -147,7 +147,7 @@ def _draw_name(row: LaneRow, area: Area) -> Iterator[Text]:
         y += each.size * NAME_SPACING
 
 
-def _measure_height(rows: Sequence[Row]) -> float:
+def _measure_height(rows: Sequence[TextRow]) -> float:
     return sum(row.size * NAME_SPACING for row in rows)
 
 

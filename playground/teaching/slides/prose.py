@@ -66,7 +66,7 @@ _WORD = re.compile(r"\s*(?:[\u2e80-\u9fff][、。\uff0c]?|[^\s\u2e80-\u9fff]+(?:
 """A unit of wrapping, which may be a formula. Chinese and Japanese break after any character."""
 
 
-class Row(NamedTuple):
+class TextRow(NamedTuple):
     """A wrapped line, with the space before it and its font size. A `mark` hangs in its indent."""
 
     cells: Line
@@ -169,12 +169,12 @@ def _style_mark(paragraph: Paragraph) -> Line:
 
 def wrap_paragraphs(
     paragraphs: Iterable[Paragraph | Line], size: int, room: int = TEXT_WIDTH
-) -> list[Row]:
+) -> list[TextRow]:
     """Wrap paragraphs to `room` pixels. List items get a hanging indent."""
     return [row for each in paragraphs for row in _wrap_paragraph(as_paragraph(each), size, room)]
 
 
-def _wrap_paragraph(paragraph: Paragraph, size: int, room: int) -> list[Row]:
+def _wrap_paragraph(paragraph: Paragraph, size: int, room: int) -> list[TextRow]:
     mark = _style_mark(paragraph)
     cells = (*mark, *_clean(paragraph.cells))
     indent = measure_indent(paragraph, size)
@@ -182,7 +182,10 @@ def _wrap_paragraph(paragraph: Paragraph, size: int, room: int) -> list[Row]:
     gap = 0 if paragraph.form == "code" else round(size * PARAGRAPH_SPACING)
     breaks = _find_breaks(cells, size, room - indent, hang)
     first, *rest = (slice_line(cells, start, end) for start, end in breaks)
-    return [Row(first, size, indent, gap), *(Row(each, size, indent + hang) for each in rest)]
+    return [
+        TextRow(first, size, indent, gap),
+        *(TextRow(each, size, indent + hang) for each in rest),
+    ]
 
 
 def _clean(cells: Line) -> Line:
@@ -216,7 +219,7 @@ def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tup
     yield start, len(whole.rstrip())
 
 
-def abridge(paragraph: Line, size: int, most: int, room: int = TEXT_WIDTH) -> list[Row]:
+def abridge(paragraph: Line, size: int, most: int, room: int = TEXT_WIDTH) -> list[TextRow]:
     """Wrap a paragraph to at most `most` rows. If it is longer, they end with an ellipsis."""
     rows = wrap_paragraphs([paragraph], size, room)
     if len(rows) > most:
@@ -225,14 +228,14 @@ def abridge(paragraph: Line, size: int, most: int, room: int = TEXT_WIDTH) -> li
     return rows
 
 
-def measure_height(rows: Sequence[Row]) -> int:
+def measure_height(rows: Sequence[TextRow]) -> int:
     """Return the height of rows, without the gap before the first."""
     return sum(row.height for row in rows) - (rows[0].gap if rows else 0)
 
 
 def split_paragraph(paragraph: Paragraph, size: int, room: int, height: int) -> list[Paragraph]:
     """Return a paragraph in parts that each fit a box. Only the first has an item's mark."""
-    most = max(height // Row((), size).height, 1)
+    most = max(height // TextRow((), size).height, 1)
     if len(_wrap_paragraph(paragraph, size, room)) <= most:
         return [paragraph]
     cells = _clean(paragraph.cells)
@@ -248,7 +251,7 @@ def split_paragraph(paragraph: Paragraph, size: int, room: int, height: int) -> 
     return [paragraph._replace(cells=first), *(rest._replace(cells=each) for each in others)]
 
 
-def place_rows(rows: Sequence[Row], x: int, top: int) -> Iterator[Text]:
+def place_rows(rows: Sequence[TextRow], x: int, top: int) -> Iterator[Text]:
     """Yield the rows as text that begins at `top`."""
     y = top - (rows[0].gap if rows else 0)
     for row in rows:

@@ -1,7 +1,7 @@
 """A run as one space-time diagram on a slide: all of it, or as far as it explains a failure.
 
-A snapshot's `track` has the run's steps from `track.start` on. A `Page` selects some of them by
-index, a `Beat` has the narration's words and the last step, and a `Focus` says what stands out.
+A snapshot's `track` has the run's steps from `track.start` on. A `DiagramPage` selects some of them
+by index, a `Beat` has the narration's words and the last step, and a `Focus` says what stands out.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from dataclasses import replace
 from playground.core import Envelope
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.pages import Diagram
-from playground.teaching.slides.diagram.summary import Beat, Focus, Page
+from playground.teaching.slides.diagram.summary import Beat, DiagramPage, Focus
 from playground.teaching.slides.diagram.traffic import ATTEMPTS, Traffic
 from playground.teaching.slides.slide import MARGIN, WIDTH, Figure
 from playground.teaching.slides.snapshots import Snapshot
@@ -36,14 +36,16 @@ def draw_run(
     """
     track = run.track
     beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
-    page = Page(range(run.state.step - track.start.step + 1), beat)
+    page = DiagramPage(range(run.state.step - track.start.step + 1), beat)
     narration = [beat._replace(words=words)] if words else track.beats[: run.beat + 1]
     violations = run.find_violations(narration)
     focus = Focus("overview", violations=violations, marked=marked, words=words)
     return track.diagram.draw(page, top, bottom, focus, left, right)
 
 
-def find_cited_page(run: Snapshot, last: int, cited: Collection[int], is_cycle: bool) -> Page:
+def find_cited_page(
+    run: Snapshot, last: int, cited: Collection[int], is_cycle: bool
+) -> DiagramPage:
     """Return the steps that explain a failure: up to event `last`, with all `cited` ones.
 
     If the run `is_cycle`, a livelock, they begin where one of its repetitions does.
@@ -57,7 +59,7 @@ def find_cited_page(run: Snapshot, last: int, cited: Collection[int], is_cycle: 
     first = lead_in if lead_in > MAX_LEAD_IN else 0
     if is_cycle:
         first = _find_whole_attempts(track.diagram, beat, first)
-    return Page(range(first, last - start + 1), beat)
+    return DiagramPage(range(first, last - start + 1), beat)
 
 
 def draw_cited(
@@ -65,7 +67,7 @@ def draw_cited(
     top: int,
     bottom: int,
     *,
-    page: Page,
+    page: DiagramPage,
     cited: Collection[int],
     decisive: int | None = None,
     late: Collection[tuple[int | None, Envelope]] = (),

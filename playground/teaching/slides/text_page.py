@@ -8,7 +8,7 @@ from typing import NamedTuple
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.prose import (
     PARAGRAPH_SPACING,
-    Row,
+    TextRow,
     measure_height,
     measure_indent,
     place_rows,
@@ -172,7 +172,7 @@ def draw_blocks(page: Page) -> Iterator[Element]:
                 yield Bitmap(left, top, width, height, block)
 
 
-def _wrap(paragraph: Paragraph, size: int) -> list[Row]:
+def _wrap(paragraph: Paragraph, size: int) -> list[TextRow]:
     return wrap_paragraphs([paragraph], size, PAGE_WIDTH)
 
 

@@ -7,7 +7,7 @@ from math import ceil
 
 from playground.teaching.slides.geometry import trace_box, trace_line
 from playground.teaching.slides.prose import (
-    Row,
+    TextRow,
     measure,
     measure_height,
     measure_longest_word,
@@ -50,14 +50,14 @@ def measure_rows(table: Table, size: int) -> list[int]:
     return [_measure_row(_wrap_cells(row, table, size)) for row in table.rows]
 
 
-def _wrap_cells(row: Sequence[Line], table: Table, size: int) -> list[list[Row]]:
+def _wrap_cells(row: Sequence[Line], table: Table, size: int) -> list[list[TextRow]]:
     return [
         wrap_paragraphs([cell], size, width - 2 * CELL_PADDING_X)
         for cell, width in zip(row, table.widths, strict=True)
     ]
 
 
-def _measure_row(cells: Sequence[Sequence[Row]]) -> int:
+def _measure_row(cells: Sequence[Sequence[TextRow]]) -> int:
     return max(map(measure_height, cells)) + 2 * CELL_PADDING_Y
 
 
@@ -91,7 +91,9 @@ def draw_table(table: Table, size: int, left: int, top: int) -> Iterator[Element
         yield Shape("table-rule", trace_line((left, top), (left + width, top)), "faint", width=2)
 
 
-def _draw_cells(cells: Sequence[list[Row]], table: Table, left: int, top: int) -> Iterator[Element]:
+def _draw_cells(
+    cells: Sequence[list[TextRow]], table: Table, left: int, top: int
+) -> Iterator[Element]:
     for rows, width, alignment in zip(cells, table.widths, table.alignments, strict=True):
         for text in place_rows(rows, left + CELL_PADDING_X, top + CELL_PADDING_Y):
             spare = width - 2 * CELL_PADDING_X - measure(text.cells, text.size)

@@ -11,7 +11,7 @@ from playground.teaching.slides.diagram.lifelines import MARGINS
 from playground.teaching.slides.diagram.summary import Focus
 from playground.teaching.slides.frames import check_figures, explain_failure, follow, list_steps
 from playground.teaching.slides.prose import (
-    Row,
+    TextRow,
     abridge,
     measure,
     measure_height,
@@ -85,7 +85,7 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
     return y
 
 
-def _wrap_passed(run: Snapshot) -> list[Row]:
+def _wrap_passed(run: Snapshot) -> list[TextRow]:
     """Return the verdicts that are no failures. Unlike a slide, this figure stands alone."""
     passed = [row for row in judge_rows(run.session) if not row.has_failed]
     lines: list[Line] = []

@@ -30,7 +30,7 @@ from playground.text.styled_text import Line, clip_line, line, make_visible, wra
 from playground.tui.dialogs.modal import Modal
 from playground.tui.forms.objections import FindObjection, objection_lines
 from playground.tui.keys.actions import key_of
-from playground.tui.widgets.bars import Hint, Hints, SplitBar
+from playground.tui.widgets.bars import Hint, KeyHints, SplitBar
 from playground.tui.widgets.forge_lists import AttackList, DraftRows
 from playground.tui.widgets.lines import Lines
 
@@ -99,7 +99,7 @@ class ForgeSheet(Modal[None]):
             yield SplitBar(id="heading")
             yield Horizontal(self.attacks, self.parts)
             yield Lines(id="outcome")
-            yield Hints()
+            yield KeyHints()
 
     def on_mount(self) -> None:
         self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # from the screen below
@@ -218,7 +218,7 @@ class ForgeSheet(Modal[None]):
         link = f"   {src} → {', '.join(dsts)}"
         title = line((f" {self._verb} {draft.kind.__name__}", "title"), link)
         self.query_one(SplitBar).set_content(title, line((f"{remark} ", "warn")))
-        self.query_one(Hints).set_content(*self._list_keys())
+        self.query_one(KeyHints).set_content(*self._list_keys())
 
     def _show_waiting(self) -> None:
         self.parts.heading = REAL_FIELDS_HEADING
@@ -226,7 +226,7 @@ class ForgeSheet(Modal[None]):
         note = line((" enter sends the first attack, as soon as it is found.", "dim"))
         self.query_one("#outcome", Lines).show([note])
         self.query_one(SplitBar).set_content(line((f" {self._verb}", "title")), ())
-        self.query_one(Hints).set_content(*self._list_keys())
+        self.query_one(KeyHints).set_content(*self._list_keys())
 
     @property
     def _verb(self) -> str:

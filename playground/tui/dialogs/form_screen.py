@@ -17,7 +17,7 @@ from playground.text.styled_text import Line, clip, line, make_visible
 from playground.tui.dialogs.modal import Modal
 from playground.tui.forms.form import Form, FormField, IncompleteForm
 from playground.tui.forms.objections import FindObjection, objection_lines
-from playground.tui.widgets.bars import Hint, Hints
+from playground.tui.widgets.bars import Hint, KeyHints
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.picks import Dial, Picks
 from playground.tui.widgets.prose import Prose
@@ -112,7 +112,7 @@ class FormScreen(Modal[None]):
                 yield from self._build_rows()
             yield Prose(id="notes", indent=2)
             yield Lines(id="spelled")
-            yield Hints(*KEYS)
+            yield KeyHints(*KEYS)
 
     def on_mount(self) -> None:
         self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # from the screen below
@@ -132,7 +132,7 @@ class FormScreen(Modal[None]):
             own = DIAL_KEYS
         elif isinstance(entry, Picks):
             own = MULTI_CHOICE_KEYS if entry.many else SINGLE_CHOICE_KEYS
-        self.query_one(Hints).set_content(*KEYS, *own)
+        self.query_one(KeyHints).set_content(*KEYS, *own)
 
     def _build_rows(self) -> list[FieldRow]:
         fields = self.form.fields

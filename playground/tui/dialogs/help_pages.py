@@ -128,7 +128,7 @@ def _format_keys(keys: str) -> str:
     return " ".join(map(format_key, keys.split(",")))
 
 
-class _Row(NamedTuple):
+class _HelpRow(NamedTuple):
     """A row of the help. `id` is the action that choosing it runs, or ""."""
 
     group: str
@@ -152,24 +152,26 @@ def _find_shared_key(actions: Iterable[UserAction]) -> _SharedKey | None:
     return _SharedKey(deliver, other) if deliver and other else None
 
 
-def _action_rows(actions: Iterable[UserAction], shared: _SharedKey | None) -> Iterator[_Row]:
+def _action_rows(actions: Iterable[UserAction], shared: _SharedKey | None) -> Iterator[_HelpRow]:
     """Yield a row per action. Actions that differ only by a number, such as votes, share a row."""
     for _, alike in groupby(actions, key=lambda action: action.series or action.id):
         first, *others = alike
         if others:
-            yield _Row(first.group, f"{first.key} … {others[-1].key}", first.series, first.help, "")
+            yield _HelpRow(
+                first.group, f"{first.key} … {others[-1].key}", first.series, first.help, ""
+            )
         else:
             yield _describe_action(first, shared)
 
 
-def _describe_action(action: UserAction, shared: _SharedKey | None) -> _Row:
+def _describe_action(action: UserAction, shared: _SharedKey | None) -> _HelpRow:
     keys = action.pressed.split(",")
     text = action.help
     if shared and action is shared.otherwise:
         keys.remove(SHARED_KEY)
     elif shared and action is shared.on_message:
         text = f"{text} With none selected: {shared.otherwise.label}."
-    return _Row(action.group, _format_keys(",".join(keys)), action.label, text, action.id)
+    return _HelpRow(action.group, _format_keys(",".join(keys)), action.label, text, action.id)
 
 
 def help_page(
@@ -190,7 +192,7 @@ def help_page(
     def pad_key(key: str) -> str:
         return f"  {key:<{key_columns}} "
 
-    def draw_row(row: _Row) -> Item:
+    def draw_row(row: _HelpRow) -> Item:
         cells = line((pad_key(row.keys), "key"), row.label.ljust(LABEL_COLUMNS), (row.help, "dim"))
         return Item(cells, row.id, indent + LABEL_COLUMNS)
 
@@ -209,14 +211,14 @@ def help_page(
     return [*items, *list_glossary(sorted(TERMS))]
 
 
-def _title_dozen(other_rows: Sequence[_Row]) -> Item:
+def _title_dozen(other_rows: Sequence[_HelpRow]) -> Item:
     """Return the first heading. It names the ways out, if the dozen has no place for them."""
     ways_out = [row for row in other_rows if row.id in ("menu", "quit") and row.keys]
     hint = "".join(f" · {row.keys.split()[0]} {row.label}" for row in ways_out)
     return Item(line(("Main keys", "strong"), (hint, "dim")))
 
 
-def _command_items(rows: Sequence[_Row]) -> list[Item]:
+def _command_items(rows: Sequence[_HelpRow]) -> list[Item]:
     """Return the commands that can be typed on a screen with these actions."""
     keys = {row.id: row.keys for row in rows}
     if "command" not in keys:

@@ -17,7 +17,7 @@ from textual.content import Content
 from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, wrap
 from playground.text.terms import term_of
 from playground.tui.dialogs.modal import Modal
-from playground.tui.widgets.bars import Hint, Hints
+from playground.tui.widgets.bars import Hint, KeyHints
 from playground.tui.widgets.lines import FRAME_COLUMNS, CursorLines, Lines
 
 OVERHEAD_ROWS = 3
@@ -79,7 +79,7 @@ class PickScreen(Modal[str]):
     def compose(self) -> ComposeResult:
         with Vertical(id="picker"):
             yield PickList(self._items)
-            yield Hints(*self._hint_keys())
+            yield KeyHints(*self._hint_keys())
 
     def on_mount(self) -> None:
         self.query_one("#picker").border_title = Content(make_visible(self._title))
@@ -110,7 +110,7 @@ class PickScreen(Modal[str]):
         longest = max((line_width(item.text) for item in self._items), default=0)
         box = self.query_one("#picker")
         room = columns - FRAME_COLUMNS - MARGINS
-        inner = max(min(longest + 1, self._widest, room), self.query_one(Hints).breadth)
+        inner = max(min(longest + 1, self._widest, room), self.query_one(KeyHints).breadth)
         picks = self.query_one(PickList)
         picks.fit(inner)
         box.styles.width = inner + FRAME_COLUMNS

@@ -152,7 +152,7 @@ class Buttons(Bar):
                 self.post_message(self.Pressed(action))
 
 
-class Hints(Buttons):
+class KeyHints(Buttons):
     """A dialog's key hints. The last ones are dropped if they do not fit."""
 
     def __init__(self, *hints: Hint) -> None:

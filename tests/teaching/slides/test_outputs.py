@@ -7,7 +7,7 @@ from math import dist
 import pytest
 
 from playground.catalog import comparisons, scenarios
-from playground.teaching.slides.diagram.drawing import Drawing
+from playground.teaching.slides.diagram.drawing import SceneRenderer
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import Shape, Text
 from playground.text.styled_text import plain_text
@@ -23,7 +23,7 @@ HARD_CASES = ("rpc_at_most_once", "tpc_block", "atm_nonuniform", "crdt_cart")
 def diagrams(monkeypatch):
     """Collect the elements of each diagram, with the outputs at each of its events' points."""
     drawn = []
-    finish = Drawing.finish
+    finish = SceneRenderer.finish
 
     def record(drawing):
         figure = finish(drawing)
@@ -35,7 +35,7 @@ def diagrams(monkeypatch):
         drawn.append((figure.elements, outputs))
         return figure
 
-    monkeypatch.setattr(Drawing, "finish", record)
+    monkeypatch.setattr(SceneRenderer, "finish", record)
     return drawn
 
 

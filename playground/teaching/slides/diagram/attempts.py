@@ -24,7 +24,7 @@ MIN_WIDTH = 60
 CORNER_RADIUS = 12
 
 
-class Attempt(NamedTuple):
+class AttemptSpan(NamedTuple):
     """The part of a figure from the message `first` to the beginning of the next attempt."""
 
     first: Message
@@ -32,24 +32,24 @@ class Attempt(NamedTuple):
     right: float
 
 
-def list_attempts(firsts: Sequence[Message], window: Window) -> list[Attempt]:
+def list_attempts(firsts: Sequence[Message], window: Window) -> list[AttemptSpan]:
     """Return the attempts that begin with these messages, if one clearly follows the other."""
     area = window.area
     edges = [max(window.locate(first.source) - LEAD, area.left) for first in firsts]
     edges.append(window.layout.end)
-    attempts = [Attempt(first, edges[n], edges[n + 1]) for n, first in enumerate(firsts)]
+    attempts = [AttemptSpan(first, edges[n], edges[n + 1]) for n, first in enumerate(firsts)]
     is_sequence = all(each.right - each.left >= MIN_WIDTH for each in attempts)
     has_gap = any(each.steps for each in window.layout.breaks)  # one at the start has no steps
     return attempts if is_sequence and not has_gap else []
 
 
-def shade_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Shape]:
+def shade_attempts(attempts: Sequence[AttemptSpan], area: Box) -> Iterator[Shape]:
     for _, left, right in attempts[1::2]:
         band = trace_box(left, area.top, right - left, area.bottom - area.top, CORNER_RADIUS)
         yield Shape("attempt", band, fill="card")
 
 
-def label_attempts(attempts: Sequence[Attempt], area: Box) -> Iterator[Label]:
+def label_attempts(attempts: Sequence[AttemptSpan], area: Box) -> Iterator[Label]:
     for first, left, right in attempts:
         heading = shorten(line((first.parts[0], first.hue or "strong")), SIZE, PART_WIDTH)
         middle = (left + right) / 2

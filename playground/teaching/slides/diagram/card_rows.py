@@ -23,7 +23,7 @@ from playground.session.state import State
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.events import Event, Step, find_operation
 from playground.teaching.slides.diagram.fields import VALUE_POINTS, repeats_events
-from playground.teaching.slides.diagram.summary import Focus, Page
+from playground.teaching.slides.diagram.summary import DiagramPage, Focus
 from playground.teaching.slides.diagram.wording import SIZE, Wording
 from playground.teaching.slides.label_text import is_blank, repeats
 from playground.teaching.slides.prose import shorten
@@ -59,7 +59,7 @@ class Need(IntEnum):
     PEER = 5  # a caption says it already; it stays only if another node's card has the row too
 
 
-class Row(NamedTuple):
+class CardLine(NamedTuple):
     """A row of a card.
 
     topic   rows with one topic stay or go together on all cards, so that these can be compared
@@ -85,7 +85,12 @@ class RowChooser:
     """
 
     def __init__(
-        self, steps: Sequence[Step], before: State, page: Page, focus: Focus, wording: Wording
+        self,
+        steps: Sequence[Step],
+        before: State,
+        page: DiagramPage,
+        focus: Focus,
+        wording: Wording,
     ) -> None:
         self._before = before
         self._state = steps[-1].state
@@ -102,7 +107,7 @@ class RowChooser:
             for event in step.events.values():
                 self._events.setdefault(event.pid, []).append(event)
 
-    def list_rows(self, pid: Pid) -> list[Row]:
+    def list_rows(self, pid: Pid) -> list[CardLine]:
         if pid not in self._state.world.nodes:  # it joins later
             return []
         view = node_view(pid, self._before, self._state)
@@ -117,7 +122,7 @@ class RowChooser:
             for row in rows
         ]
 
-    def _list_step_rows(self, view: NodeView) -> list[Row]:
+    def _list_step_rows(self, view: NodeView) -> list[CardLine]:
         fields = self._list_fields(view)
         rows = [
             *self._list_faults(view),
@@ -129,7 +134,7 @@ class RowChooser:
             rows += self._list_clock_and_timers(view)
         return rows
 
-    def _list_overview_rows(self, view: NodeView) -> list[Row]:
+    def _list_overview_rows(self, view: NodeView) -> list[CardLine]:
         """Return only fields, all optional, since outputs and faults have captions in an overview.
 
         Unless the script chooses them, only those of high rank count. A role whose last news is an
@@ -165,14 +170,14 @@ class RowChooser:
     def _figure_has_output(self, pid: Pid) -> bool:
         return any(event.outputs for event in self._events[pid])
 
-    def _list_faults(self, view: NodeView) -> Iterator[Row]:
+    def _list_faults(self, view: NodeView) -> Iterator[CardLine]:
         """Yield a row for a traitor, and for a node whose crash is earlier than the figure."""
         if not view.up and not self._figure_has_step(view.pid, StepVerb.CRASH):
-            yield Row("down", line(("✗ down", "bad")), Need.FAULT)
+            yield CardLine("down", line(("✗ down", "bad")), Need.FAULT)
         if view.corrupt:
-            yield Row("traitor", line(("☠ traitor", "bad")), Need.FAULT)
+            yield CardLine("traitor", line(("☠ traitor", "bad")), Need.FAULT)
 
-    def _list_status(self, view: NodeView) -> Iterator[Row]:
+    def _list_status(self, view: NodeView) -> Iterator[CardLine]:
         """Yield the row for a status such as "LEADER · term 2", if there is a need for it."""
         parts = self._list_status_parts(view)
         first_words = (part.split()[0] for part in parts)  # such as "LEADER" and "term"
@@ -184,7 +189,7 @@ class RowChooser:
         if parts and need is not None:
             cells = line((SEPARATOR.join(parts), "strong"))
             is_new = view.status_changed
-            yield Row("status", cells, need, is_new, rank=STATUS_RANK, status=view.status)
+            yield CardLine("status", cells, need, is_new, rank=STATUS_RANK, status=view.status)
 
     def _list_status_parts(self, view: NodeView) -> list[str]:
         """Return the parts of a status, without the role and the round, which the figure shows.
@@ -201,7 +206,9 @@ class RowChooser:
         others = (node for pid, node in self._state.world.nodes.items() if pid != view.pid)
         return any(type(node) is type(view.node) for node in others)
 
-    def _list_request_or_output(self, view: NodeView, fields: Sequence[Row]) -> Iterator[Row]:
+    def _list_request_or_output(
+        self, view: NodeView, fields: Sequence[CardLine]
+    ) -> Iterator[CardLine]:
         """Yield a client's open request, or else a node's last output.
 
         Neither is needed if the figure has its event, whose caption shows it. Nor is "Decided A" if
@@ -210,7 +217,9 @@ class RowChooser:
         operation = find_operation(view.pid, self._state)
         if operation is not None:
             if not self._figure_has_step(view.pid, StepVerb.ASK):
-                yield Row("called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
+                yield CardLine(
+                    "called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT
+                )
             return
         output = view.since or view.decision  # `since` is an output after the last decision
         wants_no_state = self._beat.fields == []  # the script has chosen to show no field
@@ -219,7 +228,7 @@ class RowChooser:
         if not any(row.field and _has_same_stem(output, row.field.name) for row in fields):
             yield from self._recall_output(view, output)
 
-    def _recall_output(self, view: NodeView, output: str) -> Iterator[Row]:
+    def _recall_output(self, view: NodeView, output: str) -> Iterator[CardLine]:
         """Yield a row for an output from before the figure, such as "Decided A".
 
         It may no longer be true of its node, so it shows only at a violation, or if the narration
@@ -232,29 +241,29 @@ class RowChooser:
         is_correct = view.up and not view.corrupt
         is_subject = self._is_narration_about(view) and is_correct
         if self._has_violation or (is_subject and names_output):
-            yield Row("output", cells, Need.ASKED)
+            yield CardLine("output", cells, Need.ASKED)
         elif is_subject and self._only_comments and names_value:
-            yield Row("output", cells, Need.CONTEXT)
+            yield CardLine("output", cells, Need.CONTEXT)
 
-    def _list_clock_and_timers(self, view: NodeView) -> Iterator[Row]:
+    def _list_clock_and_timers(self, view: NodeView) -> Iterator[CardLine]:
         """Yield a narrated node's clock if it drifts or is mentioned, and its mentioned timers."""
         if not self._is_narration_about(view):
             return
         if view.clock and (self._beat.mentions("clock") or view.drifts):
-            yield Row("clock", line((view.clock, "dim")), Need.ASKED)
+            yield CardLine("clock", line((view.clock, "dim")), Need.ASKED)
         for timer in view.timers:
             kind = type(timer.fire.timer.bare).__name__
             if kind in self._beat.words or "timer" in self._beat.words:
-                yield Row("timer", line(("timer: ", "dim"), timer.text), Need.CONTEXT)
+                yield CardLine("timer", line(("timer: ", "dim"), timer.text), Need.CONTEXT)
 
-    def _list_fields(self, view: NodeView) -> list[Row]:
+    def _list_fields(self, view: NodeView) -> list[CardLine]:
         """Return the fields that have a need, in the order of the node's pane or of the script."""
         chosen = self._beat.fields
         candidates = view.rows if chosen is None else self._fields.choose_rows(view, chosen)
         changed = self._find_changed(view, candidates)
         needs = self._choose_fields(view, candidates, changed)
         return [
-            Row(
+            CardLine(
                 topic=f"field {row.name}",
                 cells=self._wording.format_row(row, "dim", MAX_ROW_WIDTH),
                 need=needs[row.name],

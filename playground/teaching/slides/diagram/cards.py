@@ -18,7 +18,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from playground.protocol import Pid
-from playground.teaching.slides.diagram.card_rows import MAX_ROW_WIDTH, Need, Row
+from playground.teaching.slides.diagram.card_rows import MAX_ROW_WIDTH, CardLine, Need
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE
 from playground.teaching.slides.prose import shorten
 from playground.text.styled_text import line, plain_text
@@ -35,7 +35,7 @@ MIN_SAVED_WORDS = 4
 
 CARD_SPACING = 8
 
-RowsByNode = Mapping[Pid, Sequence[Row]]
+RowsByNode = Mapping[Pid, Sequence[CardLine]]
 
 
 class CardContents(NamedTuple):
@@ -55,15 +55,15 @@ NO_CARD = CardContents(None, {})
 
 class Card(NamedTuple):
     pids: Sequence[Pid]
-    rows: Sequence[Row]
+    rows: Sequence[CardLine]
 
     @property
-    def all_rows(self) -> list[Row]:
+    def all_rows(self) -> list[CardLine]:
         """Its rows, below the names of its nodes if they are several."""
         if len(self.pids) == 1:
             return [*self.rows]
         names = shorten(line((node_list(self.pids), "title")), SIZE, MAX_ROW_WIDTH)
-        return [Row("names", names, Need.FAULT), *self.rows]
+        return [CardLine("names", names, Need.FAULT), *self.rows]
 
     @property
     def contents(self) -> CardContents:
@@ -95,7 +95,7 @@ def _drop_unmatched(rows: RowsByNode) -> RowsByNode:
     return {pid: [row for row in own if row.topic in topics] for pid, own in rows.items()}
 
 
-def _drop_topic(rows: Sequence[Row], topic: str) -> list[Row]:
+def _drop_topic(rows: Sequence[CardLine], topic: str) -> list[CardLine]:
     return [row for row in rows if row.topic != topic or row.need <= Need.ASKED]
 
 
@@ -127,11 +127,11 @@ def _list_optional(rows: RowsByNode) -> list[str]:
     return [*reversed(topics if has_news else topics[1:])]
 
 
-def _order_by_need(row: Row) -> tuple[Need, int]:
+def _order_by_need(row: CardLine) -> tuple[Need, int]:
     return row.need, -row.rank
 
 
-def _count_row_words(row: Row) -> int:
+def _count_row_words(row: CardLine) -> int:
     return len(plain_text(row.cells).split())
 
 
@@ -139,7 +139,7 @@ def _count_words(cards: Sequence[Card]) -> int:
     return sum(_count_row_words(row) for card in cards for row in card.all_rows)
 
 
-def _keep_needed(rows: Sequence[Row], height: int) -> list[Row]:
+def _keep_needed(rows: Sequence[CardLine], height: int) -> list[CardLine]:
     """Return the rows that are needed most and fit into a height, in their order."""
     fitting = (height - CARD_SPACING) // ROW_HEIGHT
     most = min(max(fitting, 1), MAX_ROWS)

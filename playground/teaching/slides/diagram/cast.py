@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol import Pid
-from playground.teaching.slides.diagram.card_rows import Row
+from playground.teaching.slides.diagram.card_rows import CardLine
 from playground.teaching.slides.diagram.cards import Card
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE
 from playground.teaching.slides.geometry import trace_box
@@ -64,7 +64,9 @@ def draw_cast(
     return Figure(elements)
 
 
-def _measure_box(views: Sequence[NodeView], rows: Mapping[Pid, Sequence[Row]]) -> tuple[float, int]:
+def _measure_box(
+    views: Sequence[NodeView], rows: Mapping[Pid, Sequence[CardLine]]
+) -> tuple[float, int]:
     """Return the width and the height that all boxes share."""
     widths = [measure(_style_name(view), NAME_SIZE) for view in views]
     widths += [measure(row.cells, SIZE) for own in rows.values() for row in own]
@@ -77,7 +79,7 @@ def _style_name(view: NodeView) -> Line:
 
 
 def _draw_node(
-    view: NodeView, rows: Sequence[Row], x: float, top: float, extent: tuple[float, int]
+    view: NodeView, rows: Sequence[CardLine], x: float, top: float, extent: tuple[float, int]
 ) -> Iterator[Element]:
     """Draw a box that is centred at `x`."""
     width, height = extent

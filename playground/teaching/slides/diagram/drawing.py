@@ -116,7 +116,7 @@ class Scene(NamedTuple):
     has_band: bool
 
 
-class Drawing:
+class SceneRenderer:
     """Draws a scene, at the positions that its `window` has for lifelines and events.
 
     The constructor moves some events in the window's layout, and then fixes the arrows. Call

@@ -18,7 +18,7 @@ from playground.teaching.slides.diagram.captions import Caption, Rank
 from playground.teaching.slides.diagram.card_rows import RowChooser
 from playground.teaching.slides.diagram.cast import CAST_CARD_HEIGHT, draw_cast
 from playground.teaching.slides.diagram.cuts import number_sides
-from playground.teaching.slides.diagram.drawing import Drawing, Scene
+from playground.teaching.slides.diagram.drawing import Scene, SceneRenderer
 from playground.teaching.slides.diagram.event_captions import EventCaptioner
 from playground.teaching.slides.diagram.events import Message, Step
 from playground.teaching.slides.diagram.layout import Fitter, Layout
@@ -31,8 +31,8 @@ from playground.teaching.slides.diagram.recall import recall_past
 from playground.teaching.slides.diagram.rings import find_rings
 from playground.teaching.slides.diagram.summary import (
     Beat,
+    DiagramPage,
     Focus,
-    Page,
     count_kinds,
     list_messages,
 )
@@ -79,10 +79,10 @@ class Diagram:
         self.wording = Wording(steps, self.lanes, hues, expected, narrated)
         self.pages = [*list_pages(steps, beats)]
 
-    def list_steps(self, page: Page) -> list[Step]:
+    def list_steps(self, page: DiagramPage) -> list[Step]:
         return self.steps[page.steps.start : page.steps.stop]
 
-    def narrow(self, page: Page) -> Diagram:
+    def narrow(self, page: DiagramPage) -> Diagram:
         """Return this diagram without the nodes that have no part in a page, if its lanes are more
         than `MAX_ROOMY_LANES`.
         """
@@ -94,7 +94,7 @@ class Diagram:
             narrowed.lanes = [pid for pid in self.lanes if pid in used]
         return narrowed
 
-    def list_rows(self, page: Page, gap: int) -> Iterator[Page]:
+    def list_rows(self, page: DiagramPage, gap: int) -> Iterator[DiagramPage]:
         """Divide a page into consecutive ones, each of which has room for all its labels."""
         fitter = Fitter(self.lanes, gap, 0, TEXT_WIDTH - ends.MAX_NAME_WIDTH)
         flying = page.carried  # the messages in flight before the row
@@ -107,13 +107,13 @@ class Diagram:
             if first + count < page.steps.stop:  # another row follows, so find a natural break
                 count = find_row_end(self.steps[first : first + count + 1])
             beat = beat._replace(last=steps[count - 1].n)
-            yield Page(range(first, first + count), beat, first, flying)
+            yield DiagramPage(range(first, first + count), beat, first, flying)
             flying = list_flying_after(flying, steps[:count])
             first += count
 
     def draw(
         self,
-        page: Page,
+        page: DiagramPage,
         top: int,
         bottom: int,
         focus: Focus,
@@ -137,7 +137,9 @@ class Diagram:
         start = left + ends.measure_names(names) + SPACING
         end = right - ends.measure_cards(shown_cards)
         scene, layout = self._lay_out(page, focus, shown_cards, gap, start, end - SPACING)
-        figure = Drawing(scene, Window(Box(start, top, end, bottom), ys, gap, layout)).finish()
+        figure = SceneRenderer(
+            scene, Window(Box(start, top, end, bottom), ys, gap, layout)
+        ).finish()
         elements = [*figure.elements]
         for pid, rows in names.items():
             elements += ends.draw_name(rows, left, ys[pid], gap)
@@ -145,14 +147,14 @@ class Diagram:
         remarks = [*figure.remarks, *self._describe_unseen(page, scene.carried)]
         return figure._replace(elements=elements, remarks=remarks)
 
-    def _get_state_before(self, page: Page) -> State:
+    def _get_state_before(self, page: DiagramPage) -> State:
         return self.steps[max(page.steps.start - 1, 0)].state
 
-    def _list_views(self, page: Page) -> list[NodeView]:
+    def _list_views(self, page: DiagramPage) -> list[NodeView]:
         state = self.steps[page.steps.stop - 1].state
         return [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
 
-    def _list_cards(self, page: Page, focus: Focus, gap: int) -> list[cards.Card]:
+    def _list_cards(self, page: DiagramPage, focus: Focus, gap: int) -> list[cards.Card]:
         """Return the boxes with the nodes' state. A row has none, and neither has an overview that
         needs their room for many steps, or for the labels of cited ones.
         """
@@ -168,7 +170,7 @@ class Diagram:
 
     def _lay_out(
         self,
-        page: Page,
+        page: DiagramPage,
         focus: Focus,
         shown_cards: Sequence[cards.Card],
         gap: int,
@@ -215,7 +217,7 @@ class Diagram:
             captions = [caption for caption in captions if caption.rank <= Rank.KIND]
         return traffic, sorted(captions, key=lambda caption: caption.rank)
 
-    def _describe_unseen(self, page: Page, carried: Sequence[Message]) -> Iterator[str]:
+    def _describe_unseen(self, page: DiagramPage, carried: Sequence[Message]) -> Iterator[str]:
         """Yield remarks on the nodes and the messages in flight that a figure does not draw."""
         state = self.steps[page.steps.stop - 1].state
         if unused := len(state.world.nodes.keys() - {*self.lanes}):

@@ -12,14 +12,14 @@ from collections.abc import Iterator, Sequence
 
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.events import Message, Step
-from playground.teaching.slides.diagram.summary import Beat, Page
+from playground.teaching.slides.diagram.summary import Beat, DiagramPage
 
 MAX_PAST_PAGES = 3
 MAX_PAST_STEPS = 9
 """The most earlier pages and steps that a page shows faintly. It has whole pages or nothing."""
 
 
-def list_pages(steps: Sequence[Step], beats: Sequence[Beat]) -> Iterator[Page]:
+def list_pages(steps: Sequence[Step], beats: Sequence[Beat]) -> Iterator[DiagramPage]:
     starts: list[int] = []  # the first index of each usual page
     flying: list[Message] = []
     page = None
@@ -32,17 +32,17 @@ def list_pages(steps: Sequence[Step], beats: Sequence[Beat]) -> Iterator[Page]:
         elif page and any(event.interrupts for event in own[0].events.values()):
             page = _resume(steps, page, range(first - 1, stop), beat)
         else:
-            page = Page(range(first, stop), beat, _find_past(starts, first), flying)
+            page = DiagramPage(range(first, stop), beat, _find_past(starts, first), flying)
             starts.append(first)
         yield page
         flying = list_flying_after(flying, own)
         first = stop
 
 
-def _resume(steps: Sequence[Step], earlier: Page, own: range, beat: Beat) -> Page:
+def _resume(steps: Sequence[Step], earlier: DiagramPage, own: range, beat: Beat) -> DiagramPage:
     """Return a page that begins with an earlier page's last step, which a crash interrupts."""
     flying = list_flying_after(earlier.carried, steps[earlier.steps.start : own.start])
-    return Page(own, beat, _find_past([earlier.steps.start], own.start), flying)
+    return DiagramPage(own, beat, _find_past([earlier.steps.start], own.start), flying)
 
 
 def _find_past(starts: Sequence[int], first: int) -> int:

@@ -21,8 +21,8 @@ from playground.teaching.slides.diagram.message_captions import caption_batch
 from playground.teaching.slides.diagram.rings import find_rings
 from playground.teaching.slides.diagram.summary import (
     Beat,
+    DiagramPage,
     Focus,
-    Page,
     find_mentioned,
     list_at_named_nodes,
     list_ended,
@@ -45,7 +45,9 @@ MAX_OWN_ARROWS = 12
 """A step with more arrows needs the room, and the attention, for itself."""
 
 
-def recall_past(run: Sequence[Step], page: Page, focus: Focus, wording: Wording, gap: int) -> Past:
+def recall_past(
+    run: Sequence[Step], page: DiagramPage, focus: Focus, wording: Wording, gap: int
+) -> Past:
     """Return a page's earlier steps, messages and captions. Its lifelines are `gap` apart."""
     own_steps = run[page.steps.start : page.steps.stop]
     own = list_messages(own_steps)
@@ -75,7 +77,7 @@ def recall_past(run: Sequence[Step], page: Page, focus: Focus, wording: Wording,
     return Past(steps, messages, captions, overtaken)
 
 
-def _list_past_steps(run: Sequence[Step], page: Page) -> Sequence[Step]:
+def _list_past_steps(run: Sequence[Step], page: DiagramPage) -> Sequence[Step]:
     """Return the earlier steps that a page may show, or [] if nothing happens in them."""
     steps = run[page.past : page.steps.start]
     return steps if any(step.is_visible for step in steps) else []

@@ -45,7 +45,7 @@ class Beat(NamedTuple):
         return bool(stems) and stems <= _list_stems(self.words)
 
 
-class Page(NamedTuple):
+class DiagramPage(NamedTuple):
     """The steps of one figure, by their indexes.
 
     past      the index from which earlier steps are worth showing faintly

@@ -14,7 +14,13 @@ from playground.teaching.slides.powerpoint.markup import (
     to_centipoints,
 )
 from playground.teaching.slides.powerpoint.paragraphs import render_body, render_figure_runs
-from playground.teaching.slides.powerpoint.pieces import Arrow, Box, Piece, find_anchor, join_pieces
+from playground.teaching.slides.powerpoint.pieces import (
+    Arrow,
+    Piece,
+    TextBox,
+    find_anchor,
+    join_pieces,
+)
 from playground.teaching.slides.powerpoint.shapes import (
     enclose,
     find_area,
@@ -65,7 +71,7 @@ def _simplify(elements: Sequence[Element]) -> Iterator[Shape | Text]:
 
 def _find_piece_area(piece: Piece) -> Area:
     match piece:
-        case Box():
+        case TextBox():
             return find_area(piece.plate.outline)
         case Shape():
             return find_area(piece.outline)
@@ -80,7 +86,7 @@ def _find_piece_area(piece: Piece) -> Area:
 def _render_piece(piece: Piece) -> str:
     area = _find_piece_area(piece)
     match piece:
-        case Box(plate, border, rows):
+        case TextBox(plate, border, rows):
             radius = plate.outline.radius if isinstance(plate.outline, Rectangle) else 0
             body = _render_rows(rows, area, radius) if rows else ""
             return render_box(plate, border, body)

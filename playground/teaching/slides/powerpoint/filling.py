@@ -44,7 +44,7 @@ from playground.teaching.slides.powerpoint.template import (
     move,
     set_body,
 )
-from playground.teaching.slides.prose import Row, measure_height, space_out, wrap_paragraphs
+from playground.teaching.slides.prose import TextRow, measure_height, space_out, wrap_paragraphs
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Text
 from playground.teaching.slides.text_page import PAGE_MARGIN, PAGE_WIDTH, PlacedBlock, place_blocks
 from playground.text.blocks import Image, Paragraph, Table
@@ -119,7 +119,7 @@ def _fill_title(slide: Slide, page: Page) -> None:
         _fill_placeholder(slide, 1, area, body)
 
 
-def _unwrap(rows: Sequence[Row], whole: Line) -> Line:
+def _unwrap(rows: Sequence[TextRow], whole: Line) -> Line:
     """Return a wrapped text as one line, without what its rows had no room for."""
     shown = space_out((row.cells for row in rows), 1)
     is_complete = _list_letters(shown) == _list_letters(whole)

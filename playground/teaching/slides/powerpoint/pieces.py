@@ -24,7 +24,7 @@ MAX_ROW_DISTANCE = 1.6
 
 
 @dataclass
-class Box:
+class TextBox:
     """A rectangle or circle with evenly spaced rows of text. Its border may be fainter than it."""
 
     plate: Shape
@@ -54,7 +54,7 @@ class Arrow:
     is_hollow: bool
 
 
-Piece = Box | Arrow | Shape | Text
+Piece = TextBox | Arrow | Shape | Text
 
 
 def join_pieces(elements: Iterable[Shape | Text]) -> list[Piece]:
@@ -72,7 +72,7 @@ def join_pieces(elements: Iterable[Shape | Text]) -> list[Piece]:
         elif isinstance(element.outline, Rectangle) and element.outline.width < MIN_SIZE:
             pieces.append(element)  # a mark beside a row, which covers none
         elif isinstance(element.outline, Rectangle | Circle):
-            box = Box(element, element)
+            box = TextBox(element, element)
             pieces.append(box)
         else:
             box = None
