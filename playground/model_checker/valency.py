@@ -24,15 +24,6 @@ class Valence(NamedTuple):
     values: tuple[Any, ...]
     complete: bool
 
-    @property
-    def word(self) -> str:
-        """The valence in words: "bivalent", "A-valent", "no decision" or "unknown"."""
-        if len(self.values) > 1:
-            return "bivalent"
-        if not self.complete:
-            return "unknown"
-        return f"{self.values[0]}-valent" if self.values else "no decision"
-
 
 def find_valence(
     world: World,

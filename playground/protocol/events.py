@@ -158,10 +158,6 @@ class Within(Timer):
     timer: Timer
 
     @property
-    def layer(self) -> str:
-        return str(self.place[0])
-
-    @property
     def bare(self) -> Timer:
         return self.timer.bare
 

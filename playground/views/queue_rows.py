@@ -32,20 +32,17 @@ class QueueRow(Record):
 
     label  its name in the paper, such as "1a", or ""
     what   its name and content, as in "Vote term 7 · granted"
-    sent   the step that sent it
     flags  "for slots.3" (its layer, if there are many), "held", "copy of m3", "forged", "edited
            from m3", "replay of m3", "bad tag"
     why    why it cannot be delivered now, or ""
     brief  the same for a narrow pane
     """
 
-    key: int
     id: str
     src: Pid
     dst: Pid
     label: str
     what: str
-    sent: int
     flags: tuple[Flag, ...]
     why: str
     refusal: bool = False
@@ -67,13 +64,11 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
     why = None if flight.held else why_not_deliverable(state, flight)
     message = envelope.message
     return QueueRow(
-        key=flight.key,
         id=flight.name,
         src=envelope.src,
         dst=envelope.dst,
         label=paper_label(message),
         what=event_text(message),
-        sent=flight.step,
         flags=tuple(flags),
         why=why.summary if why else "",  # a node's pane lists the options of its choice
         refusal=is_refusal(message),

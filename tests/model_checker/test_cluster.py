@@ -10,7 +10,6 @@ import sys
 import time
 from dataclasses import replace
 from importlib import import_module, reload
-from pathlib import Path
 from types import ModuleType
 from typing import Any
 
@@ -34,7 +33,6 @@ from tests.helpers import session
 from tests.model_checker.models import Proposer, agreement, paxos
 from tests.systems import posix_only
 
-ROOT = Path(__file__).parents[2]
 ANY = Faults()  # any timer may fire at any time
 
 

@@ -18,6 +18,7 @@ from playground.protocol import Instant, Message, Model, Role, System, Verdict, 
 from playground.search.find import compute_valence, find_path, find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
+from playground.search.report import valence
 from playground.session.session import Session
 from tests.helpers import played, session
 from tests.model_checker.models import Proposer, paxos
@@ -186,44 +187,45 @@ def test_a_single_leader_has_no_livelock() -> None:
 def test_two_proposals_are_bivalent_until_a_majority_has_accepted() -> None:
     asked = ("ask p1 Propose value=A", "ask p2 Propose value=B")
     open_ = played("consensus/paxos", *asked, setup={"acceptors": 2})
-    assert compute_valence(open_).word == "bivalent"
+    assert valence(compute_valence(open_)) == "bivalent A|B"
     for line in ("deliver Prepare p1>*", "deliver Promise *>p1", "deliver Accept p1>a1,a2"):
         open_.say(line)
-    assert compute_valence(open_).word == "A-valent"
+    assert valence(compute_valence(open_)) == "A-valent"
 
 
 def test_one_proposal_is_univalent_and_none_gives_no_decision() -> None:
-    assert compute_valence(played("consensus/paxos", "ask p1 Propose value=A")).word == "A-valent"
-    assert compute_valence(session("consensus/paxos")).word == "no decision"
+    asked = played("consensus/paxos", "ask p1 Propose value=A")
+    assert valence(compute_valence(asked)) == "A-valent"
+    assert valence(compute_valence(session("consensus/paxos"))) == "no decision"
 
 
 def test_a_leader_that_was_overtaken_can_still_win_by_trying_again() -> None:
     """The messages in flight alone would decide B."""
     asked = ("ask p1 Propose value=A", "deliver Prepare p1>*", "ask p2 Propose value=B")
     overtaken = played("consensus/paxos", *asked, "deliver Prepare p2>*", "deliver Promise *>*")
-    assert compute_valence(overtaken).word == "bivalent"
+    assert valence(compute_valence(overtaken)) == "bivalent A|B"
 
 
 def test_valence_is_unknown_where_the_bound_is_too_narrow() -> None:
     asked = played("consensus/paxos", "ask p1 Propose value=A")
-    assert find_valence(asked.world, Faults(timers=0), Bounds(states=10)).word == "unknown"
+    assert valence(find_valence(asked.world, Faults(timers=0), Bounds(states=10))) == "valence ?"
 
 
 def test_a_traitors_decision_does_not_count_for_valence() -> None:
     lied_to = played("synchronous/om", "corrupt l3 turncoat", "ask c Command value=ATTACK")
-    assert find_valence(lied_to.world, Faults(timers=1)).word == "ATTACK-valent"
+    assert valence(find_valence(lied_to.world, Faults(timers=1))) == "ATTACK-valent"
 
 
 def test_a_traitorous_commander_keeps_the_run_bivalent() -> None:
     told = played("synchronous/om", "ask c Command value=ATTACK", "corrupt c")
-    assert compute_valence(told).word == "bivalent"
+    assert valence(compute_valence(told)) == "bivalent ATTACK|RETREAT"
 
 
 def test_valence_is_unknown_without_a_list_of_forgeries() -> None:
     asked = ("ask c Begin", "corrupt p1")
     told = played("commit/two_phase_commit", *asked, setup={"participants": 1})
     assert not hasattr(told.protocol.module, "forgeries")
-    assert compute_valence(told).word in ("bivalent", "unknown")
+    assert not compute_valence(told).complete
 
 
 def test_the_shortest_path_to_a_goal_is_reported() -> None:

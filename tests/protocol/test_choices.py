@@ -28,6 +28,7 @@ from playground.protocol.events import Emit
 from playground.search.find import compute_valence, find_path
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
+from playground.search.report import valence
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
@@ -114,9 +115,9 @@ def test_a_search_tries_every_side_and_spends_no_timers(faults: Faults) -> None:
 
 def test_a_coin_can_still_decide_otherwise() -> None:
     run = played(BEN_OR, *DIFFERENT, "deliver Proposal *", "choose p2 Coin side=1")
-    assert compute_valence(run).word == "bivalent"
+    assert valence(compute_valence(run)) == "bivalent 0|1"
     run.say("choose p1 Coin side=1")
-    assert compute_valence(run).word == "1-valent"
+    assert valence(compute_valence(run)) == "1-valent"
 
 
 def test_a_search_finds_the_tosses_that_lead_to_a_goal() -> None:

@@ -33,7 +33,6 @@ from tests.protocols.searches import search, verify
 PAXOS = load("consensus/paxos")
 
 A = Ask("p1", Propose("A"))
-B = Ask("p2", Propose("B"))
 QUIET = Faults(timers=0)
 
 

@@ -26,7 +26,7 @@ def test_released_actions_keep_their_names_and_keys_and_later_ones_yield(screen)
 def test_a_relabelled_action_keeps_the_users_key(monkeypatch):
     monkeypatch.setitem(actions.REMAPPED_KEYS, "node.corrupt", "f7")
     session = Session(load("om"), {})
-    relabelled = offer_actions(Situation(session, Selection(session.state)))
+    relabelled = offer_actions(Situation(Selection(session.state)))
     assert [a.key for a in relabelled if a.label == "traitor"] == ["f7"]
 
 

@@ -44,7 +44,7 @@ def list_situations(session):
     selection = Selection(session.state)
     selection.find_due(session.properties)
     for values in product([False, True], repeat=len(FLAGS)):
-        yield Situation(session, selection, has_rules=True, **dict(zip(FLAGS, values, strict=True)))
+        yield Situation(selection, has_rules=True, **dict(zip(FLAGS, values, strict=True)))
 
 
 def list_shown(offers, columns):
@@ -84,7 +84,7 @@ def test_after_a_fault_every_footer_offers_undo_why_and_the_way_out_of_the_detai
 def test_80_columns_hold_the_main_keys_and_every_remedy(fault, diverged):
     session = played("paxos", "ask p1 Propose value=A", *fault)
     selection = Selection(session.state)
-    situation = Situation(session, selection, failed=True, script=diverged, diverged=diverged)
+    situation = Situation(selection, failed=True, script=diverged, diverged=diverged)
     remedies = {"heal": session.world.cuts, "recover": session.world.down}
     wanted = {*MESSAGE_KEYS, "run", "why", "undo", *filter(remedies.get, remedies)}
     missing = wanted - list_shown(offer_actions(situation), 80)
@@ -102,7 +102,7 @@ def test_no_model_gets_more_than_a_dozen_keys_or_two_for_one_thing(name):
 
 def test_the_help_begins_with_the_main_keys_even_while_they_can_do_nothing():
     session = Session(catalog.load("raft"))
-    dozen = select_dozen(offer_actions(Situation(session, Selection(session.state))))
+    dozen = select_dozen(offer_actions(Situation(Selection(session.state))))
     assert {action.id for action in dozen} >= {*MESSAGE_KEYS, "run", "why", "undo"}
 
 

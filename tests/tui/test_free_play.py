@@ -63,7 +63,7 @@ def check_footer(session, selection, offers):
     world = session.world
     narrow = {action.id for action in select_footer_actions(offers, 80)}
     assert ("heal" in narrow) == bool(world.cuts) and ("recover" in narrow) == bool(world.down)
-    if Situation(session, selection).has_message:
+    if Situation(selection).has_message:
         assert {"drop", "forge", "help"} <= narrow
         assert "duplicate" in narrow or (world.cuts and world.down)
         assert "deliver" in narrow or explain_refusal(selection)
@@ -123,7 +123,7 @@ def play_at_random(name, seed, presses):
     for _ in range(presses):
         selection.follow(session.state)
         selection.find_due(session.properties)
-        offers = [a for a in offer_actions(Situation(session, selection)) if a.footer]
+        offers = [a for a in offer_actions(Situation(selection)) if a.footer]
         check_footer(session, selection, offers)
         views = [node_view(pid, None, session.state) for pid in session.world.rules.pids]
         scene = Scene(selection, views, Hues(), Look())

@@ -104,7 +104,7 @@ async def test_an_age_counts_the_steps_since_a_message_was_sent() -> None:
 
 def test_a_narrow_row_abbreviates_its_flags_and_keeps_its_count() -> None:
     flags = Flag("copy", "copy of m7", "m7"), Flag("held", "held")
-    row = QueueRow(1, "m7'", "p1", "a1", "2a", "Accept (1,p1) A", 3, flags, "")
+    row = QueueRow("m7'", "p1", "a1", "2a", "Accept (1,p1) A", flags, "")
     wide, narrow = (plain_text(fit_row(row, (5, 9), n, "  ", alike=12).cells) for n in (70, 50))
     assert wide.endswith(" ‶ copy of m7 ‖ held ×12")
     assert "Accept (1,p1) A" in narrow and narrow.endswith(" ‶ m7 ‖ held ×12")

@@ -91,7 +91,7 @@ def test_a_crashed_node_shows_when_it_crashed() -> None:
     assert crash_step(session.history, "a1") == 2
 
 
-def test_a_message_shows_its_age_its_origin_and_why_it_is_blocked() -> None:
+def test_a_message_shows_its_label_its_origin_and_why_it_is_blocked() -> None:
     session = paxos(
         "ask p1 Propose value=A",
         "duplicate m1",
@@ -100,7 +100,7 @@ def test_a_message_shows_its_age_its_origin_and_why_it_is_blocked() -> None:
         "forge Prepare p2>a1 n=(7,p2)",
     )
     rows = {f.name: queue_row(session.state, f) for f in session.state.in_flight()}
-    assert rows["m1"].sent == 1 and rows["m1"].label == "1a"
+    assert rows["m1"].label == "1a"
     assert rows["m1'"].flags == (Flag("copy", "copy of m1", "m1"),)
     assert rows["m2"].flags == (Flag("held", "held"),)
     assert rows["m3"].why == "a3 is down"

@@ -116,7 +116,6 @@ class _Steps:
     """
 
     def __init__(self, timeline: Timeline, precedes: Precedence) -> None:
-        self.timeline = timeline
         self.bars = bars = timeline.bars
         self.obj = timeline.make_object()
         self.invocations = [timeline.make_invocation(bar.call) for bar in bars]

@@ -134,15 +134,12 @@ class SideBySide:
         """Play the next step of the script in all lanes. Raises BadInput if there is none."""
         return self.finish(self.begin())
 
-    def say(self, line: str) -> ComparisonRow:
-        """Execute a command in all lanes, expanding each lane's `$words`.
-
-        Raises BadInput, with no effect, if the command is invalid or every lane refuses it.
-        """
-        return self.finish(self.begin(line))
-
     def begin(self, line: str | None = None) -> LongTask[Turn]:
-        """Start a command, or the script's next step, as a task for `finish`. Raises BadInput."""
+        """Start a command, or the script's next step, as a task for `finish`. Raises BadInput.
+
+        A command runs in all lanes, with each lane's `$words`. If it is invalid or every lane
+        refuses it, it has no effect.
+        """
         if line is None and self.done == self.total:
             raise BadInput("the script has ended")
         if line is None:

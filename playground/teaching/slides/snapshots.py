@@ -81,7 +81,6 @@ class Snapshot(NamedTuple):
     name      that of its lane, in a comparison; `title` is what slides call the lane
     beat      the index of the step's beat in the track
     before    the state before the step, and `state` that after it
-    fields    the fields that the step shows, or else those that it checks
     verdicts  violations, goals that are stuck or just reached, and what the step expects
     known     those of them that the previous step has shown too
     outside   the assumptions that the run has violated
@@ -95,7 +94,6 @@ class Snapshot(NamedTuple):
     beat: int
     before: State
     state: State
-    fields: Sequence[str]
     verdicts: Sequence[PropertyRow] = ()
     known: Sequence[PropertyRow] = ()
     outside: Sequence[str] = ()
@@ -199,7 +197,6 @@ class Recorder:
             beat=len(track.beats),
             before=self._before,
             state=session.state,
-            fields=self._fields or list_checked(session, [expected]),
             title=self._title,
         )
         if step.ask and (answered := track.find_answer(step.ask, first)):

@@ -13,7 +13,6 @@ from typing import Literal, NamedTuple
 from playground.core import Ask, Elapse, Fire, Tick, World
 from playground.protocol import Input
 from playground.session.schedule import enabled_timers, why_not_deliverable
-from playground.session.session import Session
 from playground.session.verbs import StepVerb
 from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import COMPARE_ACTIONS, PLAY_ACTIONS, RULES_ACTION, UserAction
@@ -62,7 +61,6 @@ class Situation(NamedTuple):
     is_lane   whether the session is a copy of a comparison's lane, to which `menu` returns
     """
 
-    session: Session
     selection: Selection
     focus: str = ""
     script: bool = False

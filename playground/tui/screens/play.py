@@ -412,7 +412,6 @@ class Play(QuizScreen, CommandScreen):
             continues = opened.scripted or (opened.place is not None and not narrator.passed)
         flight = self.selection.flight
         situation = Situation(
-            opened.session,
             self.selection,
             focus,
             script=continues or narrator.has_more or narrator.found_more,

@@ -7,7 +7,7 @@ from itertools import accumulate
 from typing import ClassVar
 
 from textual import events
-from textual.geometry import Region, Size
+from textual.geometry import Size
 from textual.message import Message
 from textual.screen import Screen
 
@@ -134,16 +134,6 @@ class Buttons(Bar):
     def list_hints(self, columns: int) -> Sequence[Hint]:
         """Return the keys that the bar names in this width."""
         return ()
-
-    def places(self) -> list[tuple[Region, str]]:
-        """Return the screen region and the action of each button; none if the bar is hidden."""
-        x, y, _, height = self.region
-        if not height:
-            return []
-        return [
-            (Region(x + start, y, end - start, height), action)
-            for start, end, action in self._spots
-        ]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()

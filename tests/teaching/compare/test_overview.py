@@ -198,11 +198,11 @@ def test_typed_commands_are_followed_and_name_the_nodes(tmp_path):
     lanes, overview = follow(tmp_path / "t.toml")
     lanes.next()
     scripted = read(overview)
-    lanes.say("crash p3")
+    lanes.finish(lanes.begin("crash p3"))
     assert "(p3 down)" in read(overview)[2]
-    lanes.say("heal")
+    lanes.finish(lanes.begin("heal"))
     assert read(overview)[0].strip() == "no partition"
-    lanes.say("cut {p1,p3} | {p2}")
+    lanes.finish(lanes.begin("cut {p1,p3} | {p2}"))
     assert re.search(r"p1 .*p3 down.*║.*p2", read(overview)[2])
     for _ in range(3):
         lanes.back()
