@@ -24,5 +24,5 @@ def report_interrupt(interrupt: KeyboardInterrupt) -> dict[str, Any]:
 
 
 def report_exception(error: Exception, trace: Sequence[str] | None = None) -> dict[str, Any]:
-    """Return the JSON of a command that protocol code ended. `trace` leads to the exception."""
+    """Return the JSON of a command or script that an exception ended. `trace` leads to it."""
     return {"verdict": "error", "error": str(error), "trace": trace and list(trace)}

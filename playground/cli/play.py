@@ -10,7 +10,7 @@ from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.compare import comparison_json, open_comparison, print_comparison
-from playground.cli.interrupts import PartialResult, report_interrupt
+from playground.cli.interrupts import PartialResult, report_exception, report_interrupt
 from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, check_speed, option
 from playground.cli.out import (
     EXIT_BAD_INPUT,
@@ -54,12 +54,16 @@ def command(
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
     _check_seed(scenario, seed)
-    if as_json:
-        return _print_json(scenario, until, seed)
-    check_speed(speed, "events")
+    if not as_json:
+        check_speed(speed, "events")
     if len(scenario) == 1:
+        if as_json:
+            return _print_one_as_json(scenario[0], until, seed)
         status, _ = _print_script(scenario[0], speed, until, seed, verbose)
         return status
+    _check_names(scenario)
+    if as_json:
+        return _print_several_as_json(scenario, until, seed)
     return _print_several(scenario, speed, until, seed, verbose)
 
 
@@ -68,6 +72,13 @@ def _check_seed(names: list[str], seed: int | None) -> None:
         return
     for name in filter(comparisons.exists, names):
         raise BadInput(f"--seed applies only to scenarios, and {name} is a comparison; omit --seed")
+
+
+def _check_names(names: list[str]) -> None:
+    """Refuse a name that is no script before anything is played."""
+    for name in names:
+        if not scenarios.exists(name) and not comparisons.exists(name):
+            open_playback(name)  # says what it is instead
 
 
 def _print_script(
@@ -92,9 +103,6 @@ def _print_several(
     from playground.cli.narrate import count_expectations
     from playground.cli.play_text import print_summary
 
-    for name in names:
-        if not scenarios.exists(name) and not comparisons.exists(name):
-            open_playback(name)  # refuses a mistyped name before anything is played
     failed: list[str] = []
     unplayable: list[str] = []
     for name in names:
@@ -116,23 +124,48 @@ def _print_several(
     return EXIT_FAILED if failed else EXIT_OK
 
 
-def _print_json(names: list[str], until: Until | None, seed: int | None) -> int:
+def _print_several_as_json(names: list[str], until: Until | None, seed: int | None) -> int:
+    """Print one object with a result for each script, even after a file that is bad input."""
     results: list[dict[str, Any]] = []
+    for name in names:
+        try:
+            results.append(script_json(name, until, seed))
+        except BadInput as bad:
+            print_error(str(bad))
+            results.append(_identify(name) | report_exception(bad))
+        except KeyboardInterrupt as interrupt:
+            results.append(_identify(name) | report_interrupt(interrupt))
+            raise PartialResult(str(interrupt), _combine_results(results)) from None
+    return _print_report(_combine_results(results))
 
-    def report() -> dict[str, Any]:
-        failed = any(r["verdict"] == "fail" for r in results)
-        several = {"verdict": "fail" if failed else "pass", "results": results}
-        return results[0] if len(names) == 1 else several
 
+def _print_one_as_json(name: str, until: Until | None, seed: int | None) -> int:
     try:
-        results.extend(script_json(name, until, seed) for name in names)
-    except KeyboardInterrupt as interrupt:  # `results` has those that were finished
-        name = names[len(results)]
-        key = "script" if comparisons.exists(name) else "scenario"
-        results.append({key: name, **report_interrupt(interrupt)})
-        raise PartialResult(str(interrupt), report()) from None
-    print_json(report())
-    return EXIT_FAILED if report()["verdict"] == "fail" else EXIT_OK
+        report = script_json(name, until, seed)
+    except KeyboardInterrupt as interrupt:
+        raise PartialResult(str(interrupt), _identify(name) | report_interrupt(interrupt)) from None
+    return _print_report(report)
+
+
+def _identify(name: str) -> dict[str, Any]:
+    """Return the key by which a result names its script."""
+    key = "script" if comparisons.exists(name) else "scenario"
+    return {key: name}
+
+
+def _combine_results(results: list[dict[str, Any]]) -> dict[str, Any]:
+    """Return the object for several scripts. The verdict `error` comes with the first error."""
+    for result in results:
+        if result["verdict"] == "error":
+            return {"verdict": "error", "error": result["error"], "trace": None, "results": results}
+    failed = any(result["verdict"] == "fail" for result in results)
+    return {"verdict": "fail" if failed else "pass", "results": results}
+
+
+def _print_report(report: dict[str, Any]) -> int:
+    """Print an object, and return the exit status that agrees with its verdict."""
+    print_json(report)
+    return {"error": EXIT_BAD_INPUT, "fail": EXIT_FAILED}.get(report["verdict"], EXIT_OK)
 
 
 def script_json(name: str, until: Until | None = None, seed: int | None = None) -> dict[str, Any]:

@@ -71,6 +71,29 @@ def test_several_scenarios_are_one_object_too(cli: Cli, wrong: Path) -> None:
     assert [r["verdict"] for r in ran.json["results"]] == ["pass", "fail"]
 
 
+@pytest.mark.parametrize("content", ["title = ", WRONG.replace("p1 ", "p9 "), "[[lane]]", None])
+def test_a_bad_file_among_several_gets_a_result_and_stops_nothing(
+    cli: Cli, wrong: Path, content: str | None
+) -> None:
+    bad = wrong.with_name("bad.toml")
+    if content:
+        bad.write_text(content)
+    ran = cli("play", wrong, bad, "px_happy", "--json")
+    plain = cli("play", wrong, bad, "px_happy")
+    assert ran.status == plain.status == 2 and ran.err == plain.err
+    assert [result["verdict"] for result in ran.json["results"]] == ["fail", "error", "pass"]
+    error = {"verdict": "error", "error": ran.err.removeprefix("playground: ")[:-1], "trace": None}
+    key = "script" if content == "[[lane]]" else "scenario"
+    assert ran.json["results"][1] == {key: str(bad), **error}
+    assert ran.json == {**error, "results": ran.json["results"]}
+
+
+@pytest.mark.parametrize("names", [["absent.toml"], ["px_happy", "px_hapy"]])
+def test_a_single_bad_file_or_an_unknown_name_gets_no_object(cli: Cli, names: list[str]) -> None:
+    ran = cli("play", *names, "--json")
+    assert (ran.status, ran.out) == (2, "")
+
+
 def test_an_expectation_that_is_not_met_fails_the_run(cli: Cli, wrong: Path) -> None:
     ran = cli("play", wrong, "--json")
     assert ran.status == 1 and ran.json["verdict"] == "fail"
