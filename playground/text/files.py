@@ -21,6 +21,15 @@ MAX_DEPTH = 60
 
 TOO_DEEP_MESSAGE = "this TOML is nested too deeply"
 TOO_LONG_MESSAGE = f"a number may have at most {MAX_LENGTH} digits"
+FENCE_MESSAGE = (
+    "this is not valid TOML: {} is a Markdown code fence; "
+    "delete the fences and any text outside them"
+)
+
+_FENCE = re.compile(r"```|~~~")
+_UNCOMMENTED_FENCE = re.compile(rf"^[^#\n]*?({_FENCE.pattern})", re.MULTILINE)
+_TEXT_ASSIGNMENT = re.compile(r"""^[ \t]*[\w."'-]+[ \t]*=[ \t]*["'\[{]""", re.MULTILINE)
+"""Matches a key whose value is a string, or may contain one."""
 
 
 def read(source: str, path: Path, kind: type[S]) -> S:
@@ -28,9 +37,7 @@ def read(source: str, path: Path, kind: type[S]) -> S:
     try:
         table = tomli.loads(source)
     except tomli.TOMLDecodeError as error:
-        place = Place(str(path), error.lineno, error.colno)
-        hint = _name_lookalike(error.doc[error.pos : error.pos + 1])
-        raise BadInput(f"this is not valid TOML: {_lower_first(error.msg)}{hint}", place) from None
+        raise _syntax_error(error, path) from None
     except RecursionError:
         raise BadInput(TOO_DEEP_MESSAGE, Place(str(path))) from None
     except ValueError:  # Python refuses to read thousands of digits
@@ -40,6 +47,34 @@ def read(source: str, path: Path, kind: type[S]) -> S:
         return msgspec.convert(table, kind)
     except msgspec.ValidationError as error:
         raise _validation_error(str(error), source, path, kind) from None
+
+
+def _syntax_error(error: tomli.TOMLDecodeError, path: Path) -> BadInput:
+    """Describe a syntax error, or the Markdown fence that was pasted along and causes it."""
+    source = error.doc
+    offset = _find_fence(source, error.pos)
+    if offset is None:
+        hint = _name_lookalike(source[error.pos : error.pos + 1])
+        place = Place(str(path), error.lineno, error.colno)
+        return BadInput(f"this is not valid TOML: {_lower_first(error.msg)}{hint}", place)
+    line = source.count("\n", 0, offset) + 1
+    column = offset - source.rfind("\n", 0, offset)
+    fence = source[offset] * 3
+    return BadInput(FENCE_MESSAGE.format(fence), Place(str(path), line, column))
+
+
+def _find_fence(source: str, error_offset: int) -> int | None:
+    """Return the offset of a Markdown fence that is certainly not part of a string.
+
+    Narration may contain fences, and after a syntax error nobody knows where its strings end. So a
+    fence counts only where the parser stopped, or before the first string, where it follows prose.
+    """
+    if _FENCE.match(source, error_offset):
+        return error_offset
+    assignment = _TEXT_ASSIGNMENT.search(source)
+    end = assignment.start() if assignment else len(source)
+    opening = _UNCOMMENTED_FENCE.search(source, 0, end)
+    return opening.start(1) if opening else None
 
 
 def _check_limits(value: object, where: Place, depth: int = 0) -> None:
