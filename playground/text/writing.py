@@ -1,6 +1,8 @@
 """Writes files without losing existing content.
 
 New content is first written to a *draft*, a hidden file beside its target, which is then renamed.
+Writing also removes the drafts that a killed process has left there; see `drafts.py`.
+
 Each step registers its reversal with an `ExitStack` called `undo`. An error or Ctrl-C runs these in
 reverse order, and success discards them with `pop_all`.
 """
@@ -15,6 +17,7 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
+from playground.text.drafts import DraftNames, remove_abandoned_drafts
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 
@@ -55,16 +58,22 @@ def write_bytes(data: bytes, path: Path, in_place: bool = False) -> None:
         if (descriptor := _descriptor(path)) is not None:  # reopening would truncate a log
             with os.fdopen(descriptor, "wb", closefd=False) as stream:
                 stream.write(data)
-        elif path.is_file() and (in_place or not has_content(path)):
-            _overwrite(data, path)
         elif path.exists() and not path.is_file():  # a device or a pipe
             path.write_bytes(data)
         else:
-            _replace(data, Path(os.path.realpath(path)))
+            _write_regular_file(data, Path(os.path.realpath(path)), in_place)
     except OSError as error:
         raise BadInput(f"{path} can't be written: {error.strerror}") from None
     except ValueError:
         raise BadInput(f"{str(path)!r} is not a valid file name") from None
+
+
+def _write_regular_file(data: bytes, path: Path, in_place: bool) -> None:
+    remove_abandoned_drafts(path.parent)
+    if path.is_file() and (in_place or not has_content(path)):
+        _overwrite(data, path)
+    else:
+        _replace(data, path)
 
 
 def _overwrite(data: bytes, path: Path) -> None:
@@ -86,8 +95,8 @@ def _overwrite(data: bytes, path: Path) -> None:
 
 
 def _replace(data: bytes, path: Path) -> None:
-    with ExitStack() as undo:
-        _write_draft(data, path, undo).replace(path)
+    with DraftNames() as names, ExitStack() as undo:
+        _write_draft(data, path, names, undo).replace(path)
         undo.pop_all()
 
 
@@ -95,26 +104,36 @@ def write_folder(folder: Path, files: Mapping[str, bytes], stale: Iterable[Path]
     """Write these files into a folder and delete the `stale` ones, or else change nothing. Other
     files stay, as do permissions and symbolic links. Raises BadInput.
     """
-    backups: list[Path] = []
     try:
+        contents = {Path(os.path.realpath(folder / name)): data for name, data in files.items()}
+        # A killed export may have used other subfolders than this one does.
+        for each in {folder, *folder.glob("*/"), *(path.parent for path in contents)}:
+            remove_abandoned_drafts(each)
         with ExitStack() as undo:
-            drafts: dict[Path, Path | None] = {}
-            for name, data in files.items():
-                path = Path(os.path.realpath(folder / name))
+            for path in contents:
                 _make_parents(path, undo)
-                drafts[path] = _write_draft(data, path, undo)
-            drafts |= dict.fromkeys(stale)  # nothing takes their place
-            for path, draft in drafts.items():
-                if os.path.lexists(path):
-                    backups.append(_move_aside(path, undo))
-                if draft:
-                    undo.callback(_attempt, path.replace, draft)
-                    draft.replace(path)
+            _replace_all(contents, stale)
             undo.pop_all()
     except OSError as error:
         raise BadInput(f"{folder} can't be written, and is unchanged: {error.strerror}") from None
-    for backup in backups:
-        _attempt(backup.unlink)
+
+
+def _replace_all(contents: Mapping[Path, bytes], stale: Iterable[Path]) -> None:
+    backups: list[Path] = []
+    with DraftNames() as names, ExitStack() as undo:
+        drafts: dict[Path, Path | None] = {}
+        for path, data in contents.items():
+            drafts[path] = _write_draft(data, path, names, undo)
+        drafts |= dict.fromkeys(stale)  # nothing takes their place
+        for path, draft in drafts.items():
+            if os.path.lexists(path):
+                backups.append(_move_aside(path, names, undo))
+            if draft:
+                undo.callback(_attempt, path.replace, draft)
+                draft.replace(path)
+        undo.pop_all()
+        for backup in backups:
+            _attempt(backup.unlink)
 
 
 def _make_parents(path: Path, undo: ExitStack) -> None:
@@ -123,30 +142,26 @@ def _make_parents(path: Path, undo: ExitStack) -> None:
         undo.callback(_attempt, parent.rmdir)
 
 
-def _move_aside(path: Path, undo: ExitStack) -> Path:
+def _move_aside(path: Path, names: DraftNames, undo: ExitStack) -> Path:
     """Rename a file, and return its new path."""
-    backup = _name_draft(path)
+    backup = names.choose(path)
     undo.callback(_attempt, backup.replace, path)
     path.replace(backup)
     return backup
 
 
-def _write_draft(data: bytes, path: Path, undo: ExitStack) -> Path:
+def _write_draft(data: bytes, path: Path, names: DraftNames, undo: ExitStack) -> Path:
     """Write the file that is to replace `path` beside it."""
     if path.exists() and not os.access(path, os.W_OK):  # renaming would ignore that
         raise PermissionError(errno.EACCES, f"{path.name} is read-only")
     if path.is_dir():
         raise IsADirectoryError(errno.EISDIR, f"{path.name} is a folder")
-    draft = _name_draft(path)
+    draft = names.choose(path)
     undo.callback(_attempt, draft.unlink)
     with draft.open("xb") as file:
         file.write(data)
     _attempt(shutil.copymode, path, draft)  # fails for a new file, and on some file systems
     return draft
-
-
-def _name_draft(path: Path) -> Path:
-    return path.with_name(f".playground-{os.urandom(8).hex()}")
 
 
 def _attempt(action: Callable[..., object], *arguments: object) -> None:

@@ -30,13 +30,13 @@ from playground.session.journal.last_session import (
     is_alive,
     read,
 )
-from playground.session.journal.locks import try_lock
 from playground.session.long_run import Cancelled, LongTask, Slices, execute_all
 from playground.session.playback.playback import Playback
 from playground.session.playback.portable import stamp_setup
 from playground.session.session import Session
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
+from playground.text.locks import try_lock
 from playground.text.writing import write_text
 
 FORMAT = 2

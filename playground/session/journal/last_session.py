@@ -10,7 +10,7 @@ from typing import Any
 
 from playground.catalog.settings import format_settings
 from playground.folders import data_folder
-from playground.session.journal.locks import try_lock
+from playground.text.locks import try_lock
 from playground.values import Record
 
 SCRIPT_PREFIX = "# script "

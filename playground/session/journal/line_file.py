@@ -7,7 +7,7 @@ import os
 import time
 from pathlib import Path
 
-from playground.session.journal.locks import try_lock
+from playground.text.locks import try_lock
 
 LOCK_ATTEMPTS = 200
 LOCK_PAUSE_SECONDS = 0.005

@@ -22,8 +22,8 @@ from playground.catalog.part_names import list_names
 from playground.catalog.stored_names import is_path, locate_script, name_script
 from playground.folders import data_folder
 from playground.session.journal.last_session import is_alive
-from playground.session.journal.locks import try_lock
 from playground.text.errors import BadInput
+from playground.text.locks import try_lock
 from playground.text.writing import write_text
 
 MAX_BREAK_HOURS = 4

@@ -1,4 +1,4 @@
-"""File locks that mark journals as in use. They are released when their process exits."""
+"""File locks that mark journals and drafts as in use. A lock ends with its process."""
 
 from __future__ import annotations
 
@@ -33,4 +33,13 @@ def try_lock(file: int, shared: bool = False) -> bool:
         _lock(file, shared)
     except OSError as error:
         return not isinstance(error, BlockingIOError | PermissionError)
+    return True
+
+
+def is_surely_unlocked(file: int) -> bool:
+    """Take a shared lock, or return False if another process holds it or there are no locks."""
+    try:
+        _lock(file, shared=True)
+    except OSError:
+        return False
     return True
