@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-from importlib.util import find_spec
 from typing import Annotated
 
 import typer
@@ -12,7 +11,7 @@ from playground.cli import names
 from playground.cli.options import argument, option
 from playground.cli.out import escape_controls, print_text
 from playground.text.errors import BadInput
-from playground.text.shell import suggest_install
+from playground.text.extras import describe_missing_extra
 
 MAX_SESSIONS = 20
 MAX_FOLLOWERS = 500
@@ -68,8 +67,8 @@ def command(
     elif name:
         check(name)
     check_settings()
-    if not (find_spec("aiohttp") and find_spec("textual_serve")):
-        raise BadInput(f"serve needs the extra 'web': {suggest_install('web')}")
+    if advice := describe_missing_extra("web", "serve"):
+        raise BadInput(advice)
     from playground.web.server.followers import Followers
     from playground.web.server.server import Server
     from playground.web.server.visitors import Visitors

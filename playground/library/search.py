@@ -413,7 +413,9 @@ def _use_cluster(address: str, driver: Driver, homes: list[ModuleType]) -> Itera
         return
     from playground.model_checker.cluster.connection import connect
     from playground.model_checker.cluster.distribute import search as distribute
+    from playground.search.cluster import require_dask
 
+    require_dask(address)
     with connect(address, driver.symmetry) as cluster:
         search_on_cluster = partial(distribute, cluster, homes=homes)
         driver = replace(driver, distribute=search_on_cluster, workers=len(cluster.workers))

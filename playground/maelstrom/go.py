@@ -7,13 +7,13 @@ import os
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from importlib import import_module, metadata, util
+from importlib import import_module, metadata
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from playground.maelstrom import builds, sources
 from playground.maelstrom.errors import CannotRun
-from playground.text.shell import suggest_install
+from playground.text.extras import describe_missing_extra
 from playground.values import Map
 
 SIGNAL_PACKAGE = Path(__file__).parent / "shims" / "signal.go"
@@ -30,9 +30,8 @@ func playgroundGetpid() int32"""
 
 
 def require_wasmtime(program: Path) -> None:
-    if util.find_spec("wasmtime") is None:
-        install = suggest_install("go")
-        raise CannotRun(f"{program.name} needs wasmtime, from the extra go: {install}")
+    if advice := describe_missing_extra("go", program.name):
+        raise CannotRun(advice)
 
 
 def find_main(path: Path, workload: str) -> Path:

@@ -19,6 +19,7 @@ from playground.model_checker.faults import Faults
 from playground.model_checker.result import Bounds
 from playground.protocol import Property
 from playground.text.errors import BadInput
+from playground.text.extras import describe_missing_extra
 
 if TYPE_CHECKING:
     from playground.model_checker.cluster.connection import Cluster
@@ -35,11 +36,22 @@ def connect_cluster(address: str, symmetry: str) -> Iterator[Cluster | None]:
         return
     from playground.model_checker.cluster.connection import connect
 
+    require_dask(address)
     try:
         with connect(address, symmetry) as cluster:
             yield cluster
     except SearchError as error:
         raise BadInput(str(error)) from error
+
+
+def require_dask(address: str) -> None:
+    """Raise BadInput if the cluster at `address` needs Dask, and that is not installed."""
+    from playground.model_checker.cluster.schedulers import Scheduler
+
+    if address == Scheduler.address:
+        return
+    if advice := describe_missing_extra("cluster", "a search on a cluster"):
+        raise BadInput(advice)
 
 
 def search_on(

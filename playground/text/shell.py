@@ -66,9 +66,13 @@ def requote(portable: str) -> str:
         return portable
 
 
-def suggest_install(extra: str) -> str:
-    """Return the command that installs an optional extra from the project's folder."""
-    return join(["pip", "install", f".[{extra}]"])
+def chain_commands(*commands: Iterable[object]) -> str:
+    """Write commands that run one after another. Their programs may be given by any path."""
+    lines = [*map(join, commands)]
+    if detect_shell() in (Shell.POSIX, Shell.CMD):
+        return " && ".join(lines)
+    # PowerShell runs a quoted path only after &, and its version 5.1 has no &&.
+    return "; ".join(f"& {line}" for line in lines)
 
 
 @cache

@@ -133,7 +133,7 @@ def test_bad_input_is_one_clear_sentence(cli: Cli, options: tuple[str, ...], sen
 def test_without_dask_the_extra_is_named(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "distributed", None)
     ran = cli("search", "consensus/paxos", "--cluster", "127.0.0.1:8786")
-    assert ran.status == 2 and 'pip install ".[cluster]"' in ran.err
+    assert ran.status == 2 and "distributed>=" in ran.err
 
 
 @posix_only

@@ -226,7 +226,7 @@ def test_an_invalid_address_gives_a_one_sentence_error(
 
 def test_without_dask_the_extra_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "distributed", None)
-    with pytest.raises(SearchError, match=r'pip install "\.\[cluster\]"'):
+    with pytest.raises(SearchError, match=r"the extra 'cluster'.* install .*distributed>="):
         search(paxos(), [agreement], ANY, cluster="127.0.0.1:8786")
 
 

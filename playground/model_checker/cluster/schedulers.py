@@ -60,9 +60,7 @@ class DaskScheduler(Scheduler):
         try:
             self._dask: Any = import_module("distributed")
         except ImportError as error:
-            # The model checker cannot import `text.shell`, and every shell reads these quotes.
-            message = 'a search on a cluster needs Dask: pip install ".[cluster]"'
-            raise SearchError(message) from error
+            raise SearchError(f"Dask can't be imported: {error}") from error
         self.address = address
         self._client: Any = None
         self._placeholders: dict[str, Any] = {}

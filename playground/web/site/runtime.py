@@ -15,6 +15,7 @@ from typing import NamedTuple
 from platformdirs import user_cache_path
 
 from playground.text.errors import BadInput
+from playground.text.extras import suggest_installing_pip
 
 
 class Pin(NamedTuple):
@@ -118,7 +119,7 @@ def _pip_command() -> list[str]:
     elif path := shutil.which("pip3") or shutil.which("pip"):  # uv makes environments without pip
         pip = [path]
     else:
-        raise BadInput("building a site needs pip, which is not installed; try python -m ensurepip")
+        raise BadInput(f"building a site needs pip; install it with: {suggest_installing_pip()}")
     target = ["--only-binary=:all:", f"--platform={PLATFORM}", f"--python-version={PYTHON}"]
     return [*pip, "download", "--quiet", "--disable-pip-version-check", "--no-deps", *target, "-d"]
 

@@ -316,4 +316,4 @@ def test_without_the_extra_the_command_names_it_before_it_plays_anything(tmp_pat
     ran = subprocess.run(
         [sys.executable, "-c", program, *arguments], cwd=tmp_path, capture_output=True, text=True
     )
-    assert ran.returncode == 2 and "pip install '.[pptx]'" in ran.stderr
+    assert ran.returncode == 2 and "python-pptx>=" in ran.stderr

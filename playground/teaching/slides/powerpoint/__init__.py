@@ -8,21 +8,19 @@ no API for bullets, arrowheads or transparency, and measures a whole group for e
 from __future__ import annotations
 
 from collections.abc import Sequence
-from importlib.util import find_spec
 from pathlib import Path
 
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint.signature import check_replaceable
 from playground.text.errors import BadInput
-from playground.text.shell import suggest_install
+from playground.text.extras import describe_missing_extra
 from playground.text.writing import write_bytes
 
 
 def check_installed() -> None:
     """Raise BadInput if python-pptx is missing."""
-    if not find_spec("pptx"):
-        install = suggest_install("pptx")
-        raise BadInput(f"--to pptx needs python-pptx, from the extra 'pptx': {install}")
+    if advice := describe_missing_extra("pptx", "--to pptx"):
+        raise BadInput(advice)
 
 
 def write_presentation(pages: Sequence[Page], path: Path, force: bool = False) -> None:

@@ -1,0 +1,53 @@
+"""Says how to install an optional extra that is missing.
+
+The advice names the extra's own requirements and the running interpreter. It never names the
+playground, which is on no index, or its folder, which the user may not have.
+"""
+
+from __future__ import annotations
+
+import shutil
+import sys
+from importlib.util import find_spec
+
+from playground.text.shell import chain_commands
+
+REQUIREMENTS = {
+    "cluster": {"distributed": "distributed>=2024.1"},
+    "go": {"wasmtime": "wasmtime>=25"},
+    "pptx": {"pptx": "python-pptx>=1.0.2,<2"},
+    "web": {"aiohttp": "aiohttp>=3.9", "textual_serve": "textual-serve>=1.1.2,<=1.1.3"},
+}
+"""The requirements of each extra that a command may need, by the module that each provides.
+
+A test compares them with pyproject.toml. The installed metadata has no names of modules, and in a
+checkout it may be outdated or missing.
+"""
+
+
+def describe_missing_extra(extra: str, needed_by: str) -> str:
+    """Return the error message for an extra that is not installed, or "" if it is."""
+    requirements = REQUIREMENTS[extra]
+    if all(map(find_spec, requirements)):
+        return ""
+    command = _suggest_install([*requirements.values()])
+    return f"{needed_by} needs the extra {extra!r}; install it with: {command}"
+
+
+def suggest_installing_pip() -> str:
+    return chain_commands(_make_module_command("ensurepip"))
+
+
+def _suggest_install(requirements: list[str]) -> str:
+    """Return a command line that installs packages for this interpreter, from any folder."""
+    with_pip = [*_make_module_command("pip"), "install", *requirements]
+    if find_spec("pip"):
+        return chain_commands(with_pip)
+    if shutil.which("uv"):  # it makes environments without pip
+        return chain_commands(["uv", "pip", "install", "--python", sys.executable, *requirements])
+    return chain_commands(_make_module_command("ensurepip"), with_pip)
+
+
+def _make_module_command(module: str) -> list[str]:
+    """Without -P, a user's `types.py` in the working directory would replace Python's."""
+    return [sys.executable, "-P", "-m", module]
