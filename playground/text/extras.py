@@ -35,19 +35,19 @@ def describe_missing_extra(extra: str, needed_by: str) -> str:
 
 
 def suggest_installing_pip() -> str:
-    return chain_commands(_make_module_command("ensurepip"))
+    return chain_commands(_make_ensurepip_command())
 
 
 def _suggest_install(requirements: list[str]) -> str:
     """Return a command line that installs packages for this interpreter, from any folder."""
-    with_pip = [*_make_module_command("pip"), "install", *requirements]
+    # Without -P, a user's `types.py` in the working directory would replace Python's.
+    with_pip = [sys.executable, "-P", "-m", "pip", "install", *requirements]
     if find_spec("pip"):
         return chain_commands(with_pip)
-    if shutil.which("uv"):  # it makes environments without pip
+    if shutil.which("uv"):  # uv and pipx may make environments without pip
         return chain_commands(["uv", "pip", "install", "--python", sys.executable, *requirements])
-    return chain_commands(_make_module_command("ensurepip"), with_pip)
+    return chain_commands(_make_ensurepip_command(), with_pip)
 
 
-def _make_module_command(module: str) -> list[str]:
-    """Without -P, a user's `types.py` in the working directory would replace Python's."""
-    return [sys.executable, "-P", "-m", module]
+def _make_ensurepip_command() -> list[str]:
+    return [sys.executable, "-I", "-m", "ensurepip"]  # it passes -I on to its child, but not -P

@@ -40,7 +40,7 @@ def test_the_advice_installs_the_declared_requirements_for_this_interpreter(advi
     with_uv = ["uv", "pip", "install", "--python", PYTHON, *DECLARED[extra]]
     assert shlex.split(advise(extra, {"pip", "uv"})) == with_pip
     assert shlex.split(advise(extra, {"uv"})) == with_uv
-    assert shlex.split(advise(extra, set())) == [PYTHON, "-P", "-m", "ensurepip", "&&", *with_pip]
+    assert shlex.split(advise(extra, set())) == [PYTHON, "-I", "-m", "ensurepip", "&&", *with_pip]
 
 
 def test_an_extra_is_missing_until_all_its_modules_are_installed(advise):
@@ -49,8 +49,8 @@ def test_an_extra_is_missing_until_all_its_modules_are_installed(advise):
 
 
 def test_powershell_gets_the_operator_that_runs_a_quoted_path(advise):
-    python = f'& "{PYTHON}" -P -m'
-    expected = f'{python} ensurepip; {python} pip install "wasmtime>=25"'
+    python = f'& "{PYTHON}"'
+    expected = f'{python} -I -m ensurepip; {python} -P -m pip install "wasmtime>=25"'
     assert advise("go", set(), Shell.WINDOWS_POWERSHELL) == expected
 
 
