@@ -144,7 +144,7 @@ UNQUOTED = {
     "cli/app.py": {"__version__"},  # no command
     "cli/export_names.py": {"name", "source", "target", "promised"},  # quoted, or formats
     "cli/narrate.py": {"numbering.steps"},
-    "cli/new.py": {"random_runs", "settings"},  # several words, each quoted
+    "cli/new.py": {"settings"},  # several words, each quoted
     "cli/new_change.py": {"setting"},  # stored in the new file
     "cli/play_text.py": {"playback.seed"},
     "cli/search_way.py": {"line"},  # names the option that is wrong
