@@ -80,6 +80,7 @@ def test_the_best_of_several_attempts_counts(cli):
 def test_a_student_has_a_row_for_each_challenge(cli):
     write({"other.toml": TASK})
     counted = {"a_1_501_s.toml": GOOD, "a_1_502_s.toml": UNFINISHED.replace("task.", "other.")}
+    counted["b_2_505_s.toml"] = GOOD
     others = {"a_1_503_report.pdf": PDF, "a_1_504_s.toml": solution(*BEGIN)}
     assert grade_class(cli, counted, others, "--challenge", "other.toml").status == 1
 
@@ -100,6 +101,12 @@ def test_a_naming_convention_is_not_a_student(cli, prefix):
     files = {f"{prefix}_a.toml": GOOD, f"{prefix}_b.toml": GOOD, f"{prefix}_c.pdf": PDF}
     results = grade_class(cli, files, {}).json["results"]
     assert {(row["student"], row["student_id"]) for row in results} == {("", "")}
+
+
+def test_a_prescribed_name_with_the_students_number_loses_no_grade(cli):
+    files = {"hw_1_1001_s.toml": GOOD, "hw_1_1002_s.toml": UNFINISHED, "hw_2_1002_s.toml": GOOD}
+    results = grade_class(cli, files, {}).json["results"]
+    assert {row["student"] for row in results} == {""}
 
 
 def test_a_challenge_may_have_everyday_numbers_in_its_name(cli):

@@ -7,7 +7,7 @@ a classmate's label. So the outermost label counts, and within it the first numb
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -78,22 +78,40 @@ def is_ambiguous(file: Path) -> bool:
 def find_students(files: Sequence[Path]) -> list[Student | None]:
     """Return the student of each file of a class.
 
-    Canvas gives each upload an ID of its own. So an ambiguous label that several solutions in a
-    folder share is a naming convention, and those files may well be by different students.
+    An ambiguous label may be a naming convention, whose files are by different students. Taking
+    them for one student's would leave the others without a grade.
     """
-    labels = {file: _locate_label(file) for file in files if is_ambiguous(file)}
-    uses = Counter(label for file, label in labels.items() if is_toml(file))
-    conventional = {file for file, label in labels.items() if uses[label] > 1}
-    return [None if file in conventional else find_student(file) for file in files]
+    solutions: dict[Path, list[Path]] = defaultdict(list)
+    for file in filter(is_toml, files):
+        solutions[file.parent].append(file)
+    conventions = {folder: _find_conventions(own) for folder, own in solutions.items()}
+
+    def follows_convention(file: Path) -> bool:
+        return is_ambiguous(file) and _read_name(file) in conventions.get(file.parent, ())
+
+    return [None if follows_convention(file) else find_student(file) for file in files]
+
+
+def _find_conventions(solutions: Sequence[Path]) -> set[str]:
+    """Return the names in a folder's labels that Canvas would not have written.
+
+    Its download has an ID for each upload, and the solutions of more than one student.
+    """
+    names = {_read_name(file) for file in solutions}
+    if len(solutions) > 1 and len(names) == 1:
+        return names
+    labels = [label for label in map(_match_label, solutions) if label]
+    uses = Counter(label[0] for label in labels)
+    return {label["name"] for label in labels if uses[label[0]] > 1}
 
 
 def is_toml(file: Path) -> bool:
     return ".toml" in file.name.lower()  # browsers and editors append ".txt" or " (1)"
 
 
-def _locate_label(file: Path) -> tuple[Path, str]:
+def _read_name(file: Path) -> str:
     label = _match_label(file)
-    return file.parent, label[0] if label else ""
+    return label["name"] if label else ""
 
 
 def _match_label(file: Path) -> re.Match[str] | None:
