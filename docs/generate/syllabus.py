@@ -41,7 +41,7 @@ changed rule, or say whether one is possible.
 It assumes programming, and no knowledge of distributed systems. `playground tutorial` teaches the
 basic keys. `N` opens the next lesson. The
 [menu](screen.md#choose-something-to-play) remembers what you have finished, shows each week's
-score, and [asks missed questions again](progress.md).
+score, and [asks missed questions again](screen.md#track-your-progress).
 To test an answer of your own, see [Check an exam question](exam_questions.md).
 
 The path, the lessons and their questions are model-written; no lecturer or student has checked

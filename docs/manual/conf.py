@@ -4,11 +4,25 @@ from playground import __version__
 
 project = "Protocol Playground"
 release = __version__
-extensions = ["myst_parser", "docs.manual.navigation", "docs.manual.links", "docs.manual.search"]
+extensions = [
+    "myst_parser",
+    "sphinx_reredirects",
+    "docs.manual.navigation",
+    "docs.manual.links",
+    "docs.manual.search",
+]
 
 root_doc = "README"
 include_patterns = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs/*.md", "benchmarks/*.md"]
 exclude_patterns = [".*", "build"]  # only spares the walk through them
+
+# Released pages that were merged into others. A target has no anchor, since the link's is added.
+redirects = {
+    "docs/formats": "slides.html",
+    "docs/fuzz_engine": "fuzzing.html",
+    "docs/maelstrom": "program_reference.html",
+    "docs/progress": "screen.html",
+}
 
 # A page reads as it does on a code host: CommonMark with tables, and nothing of MyST's own.
 myst_disable_syntax = ["myst_role", "myst_target", "myst_line_comment", "myst_block_break"]

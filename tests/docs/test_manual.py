@@ -12,6 +12,15 @@ from tests.helpers import ROOT
 from tests.web.browser import PATIENCE
 from tests.web.conftest import chromium  # noqa: F401
 
+RELEASED_PAGES = """
+    README architecture browser bugs catalog changes checks choosing cluster command_line
+    compatibility counterexamples exam_questions first_session forgeries formats fuzz_engine
+    fuzzing grading installing json maelstrom performance program_reference programs progress
+    protocol_guide protocol_of_your_own protocol_reference questions reference releasing
+    scenarios schedules screen search search_engine slide_indexes slides stage syllabus
+    tampering teaching testing timelines upgrading vocabulary why
+""".split()  # noqa: SIM905
+
 BUILD = """\
 import sys
 from pathlib import Path
@@ -32,7 +41,7 @@ INDEX = """\
 
 | Topic | Pages |
 | --- | --- |
-| Terms | [All terms](terms.md), [Changes](../CHANGELOG.md) |
+| Terms | [All terms](terms.md), [Slides](slides.md), [Changes](../CHANGELOG.md) |
 """
 
 GUIDE = """\
@@ -67,6 +76,7 @@ PAGES = {
     "docs/README.md": INDEX,
     "docs/guide.md": GUIDE,
     "docs/terms.md": "# Terms\n\n## Vote\n\nA choice.\n\n## Timer\n\nA retry follows a retry.\n",
+    "docs/slides.md": "# Slides\n\n## Markdown\n",
     "docs/images/dot.svg": '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1 1"/>',
 }
 
@@ -97,11 +107,15 @@ def read(page: Path) -> str:
     return page.read_text(encoding="utf-8")
 
 
-def test_the_manual_builds_without_a_warning_and_loads_nothing_from_other_hosts(tmp_path) -> None:
+def test_the_manual_builds_with_every_released_address_and_nothing_from_other_hosts(tmp_path):
     built = build(ROOT, tmp_path)
     assert built.returncode == 0, built.stderr
     assert (tmp_path / "index.html").as_uri() in built.stdout
-    assert len([*tmp_path.glob("docs/*.html")]) == len([*ROOT.glob("docs/*.md")])
+    pages = {page.stem for page in ROOT.glob("docs/*.md")}
+    assert {page.stem for page in tmp_path.glob("docs/*.html")} == pages | {*RELEASED_PAGES}
+    for name in {*RELEASED_PAGES} - pages:
+        [target] = re.findall(r'url=(\w+)\.html"', read(tmp_path / f"docs/{name}.html"))
+        assert target in pages
     remote = re.compile(r"""(\bsrc=|<link [^>]*href=|url\(|@import )["']?(https?:)?//""")
     files = [file for file in tmp_path.rglob("*") if file.suffix in (".html", ".css", ".svg")]
     assert [file for file in files if remote.search(read(file))] == []
@@ -135,7 +149,7 @@ def test_broken_links_and_an_unlisted_page_fail_the_build_and_are_all_named(tmp_
 def test_the_navigation_is_the_index(sample: Path) -> None:
     sidebar = read(sample / "README.html").partition('class="sidebar-tree"')[2].split("</div>")[0]
     assert re.findall(r">([^<\n]+)<", sidebar) == [
-        "The manual", "Guides", "The guide", "Reference: Terms", "All terms", "Changes",
+        "The manual", "Guides", "The guide", "Reference: Terms", "All terms", "Slides", "Changes",
     ]  # fmt: skip
 
 
@@ -163,6 +177,14 @@ def test_a_page_reads_as_on_a_code_host(sample: Path) -> None:
     assert "% of the runs" in text
     assert "steps.edn" not in text
     assert re.search(r"<ol.*A step.*<ul.*detail.*</ul>.*<pre>.*:step.*</ol>", guide, re.DOTALL)
+
+
+def test_the_address_of_a_merged_page_leads_to_its_section(sample: Path, chromium) -> None:  # noqa: F811
+    page = chromium.new_page()
+    page.set_default_timeout(PATIENCE)
+    page.goto(f"{(sample / 'docs/formats.html').as_uri()}#markdown")
+    page.wait_for_url(f"{(sample / 'docs/slides.html').as_uri()}#markdown")
+    assert page.locator(":target h2").inner_text().startswith("Markdown")
 
 
 def test_a_build_removes_the_pages_of_the_one_before(sample: Path) -> None:
