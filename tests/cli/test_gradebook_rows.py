@@ -103,10 +103,23 @@ def test_a_naming_convention_is_not_a_student(cli, prefix):
     assert {(row["student"], row["student_id"]) for row in results} == {("", "")}
 
 
-def test_a_prescribed_name_with_the_students_number_loses_no_grade(cli):
-    files = {"hw_1_1001_s.toml": GOOD, "hw_1_1002_s.toml": UNFINISHED, "hw_2_1002_s.toml": GOOD}
-    results = grade_class(cli, files, {}).json["results"]
-    assert {row["student"] for row in results} == {""}
+@pytest.mark.parametrize(
+    "names",
+    [
+        ["hw_1_1001_s.toml", "hw_1_1002_s.toml", "HW_1_1003_s.toml"],
+        ["cs_425_101_a.toml", "cs_425_101_b.toml", "cs_425_101_c.toml"],
+        ["a/lab_1_2026_s.toml", "b/lab_1_2026_s.toml", "c/lab_1_2026_s.toml"],
+        ["a/run_2026_10_05.toml", "b/run_2026_10_06.toml", "c/run_2026_11_01.toml"],
+    ],
+)
+def test_a_prescribed_name_costs_nobody_a_row(cli, names):
+    grade_class(cli, dict(zip(names, (GOOD, UNFINISHED, "not TOML"), strict=True)), {})
+
+
+def test_the_only_student_keeps_a_short_id(cli):
+    counted = {"doesam_42_501_a.toml": GOOD, "doesam_42_502_b.toml": GOOD}
+    results = grade_class(cli, counted, {"doesam_42_503_c.pdf": PDF}).json["results"]
+    assert {(row["student"], row["student_id"]) for row in results} == {("doesam", "42")}
 
 
 def test_a_challenge_may_have_everyday_numbers_in_its_name(cli):

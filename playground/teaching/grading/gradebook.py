@@ -2,7 +2,8 @@
 
 Of a student's files for one challenge, the best counts. A file that counts for no challenge, such
 as an attachment, has a row only if the student has no other, so that nobody is missing. A file
-without a student, or one that Ctrl-C has kept from being graded, always has a row.
+without a student, or one that Ctrl-C has kept from being graded, always has a row. So has a
+solution whose student is doubtful, since leaving it out might cost another student the grade.
 """
 
 from __future__ import annotations
@@ -35,9 +36,14 @@ def _find_omissions(rows: Sequence[Row]) -> dict[Row, str]:
     omissions = {}
     for row in rows:
         counted = best_attempts[row.judged_by] if _is_attempt(row) else ranked[-1]
-        if row != counted and not row.is_skipped:
+        if row != counted and not _always_has_row(row):
             omissions[row] = _explain_omission(row, counted)
     return omissions
+
+
+def _always_has_row(row: Row) -> bool:
+    is_doubtful = row.student is not None and row.student.is_doubtful
+    return row.is_skipped or (is_doubtful and is_toml(Path(row.file)))
 
 
 def _is_attempt(row: Row) -> bool:

@@ -7,7 +7,7 @@ a classmate's label. So the outermost label counts, and within it the first numb
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -48,13 +48,15 @@ _EVERYDAY_NUMBER_PATTERN = re.compile(r"\d\d?|20\d\d")
 class Student(NamedTuple):
     """A student or a group. Files belong to the same one if all fields are equal.
 
-    id       Moodle's participant identifier or Canvas's user ID, or ""
-    account  what tells namesakes apart on the other platforms
+    id           Moodle's participant identifier or Canvas's user ID, or ""
+    account      what tells namesakes apart on the other platforms
+    is_doubtful  whether the label may be a naming convention, which several students follow
     """
 
     name: str
     id: str = ""
     account: str = ""
+    is_doubtful: bool = False
 
 
 def find_student(file: Path) -> Student | None:
@@ -78,40 +80,40 @@ def is_ambiguous(file: Path) -> bool:
 def find_students(files: Sequence[Path]) -> list[Student | None]:
     """Return the student of each file of a class.
 
-    An ambiguous label may be a naming convention, whose files are by different students. Taking
-    them for one student's would leave the others without a grade.
+    A prescribed name such as "hw_3_1001_a.toml" looks like Canvas's label, although its files are
+    by different students. So a label is doubtful if the class is unlike a download from Canvas,
+    which has an ID for each upload, and more than one name.
     """
-    solutions: dict[Path, list[Path]] = defaultdict(list)
-    for file in filter(is_toml, files):
-        solutions[file.parent].append(file)
-    conventions = {folder: _find_conventions(own) for folder, own in solutions.items()}
+    repeated = _find_repeated_names(files)
+    doubtful = repeated | _find_only_name(files)
 
-    def follows_convention(file: Path) -> bool:
-        return is_ambiguous(file) and _read_name(file) in conventions.get(file.parent, ())
+    def judge(file: Path) -> Student | None:
+        student = find_student(file)
+        if student is None or student.name.lower() not in doubtful:
+            return student
+        if student.name.lower() in repeated and is_ambiguous(file):
+            return None
+        return student._replace(is_doubtful=True)
 
-    return [None if follows_convention(file) else find_student(file) for file in files]
+    return [judge(file) for file in files]
 
 
-def _find_conventions(solutions: Sequence[Path]) -> set[str]:
-    """Return the names in a folder's labels that Canvas would not have written.
+def _find_repeated_names(files: Sequence[Path]) -> set[str]:
+    """Return the names in labels of uploads that several solutions share, in lower case."""
+    labels = filter(None, map(_match_label, filter(is_toml, files)))
+    uploads = [label for label in labels if label.groupdict().get("file")]
+    uses = Counter(label[0].lower() for label in uploads)
+    return {label["name"].lower() for label in uploads if uses[label[0].lower()] > 1}
 
-    Its download has an ID for each upload, and the solutions of more than one student.
-    """
-    names = {_read_name(file) for file in solutions}
-    if len(solutions) > 1 and len(names) == 1:
-        return names
-    labels = [label for label in map(_match_label, solutions) if label]
-    uses = Counter(label[0] for label in labels)
-    return {label["name"] for label in labels if uses[label[0]] > 1}
+
+def _find_only_name(files: Sequence[Path]) -> set[str]:
+    """Return the name that all labels have, in lower case, if a person may have chosen it."""
+    names = {student.name.lower() for student in map(find_student, files) if student}
+    return names if len(names) == 1 and any(map(is_ambiguous, files)) else set()
 
 
 def is_toml(file: Path) -> bool:
     return ".toml" in file.name.lower()  # browsers and editors append ".txt" or " (1)"
-
-
-def _read_name(file: Path) -> str:
-    label = _match_label(file)
-    return label["name"] if label else ""
 
 
 def _match_label(file: Path) -> re.Match[str] | None:
