@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -75,9 +76,9 @@ def _check_seed(names: list[str], seed: int | None) -> None:
 
 
 def _check_names(names: list[str]) -> None:
-    """Refuse a name that is no script before anything is played."""
+    """Refuse a mistyped name before anything is played. A file is judged in its turn."""
     for name in names:
-        if not scenarios.exists(name) and not comparisons.exists(name):
+        if not (scenarios.exists(name) or comparisons.exists(name) or os.path.lexists(name)):
             open_playback(name)  # says what it is instead
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from collections.abc import Collection, Sequence
 from contextlib import redirect_stdout
@@ -38,9 +39,20 @@ def resolve_arguments(command: str, argument: str, values: dict[str, Any]) -> No
     elif command == "export" and (values["to"] in DECK_FORMATS or values["week"] is not None):
         values[argument] = resolve_name(given, (*kinds, "course"))
     elif isinstance(given, list | tuple):
-        values[argument] = [resolve_name(name, kinds) for name in given]
+        resolve = _resolve_one_of_several if len(given) > 1 else resolve_name
+        values[argument] = [resolve(name, kinds) for name in given]
     elif given:
         values[argument] = resolve_name(given, kinds)
+
+
+def _resolve_one_of_several(name: str, kinds: Collection[str]) -> str:
+    """Leave a file of the wrong kind to the command, which may go on with the other names."""
+    try:
+        return resolve_name(name, kinds)
+    except BadInput:
+        if os.path.lexists(name):
+            return name
+        raise
 
 
 def _resolve_comparison(values: dict[str, Any], argument: str) -> None:

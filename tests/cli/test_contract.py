@@ -88,6 +88,15 @@ def test_a_bad_file_among_several_gets_a_result_and_stops_nothing(
     assert ran.json == {**error, "results": ran.json["results"]}
 
 
+@pytest.mark.parametrize("name", ["mine.py", "notes.txt", "."])
+def test_a_path_that_is_no_script_stops_nothing(cli: Cli, tmp_path: Path, name: str) -> None:
+    (tmp_path / name).touch()
+    ran = cli("play", tmp_path / name, "px_happy", "--json")
+    assert [result["verdict"] for result in ran.json["results"]] == ["error", "pass"]
+    plain = cli("play", tmp_path / name, "px_happy")
+    assert ran.status == plain.status == 2 and "expectations are met" in plain.out
+
+
 @pytest.mark.parametrize("names", [["absent.toml"], ["px_happy", "px_hapy"]])
 def test_a_single_bad_file_or_an_unknown_name_gets_no_object(cli: Cli, names: list[str]) -> None:
     ran = cli("play", *names, "--json")
