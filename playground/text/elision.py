@@ -11,6 +11,7 @@ A *label* is the text of a value, such as "term 2 · commit 5", whose parts are 
     elide_line     a styled line  its first words   term 2 …
     elide          a label        its first parts   term 2, commit 5 …
     elide_or_clip  a label        at least a stump  candid…
+    fit_event      a label        its first value   A
     fit_change     a label        what has changed  … commit 5
     fit_listing    a listing      one of its ends   a:1 b:2 +3
     fit_entry      a listing      a given entry     +2 c:3 +2
@@ -92,6 +93,18 @@ def elide_or_clip(label: str, columns: int, too_few: int = len("…")) -> str:
     """
     whole_words = elide(label, columns)
     return whole_words if width(whole_words) > too_few else clip(label, columns)
+
+
+def fit_event(label: str, columns: int, mark: str = "") -> str:
+    """Return "Delivered A · from p1", or else "Delivered A" or "A", or "" if none of them fits.
+
+    `mark` is appended if further parts are left out.
+    """
+    first, _, rest = label.partition(SEPARATOR)
+    value = first.partition(" ")[2]
+    ending = mark if rest else ""
+    forms = [label, *(each + ending for each in (first, value) if each)]
+    return next((form for form in forms if width(form) <= columns), "")
 
 
 def fit_listing(listing: Listing, columns: int) -> str:

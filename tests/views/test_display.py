@@ -10,7 +10,7 @@ from playground.protocol import Map, Message, Record, Role, Signed, layer, stabl
 from playground.protocol.display import OnDisk, Pane, as_log, describe, label_as, pane_of, tally
 from playground.protocol.execution import with_fields
 from playground.session.session import Session
-from playground.text.elision import elide, elide_or_clip, fit_listing
+from playground.text.elision import elide, elide_or_clip, fit_event, fit_listing
 from playground.text.styled_text import line, width
 from playground.values import replace, text
 from playground.views.hues import Hues
@@ -126,6 +126,11 @@ def test_a_word_is_cut_only_if_whole_words_would_say_too_little():
     shown = [elide_or_clip("candidate in term 2", columns) for columns in (19, 12, 7, 1, 0)]
     assert shown == ["candidate in term 2", "candidate …", "candid…", "…", ""]
     assert elide_or_clip("✓ Delivered", 7, too_few=len("✓ …")) == "✓ Deli…"
+
+
+def test_an_event_keeps_its_value_longest():
+    shown = [fit_event("Delivered A · from p1", columns, " …") for columns in (21, 13, 12, 2)]
+    assert shown == ["Delivered A · from p1", "Delivered A …", "A …", ""]
 
 
 def test_a_tally_marks_a_quorum():

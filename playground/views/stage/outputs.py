@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from playground.protocol.labels import SEPARATOR
+from playground.text.elision import fit_event
 from playground.text.styled_text import clip, line, width
 from playground.views.grouping import group_by
 from playground.views.stage.lifelines import Lifelines
@@ -74,17 +74,9 @@ def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[Out
         padding = width(f" {who} ")
         slot = choose_slot(sides, width(output.text) + padding)
         if slot.columns > padding + 1:
-            text = _shorten(output.text, slot.columns - padding)
+            room = slot.columns - padding
+            text = fit_event(output.text, room, mark=" …") or clip(output.text, room)
             strip.fill(slot, line((f" {who}{text} ", output.tag)))
             other = sides[1] if slot is sides[0] else sides[0]
             if other.columns:  # a line that touched the sign would look like an arrow
                 strip.draw_line(other.edge, other.edge + 1, " ", output.tag)
-
-
-def _shorten(output: str, columns: int) -> str:
-    """Shorten "Delivered A · from p1" to "Delivered A …" or, if that is too wide, to "A …"."""
-    first, _, rest = output.partition(SEPARATOR)
-    mark = " …" if rest else ""
-    value = first.partition(" ")[2]
-    forms = [output, first + mark, *([value + mark] if value else [])]
-    return next((form for form in forms if width(form) <= columns), clip(output, columns))

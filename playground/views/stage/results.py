@@ -8,7 +8,7 @@ from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
-from playground.text.elision import elide, elide_or_clip
+from playground.text.elision import elide, elide_or_clip, fit_event
 from playground.text.styled_text import Line, line, width
 from playground.views.event_text import event_text
 from playground.views.node_view import NodeView
@@ -106,9 +106,7 @@ def _choose_mark(refused: bool, violation: Violation | None) -> tuple[str, str]:
 
 def _shorten(sign: str, event: str, columns: int) -> str:
     """Shorten "✓ Delivered A · from p1". If name and value do not both fit, the value stays."""
+    if text := fit_event(event, columns - width(f"{sign} ")):
+        return f"{sign} {text}"
     first = event.partition(SEPARATOR)[0]
-    # The candidates are "Delivered A · from p1", "Delivered A" and "A".
-    for text in (event, first, first.partition(" ")[2]):
-        if text and width(text) + 2 <= columns:
-            return f"{sign} {text}"
     return elide_or_clip(f"{sign} {first}", columns, too_few=width(f"{sign} …"))
