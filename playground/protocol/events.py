@@ -169,7 +169,7 @@ class Within(Timer):
         return f"{dotted(self.path)}.{self.bare}"
 
 
-class Write(values.Record):
+class DiskWrite(values.Record):
     """One atomic disk write: stable fields of one layer that changed together."""
 
     values: dict[str, Any]
@@ -228,4 +228,6 @@ class Indicate(values.Record):
     key: Path = ()
 
 
-Effect = Write | Send | SetTimer | CancelTimer | RestartTimer | Choose | Emit | Request | Indicate
+Effect = (
+    DiskWrite | Send | SetTimer | CancelTimer | RestartTimer | Choose | Emit | Request | Indicate
+)

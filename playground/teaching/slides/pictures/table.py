@@ -50,7 +50,7 @@ Entries = list[list[Entry]]
 GAP = Entry(ELLIPSIS)
 
 
-class Layout(NamedTuple):
+class TableLayout(NamedTuple):
     rows: list[TableRow]
     widths: list[int]
     size: int
@@ -178,7 +178,7 @@ def _transpose(entries: Entries) -> Entries:
     return [[*column] for column in zip(*entries, strict=True)]
 
 
-def _choose_layout(entries: Entries, height: int) -> Layout:
+def _choose_layout(entries: Entries, height: int) -> TableLayout:
     """Return the largest layout that fits without wrapping a cell, or else the smallest.
 
     The larger ones must also leave a margin as high as their font size.
@@ -191,7 +191,7 @@ def _choose_layout(entries: Entries, height: int) -> Layout:
     return _wrap_to_fit(entries, MIN_SIZE)
 
 
-def _wrap_to_fit(entries: Entries, size: int) -> Layout:
+def _wrap_to_fit(entries: Entries, size: int) -> TableLayout:
     """Wrap cells at ever smaller widths until the table is narrow enough, or none is left."""
     for max_width in MAX_CELL_WIDTHS:
         layout = _lay_out(entries, size, max_width)
@@ -200,7 +200,7 @@ def _wrap_to_fit(entries: Entries, size: int) -> Layout:
     return layout
 
 
-def _lay_out(entries: Entries, size: int, max_width: int) -> Layout:
+def _lay_out(entries: Entries, size: int, max_width: int) -> TableLayout:
     rows: list[TableRow] = [
         [_wrap_cell(entry.cells, size, max_width) for entry in row] for row in entries
     ]
@@ -208,7 +208,7 @@ def _lay_out(entries: Entries, size: int, max_width: int) -> Layout:
     for column in zip(*rows, strict=True):
         widest = max(measure(cells, size) for cell in column for cells in cell)
         widths.append(max(round(widest), size) + 2 * measure_padding(size))
-    return Layout(rows, widths, size)
+    return TableLayout(rows, widths, size)
 
 
 def _wrap_cell(cells: Line, size: int, max_width: int) -> list[Line]:

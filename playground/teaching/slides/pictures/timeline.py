@@ -85,7 +85,7 @@ class Lane(NamedTuple):
     spans: list[Span]
 
 
-class Layout(NamedTuple):
+class TimelineLayout(NamedTuple):
     """Rows of spans that do not overlap, and the position of each of their ends."""
 
     rows: list[Lane]
@@ -174,7 +174,7 @@ def _mark_gaps(lanes: Sequence[Lane], kept: Collection[Place]) -> list[Lane]:
     return shown if len(shown) == len(lanes) else [*shown, Lane(ELLIPSIS, [])]
 
 
-def _lay_out(lanes: Sequence[Lane]) -> Layout:
+def _lay_out(lanes: Sequence[Lane]) -> TimelineLayout:
     """Place each end of a bar right of the one before, and far enough for the bar's label.
 
     Say that the names end at x = 2, a bar from time 0 to 5 needs the width 4, and one from 1 to 3
@@ -195,7 +195,7 @@ def _lay_out(lanes: Sequence[Lane]) -> Layout:
         x = max([x + MIN_ADVANCE, *needed])
         xs[at] = x
     row_height = max(len(span.label) for span in spans) * LINE_SPACING + 2 * PADDING
-    return Layout([row for lane in lanes for row in _stack(lane)], xs, row_height)
+    return TimelineLayout([row for lane in lanes for row in _stack(lane)], xs, row_height)
 
 
 def _measure_label(span: Span) -> float:
@@ -214,7 +214,7 @@ def _stack(lane: Lane) -> list[Lane]:
     return [Lane(lane.name, row) for row in rows]
 
 
-def _draw(layout: Layout, top: int, bottom: int) -> Iterator[Element]:
+def _draw(layout: TimelineLayout, top: int, bottom: int) -> Iterator[Element]:
     size = max(layout.choose_size(bottom - top), MIN_SIZE)
     width = max(layout.width * size, MIN_WIDTH)
     left = (WIDTH - width) / 2
