@@ -130,7 +130,7 @@ def list_readme_examples() -> list[str]:
 @pytest.mark.flagship
 def test_every_example_in_the_readme_runs(cli: Cli, folder: Path) -> None:
     examples = list_readme_examples()
-    assert {"px_duel", "semester", "search paxos --auto"} < {*examples}
+    assert {"px_duel", "semester", "search paxos --auto --time 5"} < {*examples}
     for example in examples:
         ran = cli(*shlex.split(example))
         assert ran.status == 0, example
