@@ -30,7 +30,6 @@ from playground.protocol.channels import Arrived, Parcel, Transmit
 from playground.protocol.events import (
     CancelTimer,
     Choose,
-    DiskWrite,
     Effect,
     Emit,
     Event,
@@ -41,6 +40,7 @@ from playground.protocol.events import (
     Send,
     SetTimer,
     Within,
+    Write,
     dotted,
 )
 from playground.protocol.execution import (
@@ -269,8 +269,8 @@ def _lift_effects(node: Role, place: Path, effects: Iterable[Effect]) -> Iterato
                 yield RestartTimer(Within(place, timer))
             case Choose(options):
                 yield Choose(tuple(Within(place, option) for option in options))
-            case DiskWrite(values, path):
-                yield DiskWrite(values, (*place, *path))
+            case Write(values, path):
+                yield Write(values, (*place, *path))
             case Emit(output):
                 yield Indicate(layer, output, tuple(key))
             # These two have been routed further down. A dotted name, such as "mid.low", is none of

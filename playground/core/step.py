@@ -58,7 +58,7 @@ from playground.nouns import add_article
 from playground.protocol import Choice, Event, Input, Instant, Model, Pid, Role, Timer
 from playground.protocol.containment import NotDeterministic, bounded, in_plain_words
 from playground.protocol.crypto import unproved
-from playground.protocol.events import Crashed, DiskWrite, Path
+from playground.protocol.events import Crashed, Path, Write
 from playground.protocol.events import Tick as TickEvent
 from playground.protocol.execution import apply_write, find_handling_layer, reset_all
 from playground.protocol.memory import Memory
@@ -290,7 +290,7 @@ def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCal
     for node_step in trial.node_steps:
         effects = list(node_step.effects)[:remaining]
         for effect in effects:
-            if type(effect) is DiskWrite:
+            if type(effect) is Write:
                 node = apply_write(node, effect, node_step.after)
         node_steps.append(replace(node_step, after=node, effects=effects, interrupted=True))
         remaining -= len(effects)

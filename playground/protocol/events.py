@@ -169,7 +169,7 @@ class Within(Timer):
         return f"{dotted(self.path)}.{self.bare}"
 
 
-class DiskWrite(values.Record):
+class Write(values.Record):
     """One atomic disk write: stable fields of one layer that changed together."""
 
     values: dict[str, Any]
@@ -228,6 +228,4 @@ class Indicate(values.Record):
     key: Path = ()
 
 
-Effect = (
-    DiskWrite | Send | SetTimer | CancelTimer | RestartTimer | Choose | Emit | Request | Indicate
-)
+Effect = Write | Send | SetTimer | CancelTimer | RestartTimer | Choose | Emit | Request | Indicate

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast, dataclass_transform
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.aliases import keyword_alias, link_members
 from playground.protocol.crypto import Signed
-from playground.protocol.events import DiskWrite, Effect, Event, Path, dotted
+from playground.protocol.events import Effect, Event, Path, Write, dotted
 from playground.protocol.mutable import check_defaults
 from playground.values import UNFIXED_TYPES, Instant, Map, fixed
 
@@ -261,16 +261,16 @@ def with_layer(node: R, place: Path, layer: Role) -> R:
 
 
 @keyword_alias("values", "write")
-def apply_write(node: R, write: DiskWrite | Mapping[str, Any], after: Role | None = None) -> R:
+def apply_write(node: R, write: Write | Mapping[str, Any], after: Role | None = None) -> R:
     """Return a copy of `node` with a disk write applied.
 
-    `write` is a DiskWrite, or a mapping from dotted field names to values. `after` is the node at
-    the end of the step; it supplies any layer that the step created and the write refers to.
+    `write` is a Write, or a mapping from dotted field names to values. `after` is the node at the
+    end of the step; it supplies any layer that the step created and the write refers to.
     """
-    if not isinstance(write, DiskWrite):
+    if not isinstance(write, Write):
         for name, value in write.items():
             *path, last = name.split(".")
-            node = apply_write(node, DiskWrite({last: value}, tuple(path)))
+            node = apply_write(node, Write({last: value}, tuple(path)))
         return node
     if not write.path:
         return with_fields(node, write.values)
@@ -279,7 +279,7 @@ def apply_write(node: R, write: DiskWrite | Mapping[str, Any], after: Role | Non
     if layer_after is None:  # created and discarded in the same step
         return node
     layer = dict(below(node)).get(place) or reset_all(layer_after)  # a new one starts blank
-    return with_layer(node, place, apply_write(layer, DiskWrite(write.values, rest), layer_after))
+    return with_layer(node, place, apply_write(layer, Write(write.values, rest), layer_after))
 
 
 def reset_volatile(node: R) -> R:

@@ -15,7 +15,6 @@ from playground.protocol.events import (
     CancelTimer,
     Choice,
     Choose,
-    DiskWrite,
     Effect,
     Emit,
     Event,
@@ -29,6 +28,7 @@ from playground.protocol.events import (
     SetTimer,
     Tick,
     Timer,
+    Write,
     dotted,
 )
 from playground.protocol.events import Path as Path
@@ -306,10 +306,10 @@ class Role(RoleBase):
                 raise AttributeError(f"{self.pid} can only change inside its own handlers")
             if name in self.stable_fields and state[name] != value:
                 # Writes with no other effect between them are one atomic write.
-                if effects and type(effects[-1]) is DiskWrite:
+                if effects and type(effects[-1]) is Write:
                     effects[-1].values[name] = value
                 else:
-                    effects.append(DiskWrite({name: value}))
+                    effects.append(Write({name: value}))
         if type(value) in MUTABLE_TYPES:
             raise make_mutable_field_error(self, name, value)
         state[name] = value

@@ -57,7 +57,7 @@ from playground.core.step import Step, perform
 from playground.core.world import World
 from playground.protocol import Choice, Decision, Message, Pid, Property, Verdict
 from playground.protocol.detector import Oracle
-from playground.protocol.events import DiskWrite, Emit, Send
+from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
 from playground.session.assessment import assess_violations
 from playground.session.nominal import NominalClock, update_reports
@@ -357,7 +357,7 @@ def _record_effects(state: State, cause: Depth, step: Step, lost_at_once: list[E
                 flight = InFlightMessage(keys, numbers, 0, envelope, state.step, depth, written)
                 flights = flights.set(keys, flight)
                 keys += 1
-            elif isinstance(effect, DiskWrite):
+            elif isinstance(effect, Write):
                 written += 1
                 writes = writes.set(pid, writes.get(pid, 0) + 1)
             elif isinstance(effect, Emit):

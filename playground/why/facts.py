@@ -24,7 +24,7 @@ from typing import Any, Literal, NamedTuple
 
 from playground.core import Envelope, World
 from playground.protocol import Pid, Property, Verdict
-from playground.protocol.events import DiskWrite, Path, dotted
+from playground.protocol.events import Path, Write, dotted
 from playground.protocol.execution import apply_write, layer_at, part_of
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.properties import Unchecked
@@ -79,7 +79,7 @@ class Variable(NamedTuple):
         return self.name in part_of(world.nodes[self.pid], self.path).stable_fields
 
     def set_in(self, world: World, value: Any) -> World:
-        node = apply_write(world.nodes[self.pid], DiskWrite({self.name: value}, self.path))
+        node = apply_write(world.nodes[self.pid], Write({self.name: value}, self.path))
         return replace(world, nodes=world.nodes | {self.pid: node})
 
 

@@ -14,7 +14,7 @@ from playground.model_checker.properties.view import track_reads, watch_role
 from playground.protocol import Instant, Message, Output, stable, upon
 from playground.protocol.aliases.history import read_history
 from playground.protocol.aliases.linking import _IS_OWN
-from playground.protocol.events import DiskWrite, Emit, Send
+from playground.protocol.events import Emit, Send, Write
 from playground.protocol.execution import reset_volatile, run_handler
 from playground.protocol.logs import Submit
 from playground.session.playback.save import script_lines
@@ -201,7 +201,7 @@ def test_a_field_and_the_inherited_one_of_its_name_are_two_variables():
     plain = bully.setup()[0]
     given = {f.name: getattr(plain, f.name) for f in fields(plain) if f.name != "unanswered"}
     node, effects = run_handler(Bully(**given), "ping", ["p2"])
-    assert effects == [DiskWrite({"unanswered": 1})]
+    assert effects == [Write({"unanswered": 1})]
     call = plain.handlers[bully.Elect]
     (node, effects), (plain, expected) = (
         run_handler(n, call, (), Instant(0)) for n in (node, plain)

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from playground.protocol.events import DiskWrite
+from playground.protocol.events import Write
 from tests.helpers import played
 
 
@@ -30,7 +30,7 @@ def test_a_site_that_crashes_right_after_a_write_decides_after_recovery(
         step
         for step, result in run.history.walk(1, run.state.step)
         for done in result.step.node_steps
-        if done.pid == "p2" and any(isinstance(effect, DiskWrite) for effect in done.effects)
+        if done.pid == "p2" and any(isinstance(effect, Write) for effect in done.effects)
     ]
     assert writes
     for step in writes:

@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from playground.protocol import Decision
-from playground.protocol.events import DiskWrite, Send
+from playground.protocol.events import Send, Write
 from playground.protocol.logs import Committed
 from playground.session import simulate
 from playground.session.schedule import FairSchedule, RandomSchedule
@@ -100,7 +100,7 @@ def assert_writes_precede_sends(session: Session) -> None:
     """
     for step, result in session.history.walk(1, session.state.step):
         for node_step in result.step.node_steps:
-            effects = [e for e in node_step.effects if isinstance(e, DiskWrite | Send)]
+            effects = [e for e in node_step.effects if isinstance(e, Write | Send)]
             for layer in {effect.path for effect in effects}:
                 kinds = [type(effect) for effect in effects if effect.path == layer]
                 assert kinds == sorted(kinds, key=lambda k: k is Send), (step, node_step.event)

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from playground.core import World
 from playground.core.client_programs import required_inputs
 from playground.protocol import Role
-from playground.protocol.events import DiskWrite, dotted
+from playground.protocol.events import Write, dotted
 from playground.protocol.execution import apply_write
 from playground.protocol.roles import stack, variables
 from playground.session.session import Session
@@ -82,5 +82,5 @@ def assign_fields(node: Role, values: dict[str, Any]) -> Role:
     for path, part in [*stack(node)]:
         for name in part.variables():
             if dotted((*path, name)) in values:
-                node = apply_write(node, DiskWrite({name: values[dotted((*path, name))]}, path))
+                node = apply_write(node, Write({name: values[dotted((*path, name))]}, path))
     return node

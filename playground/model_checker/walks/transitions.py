@@ -39,14 +39,14 @@ from playground.model_checker.packed.identity import Collisions
 from playground.model_checker.packed.networks import Traces
 from playground.model_checker.walks.reach import Meter
 from playground.protocol import Instant
-from playground.protocol.events import CancelTimer, Choose, Crashed, DiskWrite, Emit, Send, SetTimer
+from playground.protocol.events import CancelTimer, Choose, Crashed, Emit, Send, SetTimer, Write
 from playground.protocol.execution import reset_volatile
 from playground.protocol.observations import NodeStep, is_blind
 
 MAX_CACHED_REACTIONS = 40_000
 """The number of cached transitions at which the tables are emptied."""
 
-_LOCAL_EFFECTS = frozenset({DiskWrite, Send, SetTimer, CancelTimer})
+_LOCAL_EFFECTS = frozenset({Write, Send, SetTimer, CancelTimer})
 """The effects that no observation of inputs and outputs records."""
 
 _RECEIVER = attrgetter("dst")
