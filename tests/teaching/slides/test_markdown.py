@@ -204,10 +204,10 @@ def test_a_failed_export_leaves_the_old_one_whole(
     before = read_folder(tmp_path)
     write_draft = writing._write_draft
 
-    def fill_disk(data: bytes, path: Path, undo: Any) -> Path:
+    def fill_disk(data: bytes, path: Path, *others: Any) -> Path:
         if path.suffix == ".svg":
             raise OSError(28, "No space left on device")
-        return write_draft(data, path, undo)
+        return write_draft(data, path, *others)
 
     monkeypatch.setattr(writing, "_write_draft", fill_disk)
     with pytest.raises(BadInput, match="is unchanged: No space"):
