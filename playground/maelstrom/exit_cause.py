@@ -14,6 +14,9 @@ from playground.maelstrom.errors import excerpt
 
 _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
+_RUBY_REQUIRE = re.compile(r"^.+:in `require\w*': (?=.+:\d+: syntax error)", re.MULTILINE)
+"""What Ruby 3.1 prints before a syntax error in a required file. It is not the error's place."""
+
 _RUST_PANIC = re.compile(
     r"^thread '.*?'(?: \(\d+\))? panicked at "
     r"(?:'(?P<old>(?s:.*?))', (?P<after>\S+:\d+):\d+$"  # before Rust 1.73
@@ -33,7 +36,7 @@ _REPORTS = tuple(
         r"^Caused by: (\S.*)",
         r"^terminate called after throwing an instance of '(.*)'(?:\n +what\(\): +(.*))?",  # C++
         r"^libc\+\+abi: terminating .*? exception of type (.*)",
-        r"^[^\s:][^:\n]*:\d+:in [`'].*?': (.* \([A-Z][\w:]*\))$",  # Ruby
+        r"^(?:<internal:)?[^\s:][^:\n]*:\d+:in [`'].*?': (.* \([A-Z][\w:]*\))$",  # Ruby
         r"^[^\s:][^:\n]*:\d+: (syntax error.*)",
         r"^error: Uncaught (?:\(in promise\) )?(.*)",  # Deno
         # Node and Bun print the line of source first, and Node its place above that.
@@ -59,7 +62,7 @@ def guess_exit_cause(log: str) -> str:
 
 def describe_logged_error(log: str) -> str:
     """Return the last error with a stack trace, as in "KeyError: 1 (main.py:3)", or ""."""
-    log = _COLOUR.sub("", log)
+    log = _RUBY_REQUIRE.sub("", _COLOUR.sub("", log))
     # The first panic is the cause: later ones report a poisoned lock or a closed channel.
     if panic := _RUST_PANIC.search(log):
         message, place = _read_panic(panic)

@@ -38,6 +38,10 @@ LOGS = {
     "java.io.IOException: no row": 'Exception in thread "main" java.lang.RuntimeException: x\n'
     "\tat A.main(A.java:1)\nCaused by: java.io.IOException: no row\n\t... 1 more\n",
     "no row (Stale) (a.rb:2)": "a.rb:2:in `f': no row (Stale)\n\tfrom a.rb:3:in `<main>'\n",
+    "syntax error, unexpected '=' (b.rb:3)": "a.rb:1:in `require_relative': "
+    "b.rb:3: syntax error, unexpected '='\n\tfrom a.rb:1:in `<main>'\n",
+    "no such file (LoadError) (a.rb:2)": "<internal:/lib/ruby/require.rb>:85:in `require': "
+    "no such file (LoadError)\n\tfrom a.rb:2:in `<main>'\n",
     "std::out_of_range: map::at": "terminate called after throwing an instance of "
     "'std::out_of_range'\n  what():  map::at\n",
     "cannot read the configuration": "starting\ncannot read the configuration\nexit status 1\n",
