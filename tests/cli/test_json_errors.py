@@ -69,7 +69,8 @@ def test_an_exception_is_reported_as_an_object(cli, write, line, failure):
         assert [(e["lane"], e["got"]) for e in ran.json["expectations"]] == [("mine.py", why)]
     else:
         assert (ran.status, ran.json["verdict"]) == (2, "error")
-        assert list(ran.json) == ["verdict", "error", "trace"]
+        of_each_script = ["results"] if line == "play px_happy run.toml" else []
+        assert list(ran.json) == ["verdict", "error", "trace", *of_each_script]
         assert "ZeroDivisionError" in ran.json["error"] and ran.json["error"] in ran.err
 
 
