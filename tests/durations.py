@@ -11,9 +11,9 @@ import pytest
 
 from tests.sampling import COSTLY, name_test
 
-QUICK_SHARE = 0.1
+QUICK_SHARE = 0.06
 """The share of the whole time for the tests that are not costly. With the flagship tests and
-collecting, `make test` then takes about a quarter of the time of `make check`."""
+collecting, `make test` then takes about an eighth of the time of `make check`."""
 
 HEAD = (
     "# The tests that `make test` leaves to `make check`. Written by `python -m tests.durations`."
