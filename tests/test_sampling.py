@@ -67,7 +67,7 @@ def test_a_sample_keeps_the_core_and_about_a_third(assign):
 
 
 def test_the_cheapest_tests_stay_quick():
-    assert select_costly({"c": 88, "a": 4, "d": 3, "b": 5}) == ["b", "c"]
+    assert select_costly({"c": 92, "a": 3, "d": 1, "b": 4}) == ["b", "c"]
 
 
 def test_every_package_has_quick_tests():
