@@ -4,8 +4,8 @@ Each pass is appended to a record in pytest's cache as soon as it is known, so a
 interrupted in any way. `--resume` leaves out the recorded cases. Every run first withdraws the
 cases that it is about to run, so that resuming it cannot count the results of an earlier one.
 
-A pass counts even if files have changed since, or else each fix would start the hour again. The
-summary says how many such passes there are.
+A pass counts even if files have changed since, or else each fix would start the whole run again.
+The summary says how many such passes there are.
 """
 
 import json
