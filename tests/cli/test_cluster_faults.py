@@ -69,6 +69,7 @@ class Rig:
     def __init__(self, folder: Path) -> None:
         pytest.importorskip("distributed")
         self.folder, self.parts = folder, {}
+        self.tasks: list[connection.Task] = []
         with socket.socket() as free:
             free.bind(("127.0.0.1", 0))
             self.port = free.getsockname()[1]
@@ -93,11 +94,14 @@ class Rig:
                 time.sleep(0.1)
 
     def wait_until_busy(self) -> str:
-        """Return a worker that has worked for long enough to have reported it."""
+        """Return a worker that is at work, once the command has heard of some progress."""
+        first_reports = {}  # a task's first report may precede its first step
         while True:
-            for file in self.folder.glob("*.busy"):
-                if file.stat().st_size > 100:
-                    return file.stem
+            reports = {task.number: task.report for task in self.tasks if task.report}
+            has_progress = any(first_reports.setdefault(n, r) != r for n, r in reports.items())
+            busy = [file.stem for file in self.folder.glob("*.busy") if file.stat().st_size > 100]
+            if has_progress and busy:
+                return busy[0]
             time.sleep(0.1)
 
     def send(self, number: int, names: list[str]) -> None:
@@ -117,8 +121,16 @@ def shared_rig(tmp_path_factory):
 
 
 @pytest.fixture
-def rig(shared_rig):
+def rig(shared_rig, monkeypatch):
     """Two workers.  Parts that a test has killed are replaced for the next one."""
+    submit = connection.Cluster.submit
+
+    def submit_and_record(cluster, work):
+        shared_rig.tasks.append(task := submit(cluster, work))
+        return task
+
+    monkeypatch.setattr(connection.Cluster, "submit", submit_and_record)
+    shared_rig.tasks.clear()
     shared_rig.start("one", "two")
     for file in shared_rig.folder.glob("*.busy"):
         file.unlink()
