@@ -40,9 +40,9 @@ def fuzzer_for(session: Session, scope: Scope) -> Fuzzer:
     stall call handlers too, so they are traced as well as the runs.
     """
     lines = LineTracer(session.world.nodes.values())
-    plan = lines.trace(make_plan, session.fork(), scope)  # a copy has no cached runs
-    plan = replace(plan, forgeries=cache(partial(lines.trace, plan.forgeries)))
-    fuzzer = Fuzzer(plan, partial(lines.trace, confirm_stall, session))
+    plan = lines.trace_protocol(make_plan, session.fork(), scope)  # a copy has no cached runs
+    plan = replace(plan, forgeries=cache(partial(lines.trace_protocol, plan.forgeries)))
+    fuzzer = Fuzzer(plan, partial(lines.trace_protocol, confirm_stall, session))
     fuzzer.meter.lines = lines
     return fuzzer
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Callable
+from contextvars import ContextVar
 from functools import lru_cache
 from inspect import unwrap
 from traceback import walk_tb
@@ -34,6 +35,9 @@ still be scanned.
 
 _LARGE_NUMBER = re.compile(r"\b\d{4,}\b")
 """A number in the printed input of a call that may be the bound of a long loop."""
+
+protocol_tracer: ContextVar[Callable[..., Any] | None] = ContextVar("protocol_tracer", default=None)
+"""A function for `sys.settrace`, which is installed only while a protocol's code runs."""
 
 
 class Overrun(Exception):
@@ -71,7 +75,7 @@ def bounded(run: Callable[[], T], inputs: object = None, lines: int = 0) -> T:
     the values that it works on; see FRAME_LINES. `lines` is a limit in place of MAX_LINES.
     """
     outer = sys.gettrace()
-    if outer is None:
+    if outer is None and protocol_tracer.get() is None:
         return _run_with_limit(run, inputs, lines or MAX_LINES)
     is_already_bounded = getattr(outer, "__module__", None) == __name__
     if is_already_bounded and inputs is None:

@@ -10,7 +10,9 @@ from playground.model_checker.exhaustive.coverage import LineTracer
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.result import Bounds
 from playground.protocol import Role
+from playground.protocol.accidents.calls import call_traced
 from playground.protocol.containment import bounded
+from playground.protocol.execution import run_handler
 from playground.search import Faults, search
 from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
@@ -127,3 +129,15 @@ def test_rerunning_only_handlers_covers_what_whole_steps_do(name, monkeypatch):
     monkeypatch.setattr(Behaviour, "_find_call", lambda *_: None)
     behaviour.rerun(plain.run_call, plain.trace)
     assert fast.unrun == plain.unrun != everything
+
+
+def test_only_the_protocols_code_is_traced_amid_other_work():
+    def plan():
+        run_handler(NODE, "weigh", [0])
+        bounded(lambda: run_handler(NODE, "weigh", [1]))  # as after a forgery
+        return sys.gettrace()
+
+    tracer = LineTracer([NODE])
+    assert call_traced(None, tracer.trace_protocol, plan) is None  # also under `make coverage`
+    run_handler(NODE, "weigh", [2])
+    assert list_unreturned(tracer) == {"large"}

@@ -268,7 +268,7 @@ class Fuzzer:
         stall = found.stall
         kind = self._confirm(stall) if stall else None
         # Judging runs handlers too, and their lines count as covered.
-        trace = self.meter.lines.trace
+        trace = self.meter.lines.trace_protocol
         if stall and kind and not trace(is_released, self.plan, stall.goal, stall.settled):
             self._report(Failure("liveness", stall.goal.name, actions), kind, tally)
             return

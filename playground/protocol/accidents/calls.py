@@ -16,7 +16,7 @@ from warnings import warn_explicit
 from playground.protocol.accidents.chance import call_checked, may_use_chance
 from playground.protocol.accidents.sources import name_place, read_file, read_files
 from playground.protocol.accidents.watchdog import ShareUsed, call_watched, watchdog
-from playground.protocol.containment import EndlessLoop, find_line
+from playground.protocol.containment import EndlessLoop, find_line, protocol_tracer
 
 T = TypeVar("T")
 
@@ -37,11 +37,22 @@ def supervise(owner: Hashable | type, function: Callable[..., T], *arguments: An
     Raises EndlessLoop or NotDeterministic, and whatever the function raises. It may be called more
     than once.
     """
+    if (tracer := protocol_tracer.get()) and sys.gettrace() is None:
+        return call_traced(tracer, supervise, owner, function, *arguments)
     if files := _prepare(owner):
         return _call_slowed(files, function, arguments)
     if sys.gettrace() is None:
         return call_watched(FULL_SHARE, function, arguments)
     return _call_slowed(None, function, arguments)
+
+
+def call_traced(tracer: Callable[..., Any], function: Callable[..., T], *arguments: Any) -> T:
+    before = sys.gettrace()
+    sys.settrace(tracer)
+    try:
+        return function(*arguments)
+    finally:
+        sys.settrace(before)
 
 
 @lru_cache(maxsize=4096)
