@@ -1,13 +1,13 @@
 """A folder is replaced whole or not at all."""
 
 import errno
-import os
 from pathlib import Path
 
 import pytest
 
 from playground.text.errors import BadInput
 from playground.text.writing import write_folder
+from tests.systems import posix_only
 
 NEW = {"index.html": b"new", "assets/deep/a": b"a", "b": b"b"}
 
@@ -23,14 +23,19 @@ def deck(tmp_path):
     return tmp_path / "deck"
 
 
-def test_a_folder_keeps_its_other_files_its_permissions_and_its_links(deck, tmp_path):
+def test_a_folder_keeps_its_other_files(deck):
+    write_folder(deck, NEW, [deck / "stale"])
+    assert read_tree(deck) == NEW | {"mine": b"mine", "assets": False, "assets/deep": False}
+
+
+@posix_only  # on Windows, a symbolic link needs a privilege
+def test_a_folder_keeps_its_permissions_and_its_links(deck, tmp_path):
     (tmp_path / "elsewhere").write_bytes(b"old")
     (deck / "b").symlink_to(tmp_path / "elsewhere")
     (deck / "index.html").chmod(0o640)
-    write_folder(deck, NEW, [deck / "stale"])
-    assert read_tree(deck) == NEW | {"mine": b"mine", "assets": False, "assets/deep": False}
-    assert (tmp_path / "elsewhere").read_bytes() == b"b"
-    assert os.name == "nt" or (deck / "index.html").stat().st_mode & 0o777 == 0o640
+    write_folder(deck, NEW)
+    assert (tmp_path / "elsewhere").read_bytes() == (deck / "b").read_bytes() == b"b"
+    assert (deck / "index.html").stat().st_mode & 0o777 == 0o640
 
 
 @pytest.mark.parametrize("failure", [OSError(errno.ENOSPC, "No space"), KeyboardInterrupt()])

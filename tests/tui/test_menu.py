@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,7 @@ from playground.tui.screens.menu_entries import (
 )
 from playground.tui.screens.menu_list import EntryList
 from playground.tui.screens.menu_preview import first_screen
+from tests.systems import posix_only
 from tests.tui.driver import on_screen, playing, starting
 
 
@@ -105,7 +107,8 @@ async def test_scenarios_saved_in_this_folder_appear_in_the_menu() -> None:
 def test_the_menu_ignores_other_files_in_this_folder(home: Path) -> None:
     lesson = home / "lesson.toml"
     (home / "proxy.toml").write_text('[api]\nprotocol = "tcp"\n')
-    (home / "closed.toml").symlink_to("/proc/self/mem")  # an unreadable file
+    if sys.platform == "linux":
+        (home / "closed.toml").symlink_to("/proc/self/mem")  # an unreadable file
     for promise in ("First.", "Second."):  # the preview must not be stale
         about = f'title = "Mine"\nprotocol = "consensus/paxos"\n[[step]]\nsay = "{promise}"\n'
         lesson.write_text(about)
@@ -113,6 +116,7 @@ def test_the_menu_ignores_other_files_in_this_folder(home: Path) -> None:
         assert entry.title == "Mine" and promise in str(menu_entries.preview(entry))
 
 
+@posix_only  # Windows cannot delete the current folder
 @on_screen
 async def test_the_menu_opens_even_if_the_current_folder_was_deleted(
     home: Path, monkeypatch: pytest.MonkeyPatch

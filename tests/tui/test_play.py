@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from pathlib import Path
 
@@ -409,11 +410,15 @@ async def test_an_invalid_file_name_is_reported(home: Path) -> None:
             "x/..": "x/.. is not a valid file name",
             "~nobody_at_all/x": "unknown home folder in ~nobody_at_all/x",
             "taken": "taken.toml can't be written: Is a directory",
-            "file/x": "file/x.toml can't be written: Not a directory",
+            "file/x": f"{Path('file/x.toml')} can't be written: Not a directory",
             "x" * 300: "xxx.toml can't be written: File name too long",
         }
         for name, told in names.items():
-            assert (d.play.gestures.execute(f"save {name}") or "").endswith(told)
+            problem = d.play.gestures.execute(f"save {name}") or ""
+            if os.name == "nt":  # its reasons have other words
+                assert told.partition(": ")[0] in problem
+            else:
+                assert problem.endswith(told)
             await d.press("w")
             await d.type(name)
             await d.press("enter", "escape")

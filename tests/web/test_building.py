@@ -13,6 +13,7 @@ from playground.web.shared import SharedFiles, collect
 from playground.web.site import runtime
 from playground.web.site.build import _write, build
 from playground.web.wasm.storage import Storage
+from tests.systems import posix_only
 from tests.web.material import write_class
 
 
@@ -107,6 +108,7 @@ def test_only_a_file_with_its_checksum_is_cached(home: Path, monkeypatch: pytest
     assert (runtime.cache_folder() / pin.file).read_bytes() == b"right"
 
 
+@posix_only  # the storage runs only in a browser, where paths are those of POSIX
 def test_the_storage_gets_a_visitors_changes_but_not_the_lecturers_files(home: Path) -> None:
     Path("files").mkdir()
     Path("files/task.toml").write_text("the lecturer's")

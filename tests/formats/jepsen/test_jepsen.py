@@ -370,7 +370,7 @@ INVOKE = "{:process 0 :type :invoke :f :write :value 1}\n"
         ('[{"process": 0, "type": "invoke", "f": "read"}', ":1:1: the array that begins"),
         ('[{"process": 0, "type": "invoke", "f": "read"} 7', "expecting ',' or ']'"),
         ('[{"process": 0, "type": "invoke", "f": "read"}] {}', ":1:49: unexpected text after"),
-        ('{"process": ' + "[" * 100_000, "this value is nested too deep"),
+        pytest.param('{"process": ' + "[" * 100_000, "this value is nested too deep", id="deep"),
         ('{"process": ' + "9" * 5000, "a number here is too long"),
         ("0 :invok :read nil", ":1:4: unknown type 'invok'; did you mean invoke?"),
         ("0 :invoke :read nil\n0 :ok read 3", ":2:1: expected an operation such as `0 :ok :read"),
@@ -412,7 +412,7 @@ def test_a_lock_knows_two_states(read: Reader) -> None:
 def test_a_missing_file_is_reported(tmp_path: Path) -> None:
     with pytest.raises(BadInput, match="can't be read: No such file"):
         load(tmp_path / "nowhere.edn")
-    with pytest.raises(BadInput, match="can't be read: Is a directory"):
+    with pytest.raises(BadInput, match=r"can't be read: (Is a directory|Permission denied)"):
         load(tmp_path)
     with pytest.raises(BadInput, match="can't be read"):
         load(Path("a\0b"))

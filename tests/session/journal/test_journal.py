@@ -15,7 +15,7 @@ from playground.session.journal.last_session import find_latest, is_alive
 from playground.text.errors import BadInput
 from tests.catalog.samples import DUEL
 from tests.helpers import ROOT, playback, session
-from tests.systems import posix_only
+from tests.systems import linux_only, posix_only
 
 LINES = ["ask p1 Propose value=A", "deliver Prepare p1>a1", "hold m2", "undo 2", "drop m3"]
 
@@ -31,6 +31,7 @@ def test_a_resumed_session_is_where_it_was(tmp_path: Path) -> None:
     assert len(two.history.branches) == len(one.history.branches) == 2
 
 
+@posix_only  # Windows cannot delete an open file
 def test_a_journal_that_is_gone_is_closed(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
@@ -172,6 +173,7 @@ def test_a_journal_that_is_being_written_is_kept_however_old_it_is(tmp_path: Pat
     assert not book.path.exists()
 
 
+@posix_only  # Windows cannot delete an open file
 def test_a_deleted_journal_still_closes(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
@@ -192,7 +194,7 @@ def test_a_folder_that_can_not_be_made_leaves_the_session_playing(tmp_path: Path
     assert book.problem is not None and "can't be written" in book.problem
 
 
-@pytest.mark.skipif(not Path("/dev/full").exists(), reason="only Linux has a disk that is full")
+@linux_only
 def test_a_full_disk_leaves_the_session_playing(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)

@@ -21,6 +21,7 @@ from playground.teaching.undrawn import check_page
 from playground.text.blocks import Image, Paragraph, Table
 from playground.text.pages import images
 from playground.text.styled_text import plain_text
+from tests.systems import posix_only
 
 SVG = "{http://www.w3.org/2000/svg}"
 HREF = "{http://www.w3.org/1999/xlink}href"
@@ -170,6 +171,7 @@ def test_any_other_image_is_named_and_shown_as_its_description(address, data, re
     assert isinstance(shown, Paragraph) and "Two sides" in plain_text(shown.cells)
 
 
+@posix_only  # on Windows, a symbolic link needs a privilege
 def test_a_symbolic_link_does_not_lead_out_of_the_folder() -> None:
     Path("../private.png").write_bytes(make_png(2, 2))
     Path("a.png").symlink_to("../private.png")
