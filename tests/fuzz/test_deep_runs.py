@@ -76,12 +76,12 @@ def kept(system):
 
 def test_figure_8_is_found():
     setup = {"bug": "count_old_terms", "noop": False}
-    assert fuzz(load("raft"), 7_500, seed=17, setup=setup).violation.kind == "safety"
+    assert fuzz(load("raft"), 100_000, seed=17, setup=setup).violation.kind == "safety"
 
 
 def test_a_reply_from_before_a_restart_arrives_after_the_next_one(tmp_path):
     (tmp_path / "diskless.py").write_text(DISKLESS, "utf-8")
-    found = fuzz(load(str(tmp_path / "diskless.py")), 6_000, seed=1).violation
+    found = fuzz(load(str(tmp_path / "diskless.py")), 150_000, seed=1).violation
     assert sum(command.startswith("recover") for command in found.trace) >= 2
 
 

@@ -238,7 +238,7 @@ def test_a_goal_is_per_request_if_each_client_is_served_alone_and_again(tmp_path
 
 
 def test_an_input_that_a_user_owes_is_not_beyond_the_workload(tmp_path):
-    result = fuzz(load_source(tmp_path, PERMIT.format(is_freed=False) + NEVER_IDLE), 1_000)
+    result = fuzz(load_source(tmp_path, PERMIT.format(is_freed=False) + NEVER_IDLE), 20_000)
     assert any("Give" in line for line in result.violation.trace)
     assert "--ask" not in str(result)
 

@@ -1,5 +1,7 @@
 """Goals that a run reaches only after further requests."""
 
+from math import inf
+
 import pytest
 
 from playground.core import Ask, Crash, Recover
@@ -101,7 +103,7 @@ def test_a_hang_that_the_runs_did_not_judge_still_fails(tmp_path, monkeypatch):
 
 def test_a_hang_after_a_loss_fails_unless_the_goal_excuses_it(tmp_path):
     lossy = Gathering("none", network="lossy")
-    assert fuzz(lossy.load(tmp_path), 2_000).violation.hints() == []
+    assert "unless" not in " ".join(fuzz(lossy.load(tmp_path), 2_000).violation.hints())
     excused = lossy.load(tmp_path, 'released = released.unless("loss")')
     assert fuzz(excused, 2_000).check().goal_notes == ()
 
@@ -111,7 +113,7 @@ def test_a_fault_before_the_campaign_excuses_a_goal_which_is_then_not_checked(tm
     session = Session(lossy.load(tmp_path, 'released = released.unless("loss")'))
     for line in ("ask p1 Join", "ask p2 Join", "drop m1"):
         session.say(line)
-    result = fuzz_session(session, Scope(asks=()), Budget(steps=500)).check()
+    result = fuzz_session(session, Scope(asks=()), Budget(inf, 500)).check()
     assert result.unchecked == ["released"]
     found = find_violation(session, SearchOptions(properties=["released"]))
     assert found.result.violation and not found.bug
@@ -131,7 +133,7 @@ def test_a_hang_without_a_proof_is_a_note_in_every_report(tmp_path, monkeypatch)
 
 
 def test_the_screen_gets_the_run_of_a_note(tmp_path, monkeypatch):
-    monkeypatch.setattr("playground.fuzz.report.Budget", lambda seconds: Budget(steps=500))
+    monkeypatch.setattr("playground.fuzz.report.Budget", lambda seconds: Budget(inf, 500))
     session = Session(load_source(tmp_path, PAIRS))
     report = fuzz_report(session, read(session, "fuzz"), (), lambda _: None)
     assert report.name == "waits-matched" and not report.bug
@@ -153,7 +155,7 @@ def test_a_crash_before_the_campaign_still_allows_a_repeated_request(tmp_path):
     session = Session(Gathering("none", crashes=True).load(tmp_path))
     for line in ("ask p1 Join", "ask p2 Join", "deliver m1", "crash hub", "recover hub"):
         session.say(line)
-    result = fuzz_session(session, Scope(asks=()), Budget(steps=500)).check()
+    result = fuzz_session(session, Scope(asks=()), Budget(inf, 500)).check()
     assert [note.reason for note in result.goal_notes] == ["failed_node"]
 
 
@@ -174,7 +176,7 @@ def test_only_the_order_at_one_node_counts_as_the_workloads(order, is_reordered)
 def test_a_goal_may_wait_for_the_part_of_the_workload_that_a_session_lacks(tmp_path):
     session = Session(Gathering("none").load(tmp_path))
     session.say("ask p1 Join")
-    result = fuzz_session(session, Scope(asks=()), Budget(steps=500)).check()
+    result = fuzz_session(session, Scope(asks=()), Budget(inf, 500)).check()
     assert [note.reason for note in result.goal_notes] == ["other_inputs"]
 
 

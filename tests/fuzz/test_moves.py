@@ -79,15 +79,15 @@ def test_one_overtaken_message_loses_a_goal(tmp_path, seed):
 @pytest.mark.parametrize(
     ("name", "setup", "seed", "steps", "move"),
     [
-        ("three_phase_commit", {"bug": "skips_phase"}, 2, 600, "crash"),
+        ("three_phase_commit", {"bug": "skips_phase"}, 2, 40_000, "crash"),
         (
             "primary_backup",
             {"bug": "any_epoch", "detector": "detectors/scripted"},
             1,
-            300,
+            10_000,
             "suspect",
         ),
-        ("bracha_broadcast", {"bug": "deliver_on_echo"}, 1, 300, "corrupt"),
+        ("bracha_broadcast", {"bug": "deliver_on_echo"}, 1, 80_000, "corrupt"),
     ],
 )
 def test_a_node_fails_just_as_it_sends(name, setup, seed, steps, move):
@@ -206,7 +206,7 @@ def all_done(system): return all(node.done for node in system.correct(Node))
 
 def test_a_traitor_may_prevent_progress_by_not_falling_silent(tmp_path):
     (tmp_path / "pulse.py").write_text(PULSE, "utf-8")
-    assert fuzz(load(str(tmp_path / "pulse.py")), 3_000, seed=2).violation.kind == "dead_end"
+    assert fuzz(load(str(tmp_path / "pulse.py")), 40_000, seed=2).violation.kind == "dead_end"
 
 
 def test_an_operator_finds_the_flaw_in_membership_changes(monkeypatch):

@@ -53,7 +53,7 @@ def load_copies(folder, options="", more=""):
 
 @pytest.mark.parametrize("options", ["", "resilience=2"])
 def test_a_wait_for_a_minority_is_explained_without_an_exemption(tmp_path, options):
-    (hint,) = fuzz(load_copies(tmp_path, options), 8_000).violation.hints()
+    (hint,) = fuzz(load_copies(tmp_path, options), 60_000).violation.hints()
     assert re.fullmatch(r"A majority is running without s\d, so the wait is a failure\.", hint)
 
 

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from itertools import pairwise
 from pathlib import Path
-from time import process_time
 
 import pytest
 
@@ -67,23 +63,6 @@ def progress(monkeypatch: pytest.MonkeyPatch) -> list[int]:
 
 def largest_slice(progress: list[int]) -> int:
     return max(after - before for before, after in pairwise([0, *progress]))
-
-
-@asynccontextmanager
-async def responsive() -> AsyncIterator[None]:
-    """Assert that no turn of the event loop takes a third of the block's CPU time."""
-    turns: list[float] = []
-
-    async def listen() -> None:
-        while True:
-            begun = process_time()
-            await asyncio.sleep(0.01)
-            turns.append(process_time() - begun)
-
-    task = asyncio.create_task(listen())
-    yield
-    task.cancel()
-    assert max(turns) < sum(turns) / 3
 
 
 @in_short_parts
@@ -230,17 +209,18 @@ async def test_of_a_long_log_the_last_thousand_lines_are_copied() -> None:
 
 @pytest.mark.slow
 @on_screen
-async def test_ten_thousand_messages_are_dropped_in_parts() -> None:
+async def test_ten_thousand_messages_are_dropped_in_parts(progress: list[int]) -> None:
     session = Session(
         load(str(ROOT / "tests/protocol/examples/rumours.py")), {"n": 7, "each": 143, "times": 10}
     )
     opened = OpenSession(session, None, journal.Journal.begin(session, None))
-    async with starting(Playground(opened=opened)) as d, responsive():
+    async with starting(Playground(opened=opened)) as d:
         assert len(session.state.flights) > 10_000
         await d.press("A", "x")
         await d.until(lambda: d.where == "Play" and not session.state.flights)
         await d.press("U")
         assert d.step == 0 and len(session.state.flights) > 10_000
+    assert largest_slice(progress) < 10_000 / 3
 
 
 @on_screen
