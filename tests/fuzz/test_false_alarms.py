@@ -1,8 +1,11 @@
 """Correct protocols whose authors did not have the fuzzer in mind."""
 
+from math import inf
+
 import pytest
 
 from playground.core import Ask
+from playground.fuzz import campaign
 from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs.convergence import stall
 from playground.fuzz.runs.limits import Limits
@@ -12,7 +15,7 @@ from playground.model_checker.walks.safety import Checker
 from playground.protocol import containment
 from playground.protocol.registers import Get
 from playground.testing import fuzz, load
-from tests.helpers import session
+from tests.helpers import played, session
 
 STORE = '''"""Store: a server logs what its clients send while they hold a lock."""
 from playground.protocol import *
@@ -159,3 +162,11 @@ def test_each_property_of_a_tampered_run_has_a_limit_of_its_own(tmp_path, monkey
     slow = "@always()\ndef {}(system): return sum(1 for _ in range(300)) > 0\n"
     (tmp_path / "heavy.py").write_text(ECHO + "".join(map(slow.format, "abc")))
     fuzz(load(str(tmp_path / "heavy.py")), steps=100).check()
+
+
+@pytest.mark.parametrize("name", ["zab", "multi_paxos"])
+def test_a_log_that_has_lost_a_forwarded_command_is_not_accused(name):
+    run = played(name, "leader * p1", "run fifo 40", "ask p2 Submit command=A", "drop * p2>p1")
+    scope = Scope(asks=(), vary=False, properties=("committed",))
+    result = campaign.fuzz(run, scope, campaign.Budget(inf, 2_000)).check()
+    assert result.effort.liveness_checks
