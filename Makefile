@@ -20,25 +20,32 @@ help:
 play: $(VENV)/.play ## set up and run
 	@"$(BIN)/playground" $(ARGS)
 
-# If ARGS selects tests, by a path or with -k, their thorough cases run too.
-QUICK = $(if $(filter tests% ./tests% $(CURDIR)/% -k%,$(ARGS)),,-m "not slow and not thorough")
+# The main job: sessions, the core protocols, every lesson, and the screen's main tasks.
+QUICK := tests/core tests/session tests/text tests/views/stage tests/scenarios \
+	tests/cli/test_contract.py tests/teaching/compare/test_compare.py \
+	$(patsubst %,tests/protocols/test_%.py,paxos raft pbft two_phase_commit dynamo om lease_service) \
+	$(patsubst %,tests/tui/test_%.py,first_session_page free_play lecture menu pictures play resume screen_page)
+
+# Whether ARGS selects tests itself, by a path or with -k.
+SELECTED = $(filter tests% ./tests% $(CURDIR)/% -k%,$(ARGS))
+PYTEST = "$(BIN)/python" -m pytest -n auto --dist worksteal
 
 test: $(VENV)/.dev ## set up, and run the quick tests, or those in ARGS=PATH
-	"$(BIN)/python" -m pytest -n auto $(QUICK) $(ARGS)
+	$(PYTEST) $(if $(SELECTED),,$(QUICK)) $(ARGS)
 
 thorough: $(VENV)/.dev ## the tests that are neither quick nor slow
-	"$(BIN)/python" -m pytest -n auto -m thorough $(ARGS)
+	$(PYTEST) $(addprefix --ignore=,$(QUICK)) $(ARGS)
 
 lint: $(VENV)/.dev ## style, formatting, types, and import contracts
 	PATH="$$(cd "$(BIN)" && pwd):$$PATH" .ci/lint
 
-check: lint test $(if $(QUICK),thorough) ## lint, test and thorough: what a change must pass
+check: lint test $(if $(SELECTED),,thorough) ## lint, test and thorough: what a change must pass
 
 coverage: $(VENV)/.dev ## the quick and thorough tests, and the lines that none covers
-	"$(BIN)/python" -m pytest -n auto --cov $(ARGS)
+	$(PYTEST) --cov --timeout 1200 $(ARGS)
 
 slow: $(VENV)/.dev ## the tests that `make check` leaves out; ARGS=--resume goes on after a stop
-	"$(BIN)/python" -m pytest -n auto -m slow -p tests.resuming --timeout 1200 $(ARGS)
+	$(PYTEST) -m slow -p tests.resuming --timeout 1200 $(ARGS)
 
 pythons: ## the tests that depend on Python's version, on each of VERSIONS="3.11 3.12 3.13 3.14"
 	@MAKE="$(MAKE_COMMAND)" .ci/pythons "$(VENV)/pythons" "$(VERSIONS)" $(ARGS)

@@ -10,6 +10,7 @@ from benchmarks import lookahead, measure, startup, step, verdicts
 from benchmarks.measure import Figure
 from playground.catalog.catalog import names
 from playground.session.verdicts import run_to_end
+from tests.sweeps import sweep
 
 MAY_BE_UNKNOWN = {
     "available/gossip": "no cycle can contain a random choice",
@@ -55,8 +56,7 @@ def test_no_held_out_bug_is_used_for_tuning() -> None:
     assert len({*development, *held_out}) == 80
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names()))
 def test_a_verdict_after_one_fault_is_unknown_only_for_a_known_reason(name) -> None:
     runs = [lookahead.run_until_fault(name, fault, seed=0) for fault in lookahead.FAULTS]
     unknown = [run_to_end(run.judge()).unknown for run in runs if run]

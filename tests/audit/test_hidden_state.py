@@ -7,6 +7,7 @@ from playground.catalog.protocol_index import bundled_files
 from playground.session.session import Session
 from playground.testing import load, search
 from tests.audit.doorman import list_remarks, open_doorman, read_line, write_doorman
+from tests.sweeps import sweep
 
 # Each is the value of a global, and a statement that changes it.
 OBJECTS = [
@@ -153,7 +154,6 @@ def test_a_remark_is_also_a_warning(tmp_path):
         search(load(write_doorman(tmp_path, "BOOK = set()", "BOOK.add(src)")))
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", bundled_files())
+@pytest.mark.parametrize("name", sweep(bundled_files()))
 def test_no_bundled_protocol_gets_a_remark(name):
     assert list_remarks(Session(load(name))) == []

@@ -236,7 +236,7 @@ def test_the_guards_give_no_inputs_that_the_search_lacked(tmp_path):
 
 
 def test_slow_code_is_not_scrambled_to_the_end(tmp_path, monkeypatch):
-    monkeypatch.setattr(metering, "process_time", count().__next__)  # a second for each call
+    monkeypatch.setattr(metering, "process_time", count(step=metering.MAX_SECONDS / 2).__next__)
     assert search(write(tmp_path, "never_false")).remarks == ()
 
 

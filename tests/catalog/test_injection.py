@@ -8,6 +8,7 @@ import pytest
 from playground.catalog import catalog
 from playground.protocol.roles import kinds
 from playground.text.errors import BadInput
+from tests.sweeps import sweep
 
 
 def copy_with_siblings(name: str, folder: Path) -> str:
@@ -18,8 +19,7 @@ def copy_with_siblings(name: str, folder: Path) -> str:
     return str(folder / source.name)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_no_bug_is_accepted_without_effect(name, tmp_path):
     for protocol in (catalog.load(name), catalog.load(copy_with_siblings(name, tmp_path))):
         for bug in protocol.bugs.values():

@@ -114,7 +114,6 @@ def test_every_protocol_has_a_normal_case() -> None:
     assert wrong == {}
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_the_alias_of_a_protocol_plays_its_normal_case(name: str) -> None:
     normal = opened(name, "scenario")

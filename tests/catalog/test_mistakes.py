@@ -6,6 +6,7 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.mistakes import find_mistakes, list_mistakes
+from tests.sweeps import sweep
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
 
@@ -118,7 +119,6 @@ def test_the_properties_of_a_sibling_are_lost_only_if_nothing_is_selected(remark
     assert [each.file.endswith("rules.py") for each in remarks] == [True] * count
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_no_copy_of_a_bundled_protocol_would_get_a_remark(name):
     assert list(find_mistakes(catalog.load(name))) == []

@@ -28,12 +28,15 @@ from playground.tui.dialogs.pages import verdict_page
 from playground.views.explain import page
 from playground.views.explain.page_text import render_markdown
 from playground.views.property_rows import property_rows
+from tests.sweeps import sweep
 
 DOCS = Path(__file__).parents[2] / "docs"
 PROSE_KEYS = {"title", "lesson", "say", "notes", "question", "choices", "why", "hints"}
 
 
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize(
+    "name", sweep(names(), also="chord gossip master_lease reliable_transport routing truetime")
+)
 def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
     monkeypatch.setattr(page, "_measure_costs", lambda _: ())  # slow, and only numbers
     monkeypatch.setattr(page, "_scenario_titles", lambda _: {})  # the next tests read them

@@ -9,12 +9,12 @@ import pytest
 
 from playground.catalog import comparisons
 from tests.cli.running import Cli
+from tests.sweeps import sweep
 
 TOUR = ("compare", "cap_tour")
 
 
-@pytest.mark.parametrize("name", comparisons.names())
-@pytest.mark.sampled
+@pytest.mark.parametrize("name", sweep(comparisons.names(), also="links_tour pbft_vs_paxos"))
 def test_every_comparison_reads_well(cli: Cli, name: str) -> None:
     ran = cli("compare", "--script", name)
     assert (ran.status, ran.err) == (0, "")

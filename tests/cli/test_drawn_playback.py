@@ -19,6 +19,7 @@ from playground.session.events import StepRecord
 from playground.text.styled_text import make_visible, width
 from playground.views.event_text import event_text
 from tests.cli.running import ROOT
+from tests.sweeps import sweep
 
 COLUMNS = 80
 PROPOSE = "ask p1 Propose value=A"
@@ -70,8 +71,15 @@ def check_event(event: StepRecord, drawing: str, printed: str) -> None:
         assert is_drawn(event.plain_note, drawing) or squeeze(event.plain_note) in squeeze(printed)
 
 
-@pytest.mark.parametrize("name", scenarios.names())
-@pytest.mark.sampled
+@pytest.mark.parametrize(
+    "name",
+    sweep(
+        scenarios.names(),
+        also="abd_write_back chain_dirty_read chan_handshake cl_two_initiators cm_server_crash "
+        "crdt_stock pc_f0 quiz1_two_readers redlock_clock_jump rowaa_split_brain tm_lost "
+        "vr_logged_view",
+    ),
+)
 def test_a_lesson_is_drawn_with_every_output_label_and_fault(
     play: Play, capsys: pytest.CaptureFixture[str], name: str
 ) -> None:

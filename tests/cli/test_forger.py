@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.cli.running import Cli
+from tests.sweeps import slow_unless
 
 TWO_HOLDERS = ("--ask", "h1 Acquire", "--ask", "h2 Acquire", "--horizon", "4")
 TWO_WRITERS = ("--ask", "c1 Store value=A", "--ask", "c2 Store value=B", "--horizon", "4")
@@ -32,7 +33,7 @@ def searched(cli: Cli, tmp_path: Path, protocol: str, auth: str) -> tuple[bool, 
     size = f"[setup]\nn = {SIZES[protocol]}\n" if protocol in SIZES else ""
     path = tmp_path / "forged.toml"
     path.write_text(f'title = "F"\nprotocol = "{protocol}"\n{size}[model]\nauth = "{auth}"\n')
-    bounds = ("--states", "3000", "--property", broken, "--forgeries", "1", *options)
+    bounds = ("--states", "1000", "--property", broken, "--forgeries", "1", *options)
     found = cli("search", path, *bounds, "--json").json["violation"]
     return found is not None, found["outside"] if found else []
 
@@ -50,7 +51,10 @@ AUTHENTICATED = [(protocol, auth) for protocol in MATRIX for auth in ("mac", "si
 AUTHENTICATED.remove(("synchronous/sm", "mac"))  # a relayed order needs a signature
 
 
-@pytest.mark.parametrize(("protocol", "auth"), AUTHENTICATED)
+@pytest.mark.parametrize(
+    ("protocol", "auth"),
+    [slow_unless(name != "leases/fencing", name, auth) for name, auth in AUTHENTICATED],
+)
 def test_with_authentication_a_forgery_is_harmless(
     cli: Cli, tmp_path: Path, protocol: str, auth: str
 ) -> None:

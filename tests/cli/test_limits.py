@@ -29,8 +29,8 @@ def make_slow(echo: Path, place: str) -> Path:
 @pytest.mark.parametrize(
     ("place", "more"),
     [
-        ("property", ""),
-        pytest.param("handler", "", marks=pytest.mark.slow),
+        pytest.param("property", "", marks=pytest.mark.slow),
+        ("handler", ""),
         pytest.param("handler", "--walks 9", marks=pytest.mark.slow),
         pytest.param("handler", "--property answered", marks=pytest.mark.slow),
         pytest.param("handler", "--corrupt 1 --forgeries 1", marks=pytest.mark.slow),

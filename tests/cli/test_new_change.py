@@ -19,6 +19,7 @@ from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.errors import BadInput
 from tests.cli.running import Cli
+from tests.sweeps import sweep
 
 
 @pytest.fixture(autouse=True)
@@ -60,9 +61,8 @@ def compare_with_original(name: str, methods: Sequence[Method], path: Path) -> N
         assert changed.protocol.strategies(type(node)).keys() == strategies.keys()
 
 
-@pytest.mark.sampled
 @pytest.mark.filterwarnings("error")
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names(), also="c_from_bg round_synchronizer"))
 def test_unedited_copies_of_all_methods_change_nothing(name: str, folder: Path) -> None:
     methods = list_methods(catalog.load(name))
     for setting in dict.fromkeys(method.setting for method in methods):

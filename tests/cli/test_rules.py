@@ -109,7 +109,6 @@ def test_a_subclass_that_runs_is_named_beside_the_inherited_rules(
     assert sheet.departures == ((f"This run departs from these rules: {how}.",) if departs else ())
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", catalog.names())
 def test_every_known_bug_is_named_beside_the_rules(name: str) -> None:
     protocol = catalog.load(name)
@@ -129,7 +128,8 @@ def test_rules_that_amend_those_of_another_protocol_are_followed_by_them(name, b
 
 
 def test_the_semester_states_the_rules_of_each_protocol_once(cli: Cli) -> None:
-    out = cli("course", "semester", "--text").out
+    status, out, _ = cli("semester")
+    assert status == 0
     played = assign_introductions(course.load(courses.find(courses.SEMESTER)))
     assert out.count("\nRules: ") == len(played)
     for name in played:

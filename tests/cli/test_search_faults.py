@@ -54,7 +54,17 @@ def test_with_authenticators_a_traitor_can_split_the_others_but_not_give_orders(
 
 
 def test_a_forged_message_breaks_paxos_outside_its_model(cli: Cli) -> None:
-    ran = cli("search", "consensus/paxos", "--forgeries", "1", "--json")
+    ran = cli(
+        "search",
+        "consensus/paxos",
+        "--forgeries",
+        "1",
+        "--timers",
+        "0",
+        "--set",
+        "proposers=1",
+        "--json",
+    )
     assert ran.status == 1 and ran.json["violation"]["bug"] is False
     assert ran.json["violation"]["outside"] == ["forged Decide"]
 

@@ -13,6 +13,7 @@ from playground.catalog import scenarios
 from playground.cli import out
 from tests.cli.running import Cli, process
 from tests.cli.samples import ACTS
+from tests.sweeps import sweep
 
 TRACE_OF_ACTS = """\
    1 p1 request Propose A
@@ -30,11 +31,6 @@ TRACE_OF_ACTS = """\
 !  9    the network is partitioned: a1 and a2 are cut off from p1
   10    the network is healed
 """
-
-CORE_SCENARIOS = (
-    "px_amnesia", "rf_figure8", "pbft_bad_mac", "tpc_block", "dy_hint_lost", "om_forge_mac",
-    "lease_drift", "chan_log",
-)  # fmt: skip
 
 
 def write(folder: Path, name: str, text: str) -> Path:
@@ -142,10 +138,7 @@ def test_a_counterexample_of_a_simulation_is_a_trace(cli: Cli) -> None:
 
 @pytest.mark.parametrize(
     "name",
-    [
-        pytest.param(name, marks=() if name.endswith(CORE_SCENARIOS) else pytest.mark.slow)
-        for name in scenarios.names()
-    ],
+    sweep(scenarios.names(), also="chan_log dy_hint_lost om_forge_mac pbft_bad_mac px_amnesia"),
 )
 def test_a_scenario_fits_80_columns_and_omits_no_message(
     name: str, cli: Cli, monkeypatch: pytest.MonkeyPatch

@@ -179,6 +179,7 @@ def test_a_page_reads_as_on_a_code_host(sample: Path) -> None:
     assert re.search(r"<ol.*A step.*<ul.*detail.*</ul>.*<pre>.*:step.*</ol>", guide, re.DOTALL)
 
 
+@pytest.mark.slow
 def test_the_address_of_a_merged_page_leads_to_its_section(sample: Path, chromium) -> None:  # noqa: F811
     page = chromium.new_page()
     page.set_default_timeout(PATIENCE)
@@ -191,6 +192,7 @@ def test_a_build_removes_the_pages_of_the_one_before(sample: Path) -> None:
     assert not (sample / "deleted.html").exists()
 
 
+@pytest.mark.slow
 def test_the_search_needs_no_server_and_opens_the_best_section(sample: Path, chromium) -> None:  # noqa: F811
     page = chromium.new_page()
     page.set_default_timeout(PATIENCE)

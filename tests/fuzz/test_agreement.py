@@ -7,6 +7,7 @@ from playground.session.session import Session
 from playground.testing import fuzz, replay
 from playground.why import explain
 from tests.fuzz.gathering import Gathering
+from tests.sweeps import slow_unless
 
 STUCK = ("blocked", "livelock")
 
@@ -27,7 +28,7 @@ def assert_stuck(protocol, trace):
     return session
 
 
-@pytest.mark.parametrize("seed", range(30))
+@pytest.mark.parametrize("seed", [slow_unless(seed < 15, seed) for seed in range(30)])
 def test_all_commands_agree_on_a_generated_protocol(tmp_path, seed):
     drawn = Gathering.draw(seed)
     protocol = drawn.load(tmp_path)

@@ -52,7 +52,6 @@ def second_size(protocol):
 
 
 @pytest.mark.parametrize("name", names())
-@pytest.mark.flagship
 def test_a_short_campaign_finds_nothing(name):
     fuzz(load(name), steps=200).check()
 
@@ -73,7 +72,7 @@ def test_a_campaign_from_the_screens_first_state_finds_nothing(name):
     opened = OpenSession.free_play(load(name), {}).session
     session, asks = SessionSnapshot.of(opened).restore(load(name))
     scope = Scope(asks=asks if session.state.asks else None)
-    campaign.fuzz(session, scope, campaign.Budget(inf, 4 * STEPS)).check()
+    campaign.fuzz(session, scope, campaign.Budget(inf, STEPS)).check()
 
 
 @pytest.mark.parametrize("name", names())

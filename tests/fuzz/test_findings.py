@@ -31,7 +31,6 @@ def echo(folder, right, wrong):
         ("raft", {"bug": "any_log_wins"}, "ElectionTimeout"),
     ],
 )
-@pytest.mark.flagship
 def test_a_safety_bug_is_found_shrunk_and_replayable(name, setup, needs):
     found = fuzz(load(name), 50_000, setup=setup).violation
     assert found.kind == "safety" and found.minimal and len(found.trace) < 25
@@ -52,7 +51,6 @@ def test_a_safety_bug_is_found_shrunk_and_replayable(name, setup, needs):
         "viewstamped_replication",
     ],
 )
-@pytest.mark.sampled
 def test_losing_a_request_or_blocking_by_design_is_no_alarm(name):
     assert fuzz(load(name), 1_500).check().effort.liveness_checks > 3
 

@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from playground.catalog.catalog import names
 from playground.core import perform
 from playground.core.assumptions import find_breaches
 from playground.fuzz.batches import fuzzer_for
@@ -17,11 +18,14 @@ from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Check, Checker
 from playground.model_checker.walks.walk import walk
 from playground.search import Bounds, Faults
-from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
+from tests.sweeps import sweep
 
 
-@pytest.mark.parametrize("name", EVERY_PROTOCOL)
+@pytest.mark.parametrize(
+    "name",
+    sweep(names(), also="ben_or buffers flood_set primary_backup shared_registers sm token_mutex"),
+)
 def test_the_core_reaches_the_same_world_without_leaving_the_model(name):
     fuzzer = fuzzer_for(session(name), Scope())
     runner = fuzzer.runner

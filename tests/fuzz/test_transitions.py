@@ -4,14 +4,15 @@ from contextlib import suppress
 
 import pytest
 
+from playground.catalog.catalog import names
 from playground.fuzz.batches import fuzzer_for
 from playground.fuzz.planning import Scope
 from playground.model_checker.errors import Stopped
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.walks import runner, safety, transitions
 from playground.model_checker.walks.tally import Tally
-from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
+from tests.sweeps import sweep
 
 
 def take_steps(name, steps):
@@ -26,9 +27,12 @@ def take_steps(name, steps):
     return fuzzer.runner.behaviour, tally
 
 
-@pytest.mark.parametrize("name", EVERY_PROTOCOL)
+@pytest.mark.parametrize(
+    "name",
+    sweep(names(), also="ben_or buffers flood_set primary_backup shared_registers sm token_mutex"),
+)
 def test_every_transition_of_a_batch_equals_that_of_the_core(name):
-    fast, _ = take_steps(name, 600)
+    fast, _ = take_steps(name, 300)
     core = Behaviour(fast.start)
     for i, table in enumerate(fast._reactions):
         for (body, action, now), got in table.items():

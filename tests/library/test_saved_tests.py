@@ -13,6 +13,7 @@ from playground.search.regression import nearby
 from playground.testing import BadInput, Faults, check_run, fuzz, load, replay, search
 from tests.cli.conftest import cli as cli
 from tests.search.known_bugs import ROWS
+from tests.sweeps import sweep
 
 MIRROR = '''
 """A source copies its values to a mirror, which keeps the one that arrives last."""
@@ -91,11 +92,6 @@ SILENCE = (SEND, "pass")
 
 NUMBERED = ["ask s Put value=A", "ask s Put value=B", "deliver m2", "deliver Copy s>m"]
 """The run as releases up to 0.4 saved it."""
-
-
-@pytest.fixture(autouse=True)
-def small_search(monkeypatch):
-    monkeypatch.setattr(nearby, "NEARBY_WORK", 1_500)
 
 
 @pytest.fixture
@@ -280,8 +276,7 @@ SWEPT = {row.protocol: row for row in ROWS if row.states <= 100 and row.options[
 """A known bug of each protocol that has one which a very short search finds."""
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", SWEPT)
+@pytest.mark.parametrize("name", sweep(SWEPT))
 def test_a_known_bug_fails_in_spite_of_unread_messages(name, cli, tmp_path, monkeypatch):
     row = SWEPT[name]
     path = tmp_path / "test_found.py"

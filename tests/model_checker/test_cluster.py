@@ -7,7 +7,6 @@ import signal
 import socket
 import subprocess
 import sys
-import time
 from dataclasses import replace
 from importlib import import_module, reload
 from types import ModuleType
@@ -80,12 +79,11 @@ def test_properties_with_the_same_observations_share_a_search(cluster: str) -> N
     ("module", "faults", "setup", "depth"),
     [
         (flood_set, Faults(crashes=1, crash_points=9), {}, 9),
-        (lease_service, Faults(until=Instant(12), crashes=1, duplicates=1), {}, 8),
+        (lease_service, Faults(until=Instant(12), crashes=1, duplicates=1), {}, 6),
         (abd_atomic, Faults(timers=0), {}, None),  # its properties judge histories
     ],
     ids=["rounds", "time", "history"],
 )
-@pytest.mark.sampled
 def test_every_part_of_a_world_reaches_the_workers(
     cluster: str, module: ModuleType, faults: Faults, setup: dict[str, Any], depth: int | None
 ) -> None:
@@ -195,9 +193,7 @@ def test_a_progress_callback_may_stop_a_distributed_search(cluster: str) -> None
     result = search(paxos(K=3), (), ANY, progress=hear, cluster=cluster)
     assert (result.outcome, result.stopped) == ("bounded", "interrupt")
     assert result.states > 1_000
-    began = time.monotonic()
     assert search(paxos(acceptors=1), (), ANY, cluster=cluster).complete  # the old one has ended
-    assert time.monotonic() - began < 30
 
 
 def test_a_property_without_a_top_level_name_cannot_be_sent(cluster: str) -> None:

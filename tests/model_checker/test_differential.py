@@ -101,7 +101,7 @@ def missed(seed):
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(50), pytest.param(range(50, 400), marks=pytest.mark.slow)], ids=["few", "many"]
+    "seeds", [range(25), pytest.param(range(25, 400), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 def test_a_complete_search_misses_no_state_that_the_core_reaches(seeds):
     complete = {seed: runs for seed in seeds if (runs := missed(seed)) is not None}
@@ -136,7 +136,7 @@ def missed_steps(seed):
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(20), pytest.param(range(20, 150), marks=pytest.mark.slow)], ids=["few", "many"]
+    "seeds", [range(10), pytest.param(range(10, 150), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 def test_a_complete_search_misses_no_step_that_the_core_takes(seeds):
     complete = {seed: runs for seed in seeds if (runs := missed_steps(seed)) is not None}

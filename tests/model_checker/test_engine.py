@@ -49,6 +49,7 @@ from protocols.leases.lease_service import Acquire
 from tests.model_checker import models
 from tests.model_checker.models import Log
 from tests.model_checker.plain import Report, explore
+from tests.sweeps import slow_unless, sweep
 
 
 @dataclass(frozen=True)
@@ -215,9 +216,21 @@ def test_two_leaders_and_three_acceptors_have_977689_states() -> None:
     assert result.complete and result.states == 977_689
 
 
+WITH_FEW_HISTORIES = {
+    "paxos",
+    "paxos, crashes",
+    "paxos, fifo",
+    "synod, crash",
+    "om, a loss",
+    "lease_service",
+}
+
+
 @pytest.mark.parametrize("told", [trace, traces])
-@each_instance
-@pytest.mark.sampled
+@pytest.mark.parametrize(
+    "instance",
+    [slow_unless(name in WITH_FEW_HISTORIES, each, id=name) for name, each in INSTANCES.items()],
+)
 def test_worlds_with_histories_match_the_reference_search(
     instance: Instance, told: Callable[..., Trace[Event]]
 ) -> None:
@@ -293,7 +306,6 @@ def last_systems(result: Result) -> list[World]:
 @each_instance
 @settings(max_examples=5)
 @given(seed=st.integers(0, 2**32))
-@pytest.mark.flagship
 def test_on_random_walks_each_packed_step_matches_the_core(instance: Instance, seed: int) -> None:
     """This also checks that packing is lossless."""
     random = Random(seed)
@@ -318,10 +330,9 @@ EVERYTHING = Faults(
 
 
 @pytest.mark.parametrize("fifo", [False, True], ids=["", "fifo"])
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names()))
 @settings(max_examples=2)
 @given(seed=st.integers(0, 2**32), exact=st.booleans())
-@pytest.mark.sampled
 def test_for_every_protocol_each_packed_step_matches_the_core(
     name: str, fifo: bool, seed: int, exact: bool
 ) -> None:

@@ -6,6 +6,7 @@ from contextlib import ExitStack, suppress
 
 import pytest
 
+from playground.catalog.catalog import names
 from playground.model_checker.exhaustive.coverage import LineTracer
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.result import Bounds
@@ -14,8 +15,8 @@ from playground.protocol.accidents.calls import call_traced
 from playground.protocol.containment import bounded
 from playground.protocol.execution import run_handler
 from playground.search import Faults, search
-from tests.fuzz.sweeps import EVERY_PROTOCOL
 from tests.helpers import session
+from tests.sweeps import sweep
 
 WORDS = {"small", "medium", "large"}
 
@@ -117,7 +118,10 @@ def test_generated_methods_are_not_traced():
     assert {index for index, _ in tracer.unrun} == {0}
 
 
-@pytest.mark.parametrize("name", EVERY_PROTOCOL)
+@pytest.mark.parametrize(
+    "name",
+    sweep(names(), also="ben_or buffers flood_set primary_backup shared_registers sm token_mutex"),
+)
 def test_rerunning_only_handlers_covers_what_whole_steps_do(name, monkeypatch):
     start = session(name)
     faults, bounds = Faults(crashes=1, recoveries=1, timers=2), Bounds(states=100)

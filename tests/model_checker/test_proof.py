@@ -23,8 +23,8 @@ from playground.search.options import SearchOptions
 from protocols.consensus import paxos
 from tests.helpers import session
 from tests.model_checker.models import log
-from tests.model_checker.sweeps import is_core, slow_unless
 from tests.search.known_bugs import ROWS, SMALLEST, name_of
+from tests.sweeps import is_core, slow_unless
 
 CRASH = Faults(crashes=1, recoveries=1, timers=1, crash_points=99)
 
@@ -67,7 +67,6 @@ WALKED = {
 
 @pytest.mark.parametrize("seeds", [3, pytest.param(40, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("case", WALKED)
-@pytest.mark.sampled
 def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, case, seeds):
     space = space_of(monkeypatch, *WALKED[case])
     sees = space.start.rules.observed
@@ -123,8 +122,13 @@ SMALL = {name: row for name, row in load_searches().items() if row.states < 3_00
 
 
 @pytest.mark.usefixtures("at_once")
-@pytest.mark.parametrize("name", [slow_unless(row.states < 25, n) for n, row in SMALL.items()])
-@pytest.mark.sampled
+@pytest.mark.parametrize(
+    "name",
+    [
+        slow_unless(row.states < 25 and n != "detectors/recovery_notice", n)
+        for n, row in SMALL.items()
+    ],
+)
 def test_the_exact_search_agrees_on_a_correct_protocol(name, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 200_000)
     usual, exact = (bugs.report_of(f"{name} {SMALL[name].options}{x}") for x in ("", " --exact"))
@@ -133,8 +137,7 @@ def test_the_exact_search_agrees_on_a_correct_protocol(name, monkeypatch):
 
 
 def is_quick(row):
-    tiny = row.states < 50 and 0 < row.steps < 6
-    return row is SMALLEST[row.protocol] and (tiny or is_core(row.protocol))
+    return row is SMALLEST[row.protocol] and is_core(row.protocol)
 
 
 @pytest.mark.usefixtures("at_once")
@@ -142,7 +145,6 @@ def is_quick(row):
     "row",
     [slow_unless(is_quick(r), r, id=name_of(r)) for r in ROWS if r.shortest and r.states <= 2_000],
 )
-@pytest.mark.sampled
 def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 500_000)
     assert bugs.searched(row.protocol, row.bug, row.property, row.options).steps == row.steps
@@ -162,6 +164,5 @@ def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monke
         ("sm --set n=4", "complete"),
     ],
 )
-@pytest.mark.sampled
 def test_one_arbitrary_traitor_defeats_only_three_generals_without_signatures(generals, verdict):
     assert bugs.report_of(f"{generals} --corrupt 1 --forgeries any")["verdict"] == verdict

@@ -1,10 +1,12 @@
 import pytest
 
-from playground.portfolio import random_runs
+from playground.portfolio import auto, random_runs
 from tests.cli.conftest import cli as cli
 
 
-@pytest.fixture(autouse=True)
-def few_random_steps(monkeypatch):
-    monkeypatch.setattr(random_runs, "AUTO_STEPS", 3_000)
-    monkeypatch.setattr(random_runs, "LOOK_STEPS", 3_000)
+@pytest.fixture
+def brief_auto(monkeypatch):
+    """End `--auto` after fixed work: a short turn of each search, and the random runs."""
+    monkeypatch.setattr(auto, "FIRST_TURN_STATES", 500)
+    monkeypatch.setattr(random_runs, "AUTO_STEPS", 1_500)
+    monkeypatch.setattr(auto._Portfolio, "take_last_turns", lambda _: None)

@@ -22,6 +22,7 @@ from playground.tui.forms.search_form import RISING, search_form
 from playground.tui.session.open_session import OpenSession
 from tests.cli.fault_models import CLUSTER, write
 from tests.portfolio.subjects import OWN_VALUE, counter
+from tests.sweeps import slow_unless, sweep
 
 
 @pytest.mark.parametrize(
@@ -106,7 +107,7 @@ def test_the_form_offers_it_without_fixing_a_bound(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
-def test_it_raises_no_alarm_on_a_bundled_protocol(name):
+def test_it_raises_no_alarm_on_a_bundled_protocol(name, brief_auto):
     session = Session(load(name))
     options = SearchOptions(asks=parse_inputs(session), auto=True, bounds=Bounds(states=300))
     assert check_protocol(session, options).result.violation is None
@@ -175,6 +176,7 @@ def test_given_inputs_bind_the_fuzzer_and_a_given_bound_leaves_it_out(cli, tmp_p
 
 
 def test_a_variant_is_searched_with_the_bounds_of_the_known_bugs(cli, tmp_path, monkeypatch):
+    monkeypatch.setattr(auto, "FIRST_TURN_STATES", 60_000)
     monkeypatch.setattr(auto, "FIRST_TURN_SHARE", 1)
     monkeypatch.setattr(auto.RisingBounds, "_list_successors", lambda *_: ())
     report = cli("search", write(tmp_path, OWN_VALUE), "--auto", "--property=P2c", "--json").json
@@ -184,8 +186,7 @@ def test_a_variant_is_searched_with_the_bounds_of_the_known_bugs(cli, tmp_path, 
     assert again["violation"] == report["violation"]
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names()))
 def test_a_bug_gives_no_hint_to_its_own_search(name):
     protocol = load(name)
     for bug in protocol.bugs:
@@ -219,18 +220,14 @@ def test_the_known_bugs_of_a_layer_give_no_hints():
 
 
 @pytest.mark.parametrize(
-    "name",
-    [
-        name if name.endswith("logical_clocks") else pytest.param(name, marks=pytest.mark.slow)
-        for name in catalog.names()
-    ],
+    "name", [slow_unless(name.endswith("logical_clocks"), name) for name in names()]
 )
-def test_it_raises_no_alarm_from_the_screens_first_state(name):
+def test_it_raises_no_alarm_from_the_screens_first_state(name, brief_auto):
     """There the workload is in the past, and its clients may still ask again."""
     opened = OpenSession.free_play(catalog.load(name), {}).session
     session, _ = SessionSnapshot.of(opened).restore(catalog.load(name).whole())
     asks = () if session.state.asks else parse_inputs(session)
-    options = SearchOptions(auto=True, asks=asks, bounds=Bounds(seconds=2))
+    options = SearchOptions(auto=True, asks=asks, bounds=Bounds(states=100, depth=20))
     assert check_protocol(session, options).result.violation is None
 
 

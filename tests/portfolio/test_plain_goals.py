@@ -17,6 +17,7 @@ from playground.session.session import Session
 from playground.testing import load
 from tests.cli.fault_models import write
 from tests.fuzz.permit import PERMIT
+from tests.sweeps import pick_core
 
 NOTICE = '''"""Notice: a sender repeats a note until it is acknowledged."""
 from playground.protocol import *
@@ -131,7 +132,7 @@ def test_a_goal_that_the_model_gives_up_is_not_called_checked(cli, tmp_path):
 def test_a_hang_that_does_not_count_leaves_the_runs_all_their_steps(cli, tmp_path):
     excuse = ALWAYS_CALM + 'done = done.unless("loss")'
     report = cli("search", notice(tmp_path, more=excuse), "--json").json
-    assert report["complete"] and report["fuzz"]["steps"] >= 5_100
+    assert report["complete"] and report["fuzz"]["steps"] >= 1.7 * random_runs.LOOK_STEPS
 
 
 def test_waiting_for_a_recovery_is_no_failure(cli, tmp_path):
@@ -219,8 +220,7 @@ def take_looks(session, asks, steps=None):
     return random_runs.take_looks(session, looks, lambda _: None, Stopwatch(None))
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", pick_core(names(), also="tendermint"))
 def test_no_goal_of_a_bundled_protocol_is_accused(name):
     session = Session(load(name))
     runs = take_looks(session, parse_inputs(session), steps=200)
@@ -229,8 +229,7 @@ def test_no_goal_of_a_bundled_protocol_is_accused(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
-def test_all_random_runs_accuse_no_bundled_protocol(name, monkeypatch):
-    monkeypatch.undo()
+def test_all_random_runs_accuse_no_bundled_protocol(name, full_budgets):
     session = Session(load(name))
     runs = take_looks(session, parse_inputs(session))
     assert (runs.finding, runs.obstacle) == (None, "")

@@ -22,6 +22,7 @@ from playground.session.session import Session
 from playground.testing import load
 from tests.cli.fault_models import write
 from tests.portfolio.subjects import COUNTER, OWN_VALUE, counter
+from tests.sweeps import sweep
 
 
 @pytest.mark.parametrize(
@@ -157,8 +158,7 @@ def test_a_proof_names_its_inputs(cli):
     assert 'these runs, for the inputs "p1 Propose value=A" and "p2 Propose value=B" alone' in out
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names(), also="lamport_mutex"))
 def test_the_screen_names_no_flags(name, monkeypatch):
     monkeypatch.setattr(random_runs, "LOOK_STEPS", 50)
     monkeypatch.setattr(random_runs, "AUTO_STEPS", 50)

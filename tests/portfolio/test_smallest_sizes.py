@@ -37,10 +37,11 @@ def shrink(protocol, least):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("least", [1, 2])
 @pytest.mark.parametrize("name", catalog.names())
-def test_auto_finds_no_bug_at_the_smallest_size(name, least):
+def test_auto_finds_no_bug_at_the_smallest_sizes(name, brief_auto):
     protocol = catalog.load(name)
-    session = Session(protocol, shrink(protocol, least))
-    options = SearchOptions(auto=True, asks=parse_inputs(session), bounds=Bounds(seconds=2))
-    assert check_protocol(session, options).result.violation is None
+    alone, in_pairs = shrink(protocol, 1), shrink(protocol, 2)
+    for setup in [alone] if alone == in_pairs else [alone, in_pairs]:
+        session = Session(protocol, setup)
+        options = SearchOptions(auto=True, asks=parse_inputs(session), bounds=Bounds(states=500))
+        assert check_protocol(session, options).result.violation is None, setup

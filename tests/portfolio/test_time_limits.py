@@ -62,12 +62,12 @@ def plain(capfd):
     return call
 
 
+@pytest.mark.usefixtures("full_budgets")
 @pytest.mark.parametrize(
     ("protocol", "bug"),
     [
         ("rpc", "no_incarnation_check"),
         ("abd_regular", "memory_only"),
-        ("two_phase_commit", "vote_before_log"),
         ("causal_store", "forgets_store"),
     ],
 )
@@ -81,6 +81,7 @@ def test_a_clock_that_runs_too_fast_hides_no_known_bug(plain, monkeypatch, proto
 def test_the_default_limit_ends_a_large_search_by_its_processor_time(plain, monkeypatch):
     monkeypatch.setattr(timekeeping, "monotonic", lambda: 0.0)
     monkeypatch.setattr(timekeeping, "process_time", count().__next__)
+    monkeypatch.setattr(random_runs, "LOOK_STEPS", 5_000)  # enough for a run to reach the goal
     report = plain("raft", "--set", "n=7")
     assert (report["verdict"], report["stopped"]) == ("bounded", "seconds")
     assert report["fuzz"]["stopped"] == "steps" and "committed" in report["fuzz"]["checked"]
@@ -149,7 +150,7 @@ def done(s): return any(n.done for n in s.all(Node))
 """
 
 FURTHER_CHECKS = [
-    ("", "", random_runs, "take_looks", "the random runs after 0 of 5,100 events"),
+    ("", "", random_runs, "take_looks", "the random runs after 0 of 2,550 events"),
     ("", "", Campaign, "_run_here", "the random runs after"),
     ("", "", driver.Driver, "_check_lasting", "the search for a goal that is lost again"),
     ("", "--property done", goals, "find_livelock", "the search for livelocks"),
@@ -200,13 +201,14 @@ def test_walks_say_how_many_were_taken(cli, tmp_path):
 
 
 LATE_FINDS = [
-    "search two_phase_commit --set bug=vote_before_log",
+    "search abd_regular --set bug=memory_only",
     "search two_phase_commit --set bug=vote_before_log --crashes 1 --walks 5000",
     "fuzz central_mutex --set bug=crowded --jobs 1",
     "fuzz ben_or --set bug=waits_for_all --steps 1000 --jobs 1",
 ]
 
 
+@pytest.mark.usefixtures("full_budgets")
 @pytest.mark.parametrize("command", LATE_FINDS)
 def test_a_find_at_the_deadline_is_reported_unshrunk_and_replays(cli, tmp_path, leap_at, command):
     leap_at(Campaign, "conclude")
@@ -225,8 +227,9 @@ def test_a_shortest_run_at_the_deadline_only_lacks_its_explanation(cli, leap_at)
     assert (violation["minimal"], violation["hurried"], report["why"]) == ("shortest", True, None)
 
 
+@pytest.mark.usefixtures("full_budgets")
 def test_the_screen_and_the_library_keep_the_deadline_too(tmp_path, leap_at):
-    path = counter(tmp_path, "n.pings > 1")
+    path = counter(tmp_path, "n.pings > 1", "crashes=1")  # an unshrunk run may have a crash
     leap_at(Campaign, "conclude")
     for line, is_hurried in [("fuzz", False), ("fuzz time=60", True), ("search time=60", True)]:
         report = ask_screen(path, line)
@@ -242,8 +245,9 @@ def test_runs_that_the_deadline_leaves_unexamined_are_named(cli, leap_at):
     assert "chosen" in report["unexamined"] and report["goal_notes"] == []
 
 
+@pytest.mark.usefixtures("full_budgets")
 def test_a_very_large_set_up_gets_fewer_random_steps():
     sessions = (Session(load("central_mutex"), {"clients": n}) for n in (2, 63, 127))
     looks = (random_runs.plan_looks(session, SearchOptions()) for session in sessions)
     steps = [[look.steps for look in each] for each in looks]
-    assert steps == [[3_000, 1_500, 600], [3_000, 1_500, 600], [1_500, 750, 300]]
+    assert steps == [[20_000, 10_000, 4_000], [20_000, 10_000, 4_000], [10_000, 5_000, 2_000]]

@@ -8,7 +8,7 @@ from playground.catalog import catalog
 from playground.core.crash_bounds import crashable_nodes
 from playground.portfolio import stopwatch
 from playground.portfolio.report import answer_request
-from playground.portfolio.way import answer, filled_in, series
+from playground.portfolio.way import answer, series
 from playground.portfolio.way.answer import find_way
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
@@ -17,6 +17,7 @@ from playground.search.snapshot import SessionSnapshot
 from playground.search.syntax import SHELL
 from playground.session.session import Session
 from playground.text.errors import BadInput
+from tests.sweeps import sweep
 
 LOGS = {"p1.log": "1 1 2", "p2.log": "1 1", "p3.log": "1"}
 LEADER = {"n": 5, "p1.state": "leader", "p1.log": "1 2", "p2.log": "1 2"}
@@ -51,14 +52,6 @@ def setup(): return [Ticker("t")]
 def model(nodes): return Model(crashes=1)
 def workload(nodes): return []
 '''
-
-
-@pytest.fixture(autouse=True)
-def little_work(monkeypatch):
-    monkeypatch.setattr(answer, "SERIES_STATES", 3_000)
-    monkeypatch.setattr(answer, "RANDOM_STEPS", 1_500)
-    monkeypatch.setattr(answer, "FURTHER_STEPS", 500)
-    monkeypatch.setattr(filled_in, "ALTERNATIVE_STEPS", 200)
 
 
 @pytest.fixture
@@ -114,8 +107,7 @@ def test_only_what_the_run_needs_is_named(protocol, condition, bounds, asks):
     assert raised["asks"] == asks
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_in_any_protocol_the_bounds_that_are_named_repeat_the_answer(name, monkeypatch):
     monkeypatch.setattr(answer, "SEARCH_STATES", 300)
     session = start(name)
@@ -174,7 +166,7 @@ def test_a_protocol_with_only_goals_gets_more_timeouts(tmp_path):
     ("protocol", "condition"),
     [
         ("paxos", "a1.promised >= (90, p1)"),
-        ("cbcast", "p1.vt == [90, 0, 0]"),
+        pytest.param("cbcast", "p1.vt == [90, 0, 0]", marks=pytest.mark.slow),
         ("ricart_agrawala", "p1.clock >= 90"),
     ],
 )

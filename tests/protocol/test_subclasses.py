@@ -25,6 +25,7 @@ from protocols.leases import fencing, lease_service
 from protocols.replication import raft
 from tests import releases
 from tests.helpers import with_workload
+from tests.sweeps import is_core, slow_unless
 
 INCLUDED = {
     f"{role.__module__.removeprefix('protocols.')}.{role.__name__}": role
@@ -360,8 +361,17 @@ def call_as_included(target, name):
     return eval(f"target.{name}", {"__name__": "protocols.any", "target": target})
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("role", INCLUDED.values(), ids=INCLUDED)
+def is_core_module(name):
+    return is_core(name.rpartition(".")[2].removeprefix("_").removesuffix("_basic"))
+
+
+@pytest.mark.parametrize(
+    "role",
+    [
+        slow_unless(is_core_module(role.__module__), role, id=name)
+        for name, role in INCLUDED.items()
+    ],
+)
 def test_every_gained_or_former_name_is_free_for_a_handler_and_can_be_overridden(role):
     _, names = read_history(type("Plain", (role,), {}))
     methods = {name for name in names if name not in role.names()}
@@ -434,8 +444,9 @@ def test_a_subclass_whose_fields_take_all_such_names_runs_like_the_role(name, tm
     assert {getattr(node, name) for node in nodes for name in names} == {b"own"}
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("module", releases.list_modules())
+@pytest.mark.parametrize(
+    "module", [slow_unless(is_core_module(name), name) for name in releases.list_modules()]
+)
 def test_a_copy_of_an_included_file_keeps_its_overrides(module, tmp_path):
     original = releases.ROOT / f"{module.replace('.', '/')}.py"
     (copy := tmp_path / f"copied_{original.name}").write_bytes(original.read_bytes())

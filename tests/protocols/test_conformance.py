@@ -39,7 +39,6 @@ def goal_verdicts(session: Session) -> set[str]:
 
 
 @each_protocol
-@pytest.mark.flagship
 def test_the_workload_reaches_every_goal_under_the_fair_and_the_live_schedule(name: str) -> None:
     protocol = PROTOCOLS[name]
     verdicts = simulate.run(simulate.Plan(protocol)).verdicts
@@ -108,7 +107,6 @@ def assert_writes_precede_sends(session: Session) -> None:
 
 @each_protocol
 @each_seed
-@pytest.mark.flagship
 def test_no_random_run_breaks_a_property_or_sends_before_it_writes(name: str, seeds: range) -> None:
     for seed in seeds:
         session = with_workload(PROTOCOLS[name])
@@ -136,7 +134,6 @@ WITHOUT_RETRIES = {"consensus/synod_ofcons", "coordination/logical_clocks"}
 @pytest.mark.parametrize(
     "name", [n for n in protocols_where(lambda m: "lossy" in m.links) if n not in WITHOUT_RETRIES]
 )
-@pytest.mark.flagship
 def test_lost_messages_are_sent_again(name: str) -> None:
     for steps in range(0, 8, 2):
         session = with_workload(PROTOCOLS[name])

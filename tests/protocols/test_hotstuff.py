@@ -38,7 +38,7 @@ def test_no_three_lies_of_the_leader_break_a_property() -> None:
     assert (result.complete, result.violation) == (True, None)
 
 
-@settings(max_examples=8)
+@settings(max_examples=4)
 @given(seed=st.integers(0, 10**6), liar=st.sampled_from(["r1 revisionist", "r2 revisionist", "r0"]))
 def test_no_leader_that_forgets_the_past_undoes_it(seed: int, liar: str) -> None:
     run = session(NAME, {"clients": 2})

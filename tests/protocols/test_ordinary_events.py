@@ -69,9 +69,7 @@ def stalls_without(name: str, pid: Pid) -> bool:
     return not run.reached(run.state)
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", protocols_where(lambda m: m.crashes))
-@pytest.mark.flagship
 def test_the_goals_are_reached_after_the_crash_of_any_one_node(name: str) -> None:
     pids = session(name).world.rules.pids
     assert {pid for pid in pids if stalls_without(name, pid)} == NEEDED.get(name, set())
@@ -168,7 +166,6 @@ def test_a_log_commits_without_any_one_server_which_later_catches_up(name: str, 
             assert run.reached(run.state), pid
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", ["multi_paxos", "master_lease", "reconfiguration"])
 @pytest.mark.parametrize("before", [[], ["ask p1 Submit command=A", "finish"]])
 @pytest.mark.parametrize("witness", ["p1", "p3"])
@@ -209,7 +206,6 @@ def leader(run: Session) -> raft.Server:
     return max(leaders, key=lambda server: server.term)
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize(("name", "prevote"), RAFTS)
 @pytest.mark.parametrize("pid", ["p1", "p2", "p3"])
 def test_a_removed_raft_server_deposes_no_leader_and_can_return(

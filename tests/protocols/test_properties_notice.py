@@ -107,9 +107,7 @@ def test_a_goal_that_the_page_excludes_is_not_promised(protocol, goal, script):
     assert not is_guaranteed(run.world.rules.model, load(protocol).property(goal))
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: "-".join([run["protocol"], *run["verdicts"]]))
-@pytest.mark.flagship
 def test_a_property_fails_in_a_run_that_breaks_it(run):
     verdicts = played(run["protocol"], *run["do"], setup=run.get("setup", {})).verdicts()
     assert {name: verdicts[name] for name in run["verdicts"]} == run["verdicts"]

@@ -29,7 +29,6 @@ def test_the_sweep_recognizes_raw_and_cut_values(line):
     assert list(text_problems([line], "log Vote Block 1 A"))
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", names())
 def test_free_play_shows_no_raw_notation(name):
     session = with_workload(load(name))

@@ -39,7 +39,6 @@ STALLS = {
 """The inputs that get no answer here, by design."""
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_every_pair_of_inputs_is_submitted_once_and_in_turn_or_the_run_says_why(name: str) -> None:
     for pid, first, second in list_pairs(start(name)):

@@ -14,6 +14,7 @@ from playground.views.picture_export import as_json
 from playground.views.preview import preview
 from playground.views.requests import request_outcome
 from tests.helpers import played, session
+from tests.sweeps import is_core
 from tests.tampering import faults
 
 FRAGILE = "tests/protocol/examples/fragile.py"
@@ -21,9 +22,8 @@ POISON = ("forge Store a>b n=7", "deliver m1")
 
 
 @pytest.mark.parametrize("name", names())
-@pytest.mark.flagship
 def test_a_few_attacks_break_nothing(name):
-    assert faults(name, 2, scenarios=False) == []
+    assert faults(name, 2 if is_core(name) else 1, scenarios=False) == []
 
 
 @pytest.mark.slow

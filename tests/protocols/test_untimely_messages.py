@@ -20,6 +20,7 @@ from playground.session.verdicts import bugs
 from playground.values import replace
 from tests.helpers import with_workload
 from tests.protocols.sweeps import protocols_where
+from tests.sweeps import sweep
 
 MAX_DELIVERIES = 300
 SAMPLES = 4
@@ -74,7 +75,6 @@ def assert_duplicates_change_nothing(run: Session) -> None:
         run.history.roll_back(mark)
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize(
     "name", protocols_where(lambda m: "duplicating" in m.links and m.capacity is None)
 )
@@ -100,8 +100,7 @@ def with_other_instances(envelope: Envelope) -> Iterator[Envelope]:
             yield replace(envelope, path=(*envelope.path[:at], key + 1, *envelope.path[at + 1 :]))
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", protocols_where(lambda m: m.byzantine))
+@pytest.mark.parametrize("name", sweep(protocols_where(lambda m: m.byzantine)))
 def test_a_traitors_message_of_any_kind_may_arrive_first(name: str) -> None:
     honest = with_workload(load(name))
     honest.settle()

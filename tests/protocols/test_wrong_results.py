@@ -22,7 +22,6 @@ EXPLAINED = {
 """Fields that no property judges, and the words in which the protocol's page says why."""
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_a_property_notices_each_wrong_result_or_the_page_says_why_none_can(name: str) -> None:
     protocol = PROTOCOLS[name]
@@ -103,7 +102,6 @@ def list_excused(name: str) -> set[str]:
     return own | {f"two {kind}" for kinds in REPEATABLE.values() for kind in kinds.split()}
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_a_property_notices_each_omitted_doubled_or_altered_output(name: str) -> None:
     assert list_unnoticed(name) - list_excused(name) == set()

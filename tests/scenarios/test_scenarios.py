@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from zlib import crc32
 
 import pytest
 
@@ -15,21 +14,16 @@ from playground.cli.play_text import PlaybackPrinter
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario
 from tests import lessons
+from tests.sweeps import sweep
 
 NAMES = scenarios.names()
 
-CORE_SCENARIOS = {
-    "px_amnesia", "rf_figure8", "pbft_normal", "tpc_block", "dy_siblings", "om1_n4_lieutenant",
-    "lease_drift",
-}  # fmt: skip
-"""One scenario of each core protocol."""
 
 SIGNS = re.compile("[\x00-\x09\x0b-\x1f\u2190-\u21ff\u2500-\u27bf`]|\\*\\*")
 """They can't be read aloud."""
 
 
 @pytest.mark.parametrize("name", NAMES)
-@pytest.mark.flagship
 def test_a_scenario_meets_its_expectations_follows_the_rules_and_prints_plain_text(
     name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -95,14 +89,8 @@ def test_no_question_asks_for_the_output_that_its_own_step_shows() -> None:
     assert checked and shown == []
 
 
-def is_saved_by_default(name: str) -> bool:
-    """Choose an eighth of the scenarios by name, so that a new one displaces no other."""
-    return name.rpartition("/")[2] in CORE_SCENARIOS or crc32(name.encode()) % 8 == 0
-
-
 @pytest.mark.parametrize(
-    "name",
-    [pytest.param(n, marks=() if is_saved_by_default(n) else pytest.mark.slow) for n in NAMES],
+    "name", sweep(NAMES, also="om1_n4_lieutenant px_amnesia vs_causal wv_majority")
 )
 def test_a_saved_copy_of_a_scenario_reaches_the_same_state(name: str) -> None:
     one = Playback(load_scenario(scenarios.find(name)))

@@ -7,10 +7,13 @@ import pytest
 from docs.generate import bounds
 from playground.catalog.catalog import load, names
 from playground.catalog.searched import FILE, load_searches
-from tests.model_checker.sweeps import is_core, slow_unless
+from tests.sweeps import pick_core, slow_unless
 
 QUICK_STATES = 200
 """The most states of a search that every test run repeats. `make slow` repeats the others."""
+
+LONG_PROOF = "detectors/recovery_notice"
+"""Its search takes ten seconds, although it has few states."""
 
 
 def test_every_protocol_is_searched() -> None:
@@ -26,13 +29,17 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
 
 
 @pytest.mark.parametrize(
-    "name", [slow_unless(row.states <= QUICK_STATES, name) for name, row in load_searches().items()]
+    "name",
+    [
+        slow_unless(row.states <= QUICK_STATES and name != LONG_PROOF, name)
+        for name, row in load_searches().items()
+    ],
 )
 def test_a_search_is_clean_and_has_the_recorded_states(name: str) -> None:
     assert bounds.again(name, load_searches()[name].options) == load_searches()[name]
 
 
-@pytest.mark.parametrize("name", filter(is_core, names()))
+@pytest.mark.parametrize("name", pick_core(names()))
 def test_the_search_of_a_core_protocol_begins_without_a_violation(name: str) -> None:
     """The whole searches are too long for every test run."""
     report = bounds.found(name, load_searches()[name].options, f"--states {QUICK_STATES}")

@@ -6,21 +6,22 @@ import pytest
 
 from docs.generate import bugs
 from playground.catalog.catalog import load, names
-from tests.model_checker.sweeps import is_core, shorten_livelock_search, slow_unless
 from tests.search.known_bugs import PAGE, ROWS, SMALLEST, name_of
+from tests.sweeps import is_core, slow_unless
 
 QUICK_STATES = 300
-"""The most states of a search that every test run repeats. `make slow` repeats the others."""
+QUICK_STEPS = 25
+"""The most states of a search that `make check` repeats, and the most steps of its run."""
 
 
 def is_quick(row: bugs.Row) -> bool:
-    return row.states <= QUICK_STATES or (is_core(row.protocol) and row is SMALLEST[row.protocol])
+    if is_core(row.protocol) and row is SMALLEST[row.protocol]:
+        return True
+    return row.states <= QUICK_STATES and row.steps <= QUICK_STEPS
 
 
 @pytest.mark.parametrize("row", [slow_unless(is_quick(r), r, id=name_of(r)) for r in ROWS])
-@pytest.mark.flagship
-def test_a_bug_is_found_as_the_page_says(row: bugs.Row, monkeypatch: pytest.MonkeyPatch) -> None:
-    shorten_livelock_search(monkeypatch)
+def test_a_bug_is_found_as_the_page_says(row: bugs.Row) -> None:
     found = bugs.searched(row.protocol, row.bug, row.property, row.options)
     assert found.steps is not None
     if not row.shortest and "--walks" not in row.options:  # more time may find a shorter livelock

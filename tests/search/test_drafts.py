@@ -12,6 +12,7 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from tests.helpers import played
+from tests.sweeps import sweep
 
 
 def row_of(forger: Forger, draft: Draft, name: str) -> Row:
@@ -24,8 +25,7 @@ def typed(forger: Forger, draft: Draft, **texts: str) -> Draft:
     return draft
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names(), also="chain_replication to_broadcast tree_commit"))
 def test_every_change_to_every_row_gives_a_valid_command(name: str) -> None:
     session = Session(load(name))
     forger = Forger(session)

@@ -16,8 +16,8 @@ from playground.session.playback.playback import Playback
 from playground.session.verdicts import look_ahead_with_owed_inputs, run_to_end
 from playground.testing import check_run, load
 from tests.cli.conftest import cli as cli
-from tests.model_checker.sweeps import shorten_livelock_search, slow_unless
 from tests.search.known_bugs import ROWS, name_of
+from tests.sweeps import slow_unless
 
 GOAL_ROWS = [r for r in ROWS if load(r.protocol).property(r.property).kind == "eventually"]
 
@@ -58,8 +58,7 @@ def check_report(cli, folder, arguments, goal):
 
 
 @pytest.mark.parametrize("row", sweep(GOAL_ROWS))
-def test_a_searched_run_does_not_block_the_correct_protocol(row, cli, tmp_path, monkeypatch):
-    shorten_livelock_search(monkeypatch)
+def test_a_searched_run_does_not_block_the_correct_protocol(row, cli, tmp_path):
     arguments = shlex.split(search_arguments(row.protocol, row.bug, row.property, row.options))
     check_report(cli, tmp_path, ["search", *arguments], row.property)
 

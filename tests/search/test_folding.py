@@ -32,6 +32,7 @@ from playground.tui.gestures.search_gestures import answer_page
 from playground.views.event_trace import is_harmful
 from playground.why import explain
 from tests.helpers import played
+from tests.sweeps import is_core, slow_unless
 
 KNOWN_BUGS = [
     ("paxos", "decide_on_accept"),
@@ -61,8 +62,9 @@ def fuzz_to_first_failure(name: str, bug: str) -> FuzzResult:
     return campaign.fuzz(played(name, setup={"bug": bug}), Scope(), budget, stop)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize(("name", "bug"), KNOWN_BUGS)
+@pytest.mark.parametrize(
+    ("name", "bug"), [slow_unless(is_core(name), name, bug) for name, bug in KNOWN_BUGS]
+)
 def test_a_known_bug_has_a_short_counterexample_that_replays(
     name: str, bug: str, tmp_path: Path
 ) -> None:

@@ -6,22 +6,21 @@ import pytest
 
 from docs.generate import forgeries
 from playground.catalog.catalog import names
-from tests.model_checker.sweeps import is_core, slow_unless
+from tests.sweeps import pick_core, slow_unless
 
 PAGE = forgeries.FILE.read_text(encoding="utf-8")
 
-QUICK = {
-    "broadcast/reliable_broadcast",
-    "byzantine/bft_vote",
-    "coordination/ricart_agrawala",
-    "registers/abd_atomic",
-    "replication/multi_paxos",
+
+CHEAP = {*pick_core(names(), also="bft_vote")} - {
+    "available/dynamo",
+    "byzantine/pbft",
+    "leases/lease_service",
 }
-"""The protocols that every test run searches beside the core ones."""
+"""The searches of those three take up to ten seconds each."""
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize("protocol", [slow_unless(n in QUICK or is_core(n), n) for n in names()])
+@pytest.mark.parametrize("protocol", [slow_unless(name in CHEAP, name) for name in names()])
 def test_a_forgery_breaks_what_the_page_says(protocol: str) -> None:
     assert f"\n{forgeries.row(protocol)}\n" in PAGE
 

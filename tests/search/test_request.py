@@ -134,7 +134,7 @@ def test_an_answer_from_a_moment_alone_is_the_same() -> None:
     here = paxos()
     for line in ("run fifo 3", "crash a1", "forge Promise a2>p1 n=(1,p1) accepted=-"):
         here.say(line)
-    for line in ("search", "reach chosen", "way p1.phase == done"):
+    for line in ("search timers=0", "reach chosen", "way p1.phase == done"):
         aim = read(here, line)
         there = asked(here, line).what
         assert there.lines == answer_request(here, aim).lines

@@ -106,7 +106,6 @@ FACTS = {
 
 
 @pytest.mark.parametrize("case", FACTS)
-@pytest.mark.sampled
 def test_a_showpiece_is_reached_and_violates_only_the_assumptions_it_declares(case: str) -> None:
     name, title = case.split()
     piece = load(name).showpieces[title]

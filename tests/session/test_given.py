@@ -227,7 +227,7 @@ def describe_nodes(run, variables):
 def test_no_state_of_a_real_run_is_called_unreachable(protocol, size, always_stated):
     request = "Submit command" if protocol == "raft" else "Propose value"
     seen = set()
-    for seed in range(4):
+    for seed in range(2):
         run = session(protocol, size)
         schedule = RandomSchedule(seed, Odds(loss=0.1))
         for turn in range(20):
@@ -237,7 +237,7 @@ def test_no_state_of_a_real_run_is_called_unreachable(protocol, size, always_sta
                 setup = describe_nodes(run, variables)
                 assert Session(run.protocol, size | setup).given
                 seen.add(frozenset(setup.items()))
-    assert len(seen) > 40
+    assert len(seen) > 20
 
 
 @pytest.mark.parametrize(

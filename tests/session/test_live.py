@@ -60,7 +60,6 @@ def test_a_leader_stays_until_it_is_cut_off_and_then_its_successor_stays(
         ("virtual_synchrony", {"n": 5, "first": 5}, "p1", "ask p3 Broadcast m="),
     ],
 )
-@pytest.mark.sampled
 def test_requests_succeed_after_the_leader_fails(protocol, setup, leader, ask, crash):
     run = played(protocol, ask + "A", RUN, setup=setup)
     for line in (f"crash {leader}" if crash else isolate(run, leader), RUN, ask + "B", RUN):

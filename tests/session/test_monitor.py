@@ -31,6 +31,7 @@ from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.transitions import advance
 from playground.text.errors import BadInput
+from tests.sweeps import sweep
 
 ODDS = Odds(loss=0.05, duplicate=0.05, crashes=2)
 
@@ -48,8 +49,13 @@ def sessions(name: str) -> list[Session]:
     return found
 
 
-@pytest.mark.parametrize("name", names())
-@pytest.mark.sampled
+@pytest.mark.parametrize(
+    "name",
+    sweep(
+        names(),
+        also="nakamoto paxos_commit register_channel three_phase_commit viewstamped_replication",
+    ),
+)
 def test_a_monitor_agrees_with_checking_every_property(name: str) -> None:
     seeds, unwatched = Random(name), Monitor((), ())
     right, *wrong = sessions(name)

@@ -23,6 +23,7 @@ from playground.why import explain
 from playground.why.continuation import continue_fairly
 from tests.helpers import ROOT, playback, played, with_workload
 from tests.session.goals import judge_goals
+from tests.sweeps import sweep
 
 PROPOSED = ("ask p1 Propose value=A", "run fifo 2")
 VOTED = ("ask c Begin", "deliver Prepare *")
@@ -173,8 +174,7 @@ def is_reached_live(session, goal):
     return goal in session.state.goals
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_the_named_repairs_release_the_goal_in_every_protocol(name):
     for seed in range(2):
         session = with_workload(load(name))

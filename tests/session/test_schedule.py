@@ -31,6 +31,7 @@ from playground.session.schedule import (
 )
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction, start
+from tests.sweeps import sweep
 
 STEPS = 80
 
@@ -139,15 +140,13 @@ def assert_alike(history: History, quick: Schedule, plain: Schedule) -> None:
         history.do(action)
 
 
-@pytest.mark.parametrize("name", names())
-@pytest.mark.sampled
+@pytest.mark.parametrize("name", sweep(names()))
 def test_a_seed_draws_what_the_plain_rule_draws(name: str) -> None:
     for history, seed, odds in trials(name):
         assert_alike(history, RandomSchedule(seed, odds), Plain(seed, odds))
 
 
-@pytest.mark.parametrize("name", names())
-@pytest.mark.sampled
+@pytest.mark.parametrize("name", sweep(names()))
 def test_the_fair_schedule_takes_the_oldest_message_that_can_be_delivered(name: str) -> None:
     for history, seed, odds in trials(name):
         fair, plain = (

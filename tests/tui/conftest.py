@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from playground.search.attacks import ready
 from playground.tui.dialogs import long_run_screen
 from playground.tui.gestures import valence as deciding
 from tests.tui.clock import simulate_time, simulate_work
@@ -33,6 +34,12 @@ def every_frame() -> None:
 @pytest.fixture
 def short_parts() -> None:
     """Show a progress dialog after only 40 steps of a task, and make its slices as much smaller."""
+
+
+@pytest.fixture
+def few_attacks(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the forge sheet try only as many attacks as in the largest runs."""
+    monkeypatch.setattr(ready, "MAX_TRIALS", ready.MIN_TRIALS)
 
 
 @pytest.fixture

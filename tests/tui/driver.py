@@ -21,6 +21,7 @@ from playground.tui.app import Playground
 from playground.tui.screens.course import Contents
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
+from tests.tui.clock import clock
 
 P = ParamSpec("P")
 
@@ -134,6 +135,12 @@ class Driver:
             await asyncio.sleep(pause)
             pause = min(1.3 * pause, 0.2)  # a condition may render the screen
         await self.pilot.pause()
+
+    async def pass_time(self, seconds: float) -> None:
+        """Advance the simulated clock, in parts so that a timer can set another."""
+        for _ in range(10):
+            clock.now += seconds / 10
+            await self.pilot.pause()
 
     def text(self) -> str:
         """Return the text on the screen."""

@@ -10,7 +10,7 @@ import pytest
 
 from playground.catalog.protocol_index import names
 from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS
-from tests.sampling import CORE
+from tests.sweeps import is_core, pick_core
 from tests.tui.driver import DUEL, Driver, on_screen, playing
 
 like_a_terminal = pytest.mark.usefixtures("valence", "every_frame")
@@ -57,7 +57,7 @@ async def survives_random_keys(name: str, count: int) -> None:
         await survives(d, random.choices(GESTURES, k=count))
 
 
-@pytest.mark.parametrize("name", [name for name in names() if name.split("/")[-1] in CORE])
+@pytest.mark.parametrize("name", pick_core(names()))
 @like_a_terminal
 @on_screen
 async def test_random_keys_do_not_crash_the_screen(name: str) -> None:
@@ -69,7 +69,7 @@ async def test_random_keys_do_not_crash_the_screen(name: str) -> None:
 @like_a_terminal
 @on_screen
 async def test_many_random_keys_do_not_crash_the_screen_of_any_protocol(name: str) -> None:
-    await survives_random_keys(name, 200 if name.split("/")[-1] in CORE else 50)
+    await survives_random_keys(name, 200 if is_core(name) else 50)
 
 
 # ---- every dialog, after messages were tampered with
@@ -148,8 +148,8 @@ class Tamperer:
         return opened
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.usefixtures("few_attacks")
+@pytest.mark.parametrize("name", pick_core(names(), also="bayou paxos_commit token_mutex"))
 @on_screen
 async def test_dialogs_can_be_confirmed_after_tampering(name: str) -> None:
     """Try every dialog in Paxos; elsewhere, to save time, the traitor console and one other."""
@@ -160,10 +160,12 @@ async def test_dialogs_can_be_confirmed_after_tampering(name: str) -> None:
         assert "C" in await user.try_dialogs(keys, moves=1)
 
 
+@pytest.mark.usefixtures("few_attacks")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 @on_screen
-async def test_every_dialog_of_any_protocol_can_be_confirmed_after_tampering(name: str) -> None:
+async def test_the_dialogs_of_any_protocol_can_be_confirmed_after_tampering(name: str) -> None:
+    """Try every dialog in a core protocol, and a quarter of them in each other one."""
     async with playing(name, Random(name).choice(SIZES[:2])) as d:
         user = Tamperer(d, name)
         await user.tamper(moves=0)
@@ -175,7 +177,12 @@ async def test_every_dialog_of_any_protocol_can_be_confirmed_after_tampering(nam
             await user.press(view)
             d.text()
             await user.press(view)
-        assert {"C", "O"} <= await user.try_dialogs((*DIALOGS, *LAST_DIALOGS), moves=2)
+        keys = [
+            key
+            for key in (*DIALOGS, *LAST_DIALOGS)
+            if is_core(name) or key in ("C", "O") or user.random.random() < 1 / 4
+        ]
+        assert {"C", "O"} <= await user.try_dialogs(keys, moves=2)
 
 
 @on_screen

@@ -18,6 +18,7 @@ from playground.tui.keys.actions import COMPARE_ACTIONS
 from playground.tui.screens.compare import Compare
 from playground.tui.widgets.prose import Prose
 from tests.cli.samples import COMPARISON
+from tests.sweeps import sweep
 from tests.tui.driver import Driver, on_screen, starting
 from tests.tui.inspection import check_board, verdicts
 
@@ -333,9 +334,8 @@ async def test_an_expected_end_shows_no_warning_and_the_narration_can_be_copied(
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
-@pytest.mark.parametrize("name", comparisons.names())
+@pytest.mark.parametrize("name", sweep(comparisons.names(), also="links_tour"))
 @on_screen
-@pytest.mark.sampled
 async def test_every_step_shows_its_narration_all_verdicts_and_any_wall(
     name: str, size: tuple[int, int]
 ) -> None:
@@ -389,7 +389,6 @@ async def test_pasted_text_goes_to_the_command_line_of_a_comparison() -> None:
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_a_projector_shows_all_four_stores_and_the_question() -> None:
     async with starting(beside(), (100, 30)) as d:
         await d.press(*["space"] * 4)

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import pytest
-
 from playground.tui.app import Playground
 from tests.helpers import blocks
 from tests.tui.driver import on_screen, starting
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_a_reader_gets_from_a_lesson_through_a_fault_to_the_semester() -> None:
     bar, answer = (b.text for b in blocks("docs/first_session.md") if b.language == "text")
     async with starting(Playground(), (80, 24)) as driver:

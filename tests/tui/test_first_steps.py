@@ -75,7 +75,6 @@ def test_each_exercise_fits_three_lines_and_introduces_at_most_one_sign():
         assert len(re.findall("[✓✗☠◷⊘✖★]|blue|[Aa]mber|red ", exercise.say)) <= 1
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("family", [*FAMILIES, "courses", "compare", "challenges"])
 def test_no_preview_of_a_lesson_shows_its_checks_or_raw_commands(family):
     jargon = re.compile(r"Expected result|outside nothing|^ +(ask|deliver) | = \[", re.MULTILINE)

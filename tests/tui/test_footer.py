@@ -16,6 +16,7 @@ from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.bars import MIN_COLUMNS
 from playground.views.selection import Selection
 from tests.helpers import played
+from tests.sweeps import sweep
 from tests.tui.driver import DUEL, on_screen, playing
 
 MESSAGE_KEYS = {"deliver", "drop", "duplicate", "forge"}
@@ -144,8 +145,7 @@ async def test_the_footer_alone_leads_through_a_loss_a_run_and_back() -> None:
         assert len(d.session.state.flights) == 3
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_free_play_classifies_only_a_detector_that_runs_by_itself(name):
     opened = OpenSession(Session(catalog.load(name)), None, None)
     assert opened.is_about_detectors == name.startswith("detectors/")

@@ -51,7 +51,6 @@ async def test_an_effective_forgery_takes_few_keys(
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_a_field_is_typed_checked_and_sent() -> None:
     async with playing(size=(80, 24)) as d:
         await d.press("space", "f", "up", "tab", "down", "up", *"nine")

@@ -32,6 +32,7 @@ from playground.views.selection import Selection
 from playground.views.stage.cards import list_extras
 from playground.views.stage.scene import Look, Scene
 from tests.helpers import playback, with_workload
+from tests.sweeps import sweep
 
 FORMS = {
     "ask": message_forms.ask_form,
@@ -144,9 +145,7 @@ def play_at_random(name, seed, presses):
     return session
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
-@pytest.mark.flagship
+@pytest.mark.parametrize("name", sweep(catalog.names(), also="group_membership"))
 def test_every_offered_key_works_and_the_panes_agree(name):
     play_at_random(name, 0, 25)
 

@@ -15,6 +15,7 @@ from playground.tui.session.first_lessons import read_semester
 from playground.tui.session.rehearsal import rehearse
 from playground.tui.widgets.narration import Narration
 from playground.views.stage.card_row import arrange_cards
+from tests.sweeps import sweep
 from tests.tui.driver import on_screen, playing, starting
 from tests.tui.inspection import check_board
 
@@ -86,8 +87,7 @@ async def test_a_lecture_holds_still_on_other_screens(name, size):
     await check_stillness(name, size)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", LESSONS)
+@pytest.mark.parametrize("name", sweep(LESSONS))
 @on_screen
 async def test_a_lesson_of_the_semester_holds_still(name):
     await check_stillness(name, (100, 30))

@@ -64,7 +64,6 @@ async def test_a_lesson_about_an_unpromised_property_keeps_its_banner() -> None:
         assert "✗ Linearizability is violated" in d.text()
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", [n for n in scenarios.files() if n.startswith("available/")])
 def test_only_expected_or_promised_properties_raise_an_alarm(name: str) -> None:
     playback = Playback(scenario.load(scenarios.find(name)))

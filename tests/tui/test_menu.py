@@ -26,7 +26,6 @@ from tests.tui.driver import on_screen, playing, starting
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_typing_filters_and_enter_opens() -> None:
     async with starting(Playground()) as d:
         assert d.where == "Menu"

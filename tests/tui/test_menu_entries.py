@@ -14,7 +14,7 @@ from playground.text.styled_text import plain_text
 from playground.text.terms import TERMS
 from playground.tui.screens.menu_entries import START_FAMILY, all_entries, preview
 from playground.tui.screens.menu_preview import MAX_MESSAGES, MAX_NODES, first_screen
-from tests.sampling import CORE
+from tests.sweeps import is_core
 
 
 @pytest.fixture(scope="module")
@@ -59,7 +59,7 @@ def test_the_sample_queries_in_the_placeholder_find_something(offered: list[Entr
 @pytest.mark.parametrize("core", [True, pytest.param(False, marks=pytest.mark.slow)])
 def test_every_scenario_has_a_first_screen(offered: list[Entry], core: bool) -> None:
     lessons = [b for b in offered if b.kind == "scenario"]
-    chosen = [b for b in lessons if (b.protocol.split("/")[-1] in CORE) == core]
+    chosen = [b for b in lessons if is_core(b.protocol) == core]
     assert chosen
     for entry in chosen:
         seen = [plain_text(line) for line in first_screen(entry.name)]

@@ -9,6 +9,7 @@ from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import names
 from playground.session.playback.playback import Playback
 from playground.tui.dialogs.forge_sheet import ForgeSheet
+from tests.sweeps import sweep
 from tests.tui.driver import on_screen, playing
 from tests.views.code_on_screen import find_code
 
@@ -43,8 +44,7 @@ async def read_first_moves(d):
     return lines + await read_at_both_sizes(d)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names(), also="chord paxos_primary raft_snapshots scripted"))
 @on_screen
 async def test_the_first_faults_and_their_explanation_show_no_code(name):
     async with playing(name, until=None) as d:

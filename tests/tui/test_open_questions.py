@@ -44,7 +44,6 @@ def list_words(text):
     return set(re.findall(r"\w+", text.lower()))
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", LESSONS)
 def test_no_question_of_the_semester_comes_with_its_output_a_violation_or_a_conclusion(name):
     playback = Playback(scenario.load(files()[name]))
@@ -60,7 +59,6 @@ def test_no_question_of_the_semester_comes_with_its_output_a_violation_or_a_conc
             assert not [word for word in CONCLUSIONS if word in text], question.question
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", COMPARISONS)
 def test_the_table_of_a_comparison_judges_no_goal_at_a_question(name):
     lanes = SideBySide(files()[name])

@@ -24,6 +24,7 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.screens import menu
 from playground.tui.search_job import SearchTask, SearchUpdate
+from playground.tui.session import idle_verdicts
 from playground.tui.session.open_session import OpenSession
 from playground.tui.worker import ChildWorker
 from tests.tui.driver import DUEL, Driver
@@ -61,7 +62,7 @@ class Scene(NamedTuple):
         await self._press(d, self.keys)
         await d.until(lambda: self.shows in d.text())
         await self._press(d, self.last)
-        await d.pilot.pause(1)  # the verdicts that are computed when idle
+        await d.pass_time(1)  # the verdicts that are computed when idle
         for field in d.app.screen.query(Input):
             field.cursor_blink = False
 
@@ -110,7 +111,6 @@ PICTURES = [
         size,
         theme,
         id=f"{name}-{size[0]}x{size[1]}-{theme}",
-        marks=pytest.mark.flagship if size in SMALL else (),
     )
     for name, scene in SCENES.items()
     for size in scene.sizes
@@ -124,6 +124,12 @@ def plain_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
     """Ignore the terminal settings of the environment."""
     for name in ("NO_COLOR", "TEXTUAL_THEME"):
         monkeypatch.delenv(name, raising=False)
+
+
+@pytest.fixture(autouse=True)
+def whole_verdicts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Compute the verdicts in one slice, since the number of slices depends on the machine."""
+    monkeypatch.setattr(idle_verdicts, "SLICE_SECONDS", 3600)
 
 
 IN_THE_MENU = {

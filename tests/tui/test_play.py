@@ -22,7 +22,6 @@ from tests.tui.driver import DUEL, on_screen, playing
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path) -> None:
     async with playing() as d:
         while d.play.opened.scripted:
@@ -126,7 +125,6 @@ GESTURES = [
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_every_gesture_echoes_its_command_and_can_be_undone() -> None:
     async with playing() as d:
         d.play.action_next()

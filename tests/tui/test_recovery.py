@@ -34,7 +34,6 @@ from playground.tui.widgets.picks import Picks
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.tiles import Tiles, _FixedLayout
-from tests.tui.clock import clock
 from tests.tui.driver import Driver, on_screen, playing, starting
 from tests.tui.reports import take_reports
 
@@ -74,12 +73,6 @@ async def recovering(
         yield d
 
 
-async def pass_time(d: Driver, seconds: float) -> None:
-    for _ in range(10):
-        clock.now += seconds / 10
-        await d.pilot.pause()
-
-
 def shows_notice(d: Driver) -> bool:
     """Return whether the whole notice is on one row of the screen."""
     return any(NOTICE in row and ".txt" in row for row in d.text().splitlines())
@@ -111,9 +104,9 @@ async def test_a_state_that_cannot_be_drawn_is_reported_once_and_can_be_undone(
         await d.press("s")
         assert d.step == first + 1
         assert shows_notice(d)
-        await pass_time(d, 2 * NOTICE_SECONDS)
+        await d.pass_time(2 * NOTICE_SECONDS)
         failures = len(failed)
-        await pass_time(d, 2 * NOTICE_SECONDS)
+        await d.pass_time(2 * NOTICE_SECONDS)
         assert len(failed) == failures
         assert not d.notices()
         await d.press("u")
@@ -160,7 +153,7 @@ async def test_a_size_that_cannot_be_drawn_can_be_left(
         await d.pilot.pause()
         assert shows_notice(d)
         await d.pilot.resize_terminal(120, 40)
-        await pass_time(d, 2 * NOTICE_SECONDS)
+        await d.pass_time(2 * NOTICE_SECONDS)
         assert d.text().splitlines() == before.splitlines()
     assert_one_error(home)
 
@@ -237,7 +230,7 @@ async def test_a_live_run_pauses_at_a_state_that_cannot_be_drawn(
         await d.press(*lecture)
         plant(StagePanes, "show_state", lambda: d.step >= 3)
         await d.press("r")
-        await pass_time(d, NOTICE_SECONDS / 2)
+        await d.pass_time(NOTICE_SECONDS / 2)
         assert d.step == 3
         assert shows_notice(d)
         await d.press("u")
@@ -256,7 +249,7 @@ async def test_a_lecture_that_cannot_be_drawn_goes_back_and_can_be_left(
         await d.press("space")
         assert shows_notice(d)
         await d.press("left")
-        await pass_time(d, 2 * NOTICE_SECONDS)
+        await d.pass_time(2 * NOTICE_SECONDS)
         assert d.text().splitlines() == before.splitlines()
         await d.press("space", "escape")
         assert d.where == "Play"
@@ -287,7 +280,7 @@ async def test_a_comparison_that_cannot_be_drawn_can_be_undone(
         await d.press("space")
         assert shows_notice(d)
         await d.press(back)
-        await pass_time(d, 2 * NOTICE_SECONDS)
+        await d.pass_time(2 * NOTICE_SECONDS)
         assert d.text().splitlines() == before.splitlines()
         assert isinstance(d.app.screen_stack[0], Compare)
     assert_one_error(home)
@@ -365,7 +358,7 @@ async def test_a_command_that_raises_in_one_lane_is_taken_back_in_all(
         before = [session.state for session in sessions]
         plant(last, "do", lambda: sessions[0].state != before[0])
         await d.press("space")
-        await pass_time(d, 1)
+        await d.pass_time(1)
         assert d.where == "Compare" and shows_notice(d)
         assert [session.state for session in sessions] == before
     [report] = take_reports(home)

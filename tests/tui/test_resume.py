@@ -91,7 +91,6 @@ async def test_a_short_session_is_resumed_without_a_progress_dialog() -> None:
 
 
 @pytest.mark.usefixtures("short_parts")
-@pytest.mark.flagship
 def test_a_fully_resumed_session_has_its_former_state() -> None:
     one = Session(load("detectors/heartbeat"))
     log = Journal.begin(one, None)

@@ -131,7 +131,6 @@ def test_a_file_of_ones_own_does_not_mark_its_bundled_namesake() -> None:
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_a_finished_lesson_is_remembered_and_the_menu_offers_the_next() -> None:
     async with starting(Playground(), (80, 24)) as d:
         assert "Week 1: Messages" in d.text() and "Continue" not in d.text()

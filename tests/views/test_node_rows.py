@@ -45,7 +45,6 @@ def test_a_value_never_exceeds_its_columns():
     assert all(width(fit(old, new, columns)) <= columns for columns in range(30))
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", protocol_index.teaching_order())
 def test_every_change_is_visible_in_ten_columns(name):
     session = Session(catalog.load(name), {})

@@ -59,7 +59,6 @@ def find_raw(lines):
     return sorted({line for line in lines if RAW.search(line)})
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("name", names())
 def test_a_faulty_run_shows_no_raw_text(name):
     assert find_raw(list_lines(random_run(name, 0))) == []

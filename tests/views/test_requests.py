@@ -12,6 +12,7 @@ from playground.tui.gestures.valence import describe_decided
 from playground.views.event_text import spell_event
 from playground.views.requests import request_outcome
 from tests.helpers import played
+from tests.sweeps import sweep
 
 BEGIN, PROPOSE, RUN = "ask c Begin", "ask p1 Propose value=A", "run live 150"
 RETREAT = "ask c Command value=RETREAT"
@@ -60,8 +61,7 @@ def test_a_request_does_not_get_the_outcome_of_another(name, commands, expected)
     assert describe_last(played(name, *commands)) == expected
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", protocol_index.teaching_order())
+@pytest.mark.parametrize("name", sweep(protocol_index.teaching_order()))
 def test_a_repeated_request_at_an_isolated_node_is_answered_by_no_other(name):
     session = run_workload(name)
     for first in session.state.requests[:1]:
@@ -76,8 +76,7 @@ def test_a_repeated_request_at_an_isolated_node_is_answered_by_no_other(name):
         assert request.reply is None or session.state.told[first.pid].step > before.step
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", protocol_index.teaching_order())
+@pytest.mark.parametrize("name", sweep(protocol_index.teaching_order()))
 def test_equal_requests_do_not_both_claim_the_reply_to_one(name):
     session = Session(catalog.load(name), {})
     asks = [command for command in workload(session) if command.startswith("ask ")]
@@ -111,8 +110,7 @@ def test_only_equal_requests_that_overlap_share_a_reply():
     assert describe_last(session) == "committed at offset 2 at b1"
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", protocol_index.teaching_order())
+@pytest.mark.parametrize("name", sweep(protocol_index.teaching_order()))
 def test_no_valence_is_open_after_an_agreement_protocol_has_finished(name):
     session = run_workload(name)
     if decisions(session.world.rules.observed) and any(

@@ -27,6 +27,7 @@ from playground.views.step_log import StepLog
 from playground.views.violation import find_violation, lead_with_violation
 from tests.helpers import played
 from tests.readability import make_scene, random_run, scripted_runs, states
+from tests.sweeps import sweep
 
 SPLIT_COMMIT = ("ask c Begin", "run fifo 7", "cut {c,p1} | {p2,p3}", "run live 9")
 
@@ -294,8 +295,7 @@ def check_pictures(session, state):
             assert not leads or phases & {"accept", "imposing"}
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", protocol_index.teaching_order())
+@pytest.mark.parametrize("name", sweep(protocol_index.teaching_order()))
 def test_headlines_results_and_pictures_say_only_what_the_run_shows(name):
     for session in scripted_runs(name):
         if session.state.list_alarms():

@@ -105,6 +105,7 @@ def test_the_browsers_zoom_enlarges_the_letters(chromium: Any, address: str) -> 
     assert count_columns(1.5) < 0.75 * count_columns(1)
 
 
+@pytest.mark.slow
 def test_on_a_phone_the_offered_keys_are_buttons_of_finger_size(
     chromium: Any, address: str
 ) -> None:

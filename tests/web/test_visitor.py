@@ -253,7 +253,6 @@ def test_a_released_number_opens_its_lesson_after_that_has_left_the_course(
 
 
 @on_screen
-@pytest.mark.flagship
 async def test_a_reload_resumes_a_run_in_its_course_and_as_a_lecture(browser: Browser) -> None:
     async with browser.visiting("?open=week1&part=1") as d:
         await d.press("space", "space", "d", "u", "x", "L")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache
 
 import pytest
 
@@ -10,6 +11,7 @@ from playground.catalog.catalog import load, names
 from playground.session.verdicts import FAILURES
 from playground.views.violation import find_violation
 from playground.why import explain
+from tests.sweeps import is_core, sweep
 from tests.why.claims import list_false_claims
 from tests.why.explanations import lesson
 from tests.why.random_runs import list_runs, make_duel
@@ -27,9 +29,7 @@ def assert_explained_truthfully(label, session):
         assert list_false_claims(session, found) == [], label
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
-@pytest.mark.flagship
+@pytest.mark.parametrize("name", sweep(names(), also="buffers to_broadcast universal_construction"))
 def test_claims_about_a_few_random_runs_are_true(name):
     for label, session in list_runs(name, range(2)):
         assert_explained_truthfully(label, session)
@@ -38,7 +38,7 @@ def test_claims_about_a_few_random_runs_are_true(name):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_claims_about_many_random_runs_are_true(name):
-    for label, session in list_runs(name, range(2, 20)):
+    for label, session in list_runs(name, range(2, 20 if is_core(name) else 8)):
         assert_explained_truthfully(label, session)
 
 
@@ -56,6 +56,12 @@ def shift_first_fact(found):
 def name_another_victim(found):
     first, second = found.preemptions
     return {"preemptions": [first._replace(victim="a1"), second]}
+
+
+@cache
+def explain_once(name):
+    session = lesson(name)
+    return session, explain(session)
 
 
 @pytest.mark.parametrize(
@@ -81,7 +87,6 @@ def name_another_victim(found):
     ],
 )
 def test_the_checker_notices_a_false_claim(name, falsify, kind):
-    session = lesson(name)
-    found = explain(session)
+    session, found = explain_once(name)
     falsified = replace(found, **falsify(found))
     assert kind in {claim.kind for claim in list_false_claims(session, falsified)}

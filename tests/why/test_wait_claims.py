@@ -12,6 +12,7 @@ from playground.core import CannotStep, Cut
 from playground.session.schedule import Odds, RandomSchedule
 from playground.why import explain
 from tests.helpers import with_workload
+from tests.sweeps import sweep
 from tests.why.wait_claims import (
     assert_claims_are_true,
 )
@@ -36,8 +37,7 @@ def run_randomly(name, seed):
     return session
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names(), also="anonymous_ring paxos_primary"))
 def test_each_claim_about_waiting_holds_in_a_fresh_session(name):
     for seed in SEEDS:
         session = run_randomly(name, seed)

@@ -6,6 +6,7 @@ from playground.testing import fuzz, load, search
 from playground.tui.app import Playground
 from playground.tui.session.open_session import OpenSession
 from tests.protocol.accidents.relay import locate, write_relay
+from tests.tui.conftest import home, no_valence, quick_apps  # noqa: F401
 from tests.tui.driver import on_screen, starting
 
 ACCIDENTS = {"loop": "while True: pass", "random": "if random.random() > 2: return"}
@@ -44,8 +45,8 @@ def line(request, tmp_path, monkeypatch):
         "search relay.py --time 0.5",
         "search relay.py --auto",
         "search relay.py --walks 9",
-        "fuzz relay.py",
-        "fuzz relay.py --jobs 2",
+        "fuzz relay.py --steps 300",
+        "fuzz relay.py --steps 300 --jobs 2",
     ],
 )
 def test_a_command_fails_and_names_the_line(cli, line, command):

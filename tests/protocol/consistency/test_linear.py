@@ -132,7 +132,6 @@ SERVICES: dict[str, tuple[Callable[[Random], Invocation], Sequential[Any]]] = {
 
 @pytest.mark.parametrize("fair", [3, -3], ids=["exact", "loose"])
 @pytest.mark.parametrize("service", SERVICES)
-@pytest.mark.sampled
 def test_service_histories_and_their_mutations_agree_with_brute_force(
     service: str, fair: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:

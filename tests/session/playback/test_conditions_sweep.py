@@ -17,6 +17,7 @@ from playground.text.node_names import name_text
 from playground.values import text
 from playground.views.node_view import node_view
 from tests.readability import random_run
+from tests.sweeps import sweep
 
 
 def list_shown_comparisons(session: Session) -> Iterator[tuple[str, str]]:
@@ -50,8 +51,7 @@ def list_mismatches(session: Session) -> Iterator[str]:
             yield words
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names()))
 def test_every_shown_value_equals_its_field(name: str) -> None:
     session = random_run(name, seed=0)
     assert list(list_mismatches(session)) == []

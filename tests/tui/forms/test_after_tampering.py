@@ -25,6 +25,7 @@ from playground.tui.forms import fault_forms, message_forms, search_form
 from playground.tui.forms.console import Console, build_console, console_notes
 from playground.tui.forms.form import Form, FormMaker
 from tests.helpers import with_workload
+from tests.sweeps import is_core, pick_core
 from tests.tampering import STEPS, attacks, moments
 
 FORMS: list[FormMaker] = [
@@ -124,13 +125,15 @@ def check_dialogs(name: str, trials: int) -> None:
         check_sheet(session)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize(
+    "name", pick_core(names(), also="bg_from_ic fixed_timeout multi_paxos rpc")
+)
 def test_dialogs_can_be_built_after_tampering(name: str) -> None:
     check_dialogs(name, 1)
 
 
+@pytest.mark.usefixtures("few_attacks")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_dialogs_can_be_built_after_many_kinds_of_tampering(name: str) -> None:
-    check_dialogs(name, 8)
+    check_dialogs(name, 8 if is_core(name) else 4)

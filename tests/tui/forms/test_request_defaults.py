@@ -12,6 +12,7 @@ from playground.tui.forms.message_forms import ask_form
 from playground.tui.forms.setup_form import read_setup
 from playground.tui.session.rivals import advise_on_rival
 from tests.helpers import played
+from tests.sweeps import sweep
 from tests.tui.driver import on_screen, playing
 
 
@@ -49,8 +50,7 @@ def test_a_node_that_would_ignore_its_request_is_passed_over():
     assert proposed(run) == "ask b1 Produce value=B"
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_the_advised_set_up_leads_to_a_second_node_with_a_value(name):
     protocol = catalog.load(name)
     advice = " ".join(map(plain_text, advise_on_rival(Session(protocol))))

@@ -12,9 +12,10 @@ from playground.text.grammar import parse
 from playground.tui.forms.suggest import completions
 from playground.tui.forms.templates import TEMPLATES
 from playground.values import replace
+from tests.sweeps import sweep
 
 
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names(), also="recovery_notice redlock"))
 def test_every_template_is_valid(name: str) -> None:
     session = Session(catalog.load(name))
     for line in workload(session):

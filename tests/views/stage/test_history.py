@@ -17,6 +17,7 @@ from playground.views.stage.motion import Motion
 from playground.views.stage.past import Past
 from playground.views.stage.scene import Look, Scene
 from playground.views.step_log import StepLog
+from tests.sweeps import sweep
 
 ROWS = 27
 PROPOSE = "ask p1 Propose value=A"
@@ -173,8 +174,7 @@ def test_a_delivered_chip_slides_to_its_row_which_appears_as_it_arrives():
     assert arriving.index("Prepare") < new.lifelines["a3"] < arriving.index("(1,p2)") + 6
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_every_row_shows_exactly_its_steps_and_the_regions_stay_put(name):
     stages = set()
     for frame in list_frames(name, scripted=False, most=2):

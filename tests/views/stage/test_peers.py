@@ -28,6 +28,7 @@ from playground.views.stage.peers import list_field_names
 from playground.views.stage.surface import Surface
 from tests.helpers import played
 from tests.readability import make_scene, random_run, states
+from tests.sweeps import sweep
 
 DYNAMO_READ = (
     "ask w1 Put value=A key=x",
@@ -76,8 +77,7 @@ def draw_lines(scene, columns, step=1):
     return [plain_text(cells).rstrip() for cells in drawing.lines()[1:]]
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names()))
 def test_a_card_counts_what_it_leaves_out_and_leaves_out_only_what_a_peer_has_no_row_for(name):
     for scene, columns, rows in product(list_scenes(name), (15, 27), (2, 5, 9)):
         for peers in group_by(list_field_names, scene.views).values():
@@ -92,8 +92,7 @@ def test_a_card_counts_what_it_leaves_out_and_leaves_out_only_what_a_peer_has_no
                     assert len(shown) + count_marked(lines) == count
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names()))
 def test_peers_show_the_same_fields_in_the_same_rows(name):
     for scene, rows in product(list_scenes(name), (1, 2, 3, 5, 9)):
         for peers in group_by(list_field_names, scene.views).values():
@@ -103,8 +102,7 @@ def test_peers_show_the_same_fields_in_the_same_rows(name):
             assert all(fields == first for fields in others)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names()))
 def test_one_line_cards_of_peers_share_their_columns_and_count_the_others(name):
     for scene in list_scenes(name):
         rests = {view.pid: draw_header(scene, (view,), 18).rest for view in scene.views}
@@ -177,8 +175,7 @@ def list_labelled(scene, columns, rows):
     }
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", sweep(names(), also="abcast_skeen primary_backup"))
 def test_nodes_with_the_same_bug_are_labelled_alike(name):
     protocol = load(name)
     session = Session(protocol)

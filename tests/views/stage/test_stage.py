@@ -21,6 +21,7 @@ from playground.views.stage.layout import Needs, StageLayout
 from playground.views.stage.motion import Motion
 from playground.views.stage.scene import Look, Scene
 from playground.views.stage.surface import Surface
+from tests.sweeps import sweep
 
 
 def play(name, *commands, **setup):
@@ -50,9 +51,7 @@ def is_one_below_another(cards):
     return len({x for _, x, _ in cards}) == 1
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
-@pytest.mark.flagship
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
     places = {}
     for frame in list_frames(name, scripted=False, most=2):

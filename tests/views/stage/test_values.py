@@ -16,6 +16,7 @@ from playground.views.event_text import event_text
 from playground.views.message_labels import Labels, Payload
 from playground.views.node_rows import headline_rows
 from tests.readability import random_run, scenarios_by_protocol, states
+from tests.sweeps import sweep
 
 CODE = re.compile(
     r"\b[A-Z]\w+\("  # a constructor
@@ -48,8 +49,7 @@ def list_faults(frame):
     yield from filter(CODE.search, map(plain_text, frame.drawing.lines()))
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_free_play_shows_every_chips_value_and_no_code(name):
     frames = list_frames(name, scripted=False, most=2)
     assert [fault for frame in frames for fault in list_faults(frame)] == []
@@ -109,8 +109,7 @@ def list_records(value):
             yield from list_records(part)
 
 
-@pytest.mark.sampled
-@pytest.mark.parametrize("name", catalog.names())
+@pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_a_protocols_records_read_the_same_alone_and_inside_another_value(name):
     for state in states(random_run(name, 0))[::30]:
         held = [value for node in state.world.nodes.values() for _, value, _ in variables(node)]
