@@ -129,7 +129,7 @@ def test_a_setting_that_removes_the_role_of_a_bug_is_named(cli: Cli) -> None:
     [
         "search --states 9",
         "search --walks 1 --depth 3",
-        "search --auto --states 9 --time 0.1",
+        "search --auto --states 9 --timers 0",
         "fuzz --steps 9 --jobs 1",
         "simulate",
     ],

@@ -66,7 +66,7 @@ def test_what_it_suggests_to_try_works(cli: Cli, folder: Path) -> None:
     ]
     search, *others = suggested
     assert search == ["search", "./my_ring.py", "--auto"]
-    assert cli(*search, "--time", "1").status == 0
+    assert cli(*search, "--timers", "0").status == 0
     assert [cli(*words).status for words in others] == [0] * 3
 
 

@@ -79,6 +79,7 @@ def test_which_logs_can_occur_beside_that_of_a_leader(cli, log, reason):
     assert "BUG" not in ran.out + ran.err
 
 
+@pytest.mark.usefixtures("full_budgets")
 def test_an_old_ballot_can_be_accepted_after_another_value_is_chosen(cli, tmp_path):
     """Diego Ongaro's Paxos quiz: three of five acceptors hold X. Can another still accept Y?"""
     way = ["--way", "a4.accepted == * Y or a5.accepted == * Y", "--timers", "0"]

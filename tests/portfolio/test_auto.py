@@ -22,7 +22,7 @@ from playground.tui.forms.search_form import RISING, search_form
 from playground.tui.session.open_session import OpenSession
 from tests.cli.fault_models import CLUSTER, write
 from tests.portfolio.subjects import OWN_VALUE, counter
-from tests.sweeps import slow_unless, sweep
+from tests.sweeps import is_core, slow_unless, sweep
 
 
 @pytest.mark.parametrize(
@@ -107,7 +107,9 @@ def test_the_form_offers_it_without_fixing_a_bound(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
-def test_it_raises_no_alarm_on_a_bundled_protocol(name, brief_auto):
+def test_it_raises_no_alarm_on_a_bundled_protocol(name, request):
+    if not is_core(name):
+        request.getfixturevalue("brief_auto")
     session = Session(load(name))
     options = SearchOptions(asks=parse_inputs(session), auto=True, bounds=Bounds(states=300))
     assert check_protocol(session, options).result.violation is None

@@ -430,3 +430,11 @@ def test_the_checks_of_the_mechanism_spare_another_design():
     for role, name, lines in MISTAKES:
         if name not in ("durable", "agreement", "atomic", "accepted_or_invalidated"):
             assert name in list_mechanisms("megastore", role, "; ".join(lines))
+
+
+def test_the_refusal_of_another_ballot_is_ignored():
+    run = played("megastore", "ask r1 Write value=A")
+    before = run.world.nodes["r1"]
+    run.say("forge Refused r2>r1 position=1 n=(7,r1) seen=(8,r2)")
+    run.say("deliver Refused r2>r1")
+    assert run.world.nodes["r1"] == before and not run.last().mishap

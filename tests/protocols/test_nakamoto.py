@@ -286,3 +286,7 @@ def test_validity_does_not_rely_on_the_nodes_check_for_double_spends(monkeypatch
     monkeypatch.setattr(nakamoto, "find_double_spends", lambda payments: [])
     run = played(NAME, "ask a Pay coin=x payee=b", "ask a Pay coin=x payee=shop", "ask a Mine")
     assert run.verdicts()["validity"] == "violated"
+
+
+def test_a_forged_chain_without_blocks_has_a_label():
+    assert nakamoto.describe_tip(nakamoto.NewBlock(())) == "empty"

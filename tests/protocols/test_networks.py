@@ -23,7 +23,8 @@ from playground.protocol.graphs import (
 )
 from playground.protocol.transports import Transmit
 from playground.session.simulate import Plan, simulate
-from protocols.substrate.topology import Packet, Router
+from playground.views.event_text import event_text
+from protocols.substrate.topology import Broken, Packet, Router
 from tests.helpers import played
 from tests.model_checker.plain import explore
 from tests.protocols.planting import list_failures
@@ -151,3 +152,7 @@ class GoesClockwise(Router):
 def test_a_detour_is_noticed_without_the_hop_count() -> None:
     lines = "ask p1 Transmit to=p4 body=x", "finish"
     assert list_failures("substrate/topology", GoesClockwise, "; ".join(lines)) == {"no_detour"}
+
+
+def test_a_report_of_broken_links_names_them():
+    assert "p1-p2" in event_text(Broken(frozenset({("p1", "p2")})))

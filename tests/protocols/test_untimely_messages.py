@@ -20,7 +20,7 @@ from playground.session.verdicts import bugs
 from playground.values import replace
 from tests.helpers import with_workload
 from tests.protocols.sweeps import protocols_where
-from tests.sweeps import sweep
+from tests.sweeps import slow_unless
 
 MAX_DELIVERIES = 300
 SAMPLES = 4
@@ -100,8 +100,12 @@ def with_other_instances(envelope: Envelope) -> Iterator[Envelope]:
             yield replace(envelope, path=(*envelope.path[:at], key + 1, *envelope.path[at + 1 :]))
 
 
-@pytest.mark.parametrize("name", sweep(protocols_where(lambda m: m.byzantine)))
+@pytest.mark.parametrize(
+    "name",
+    [slow_unless("_from_" not in name, name) for name in protocols_where(lambda m: m.byzantine)],
+)
 def test_a_traitors_message_of_any_kind_may_arrive_first(name: str) -> None:
+    """The reductions, such as ic_from_c, are slow: they have many instances of a layer."""
     honest = with_workload(load(name))
     honest.settle()
     roles = {node.pid: type(node) for node in honest.nodes}

@@ -218,9 +218,9 @@ async def test_ten_thousand_messages_are_dropped_in_parts(progress: list[int]) -
         assert len(session.state.flights) > 10_000
         await d.press("A", "x")
         await d.until(lambda: d.where == "Play" and not session.state.flights)
+        assert largest_slice(progress) < 10_000 / 3
         await d.press("U")
         assert d.step == 0 and len(session.state.flights) > 10_000
-    assert largest_slice(progress) < 10_000 / 3
 
 
 @on_screen

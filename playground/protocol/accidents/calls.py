@@ -38,7 +38,8 @@ def supervise(owner: Hashable | type, function: Callable[..., T], *arguments: An
     than once.
     """
     if (tracer := protocol_tracer.get()) and sys.gettrace() is None:
-        return call_traced(tracer, supervise, owner, function, *arguments)
+        result: T = call_traced(tracer, supervise, owner, function, *arguments)
+        return result
     if files := _prepare(owner):
         return _call_slowed(files, function, arguments)
     if sys.gettrace() is None:

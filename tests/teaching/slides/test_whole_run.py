@@ -12,7 +12,7 @@ from playground.catalog import scenarios
 from playground.cli.export import ExportSubject, as_svg
 from playground.cli.run import run
 from playground.teaching.slides.svg import COLOURS, DARK_COLOURS, FILLS
-from tests.sweeps import sweep
+from tests.sweeps import pick_core, sweep
 from tests.teaching.slides.checks import write_file
 
 SVG = "{http://www.w3.org/2000/svg}"
@@ -31,7 +31,9 @@ def count(root, name):
     return sum(each.get("class") == name for each in root.iter())
 
 
-@pytest.mark.parametrize("name", sweep([*scenarios.names()[::20], "px_duel"]))
+@pytest.mark.parametrize(
+    "name", sweep(sorted({*scenarios.names()[::20], *pick_core(scenarios.names())}))
+)
 def test_a_figure_has_every_delivery_and_loads_nothing(name):
     root, subject = draw(name)
     session = subject.playback.session
