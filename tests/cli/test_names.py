@@ -103,3 +103,8 @@ def test_a_list_says_if_its_matches_are_not_what_was_named(cli: Cli) -> None:
     assert "DynamoDB is not included" in cli("list", "DynamoDB").err
     assert "nothing is called 'paxos disk'" in cli("list", "paxos", "disk").err
     assert not cli("list", "two", "phase", "commit").err
+
+
+def test_the_short_name_of_a_course_is_exact_where_only_a_course_fits(cli: Cli) -> None:
+    ran = cli("course", "cap", "--text")
+    assert ran.out and (ran.status, ran.err) == (0, "")
