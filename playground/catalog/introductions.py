@@ -51,7 +51,7 @@ def _is_listed_first(entry: Entry, script: Path) -> bool:
     """Check whether the menu lists a bundled lesson first among those of its protocol."""
     if not _is_bundled(script):
         return False
-    siblings = map(_describe, sorted(script.parent.glob("*.toml")))
+    siblings = map(_describe_bundled, sorted(script.absolute().parent.glob("*.toml")))
     own = [each for each in siblings if each.protocol == entry.protocol]
     is_in_protocols_family = entry.protocol.startswith(f"{entry.family}/")
     return is_in_protocols_family and min(own, key=rank_lesson).name == entry.name
@@ -92,10 +92,15 @@ def assign_introductions(file: CourseFile) -> dict[str, int]:
 
 
 def _describe(script: Path) -> Entry:
-    """Describe a script by its path. A bundled one gets the name and topics of its menu entry."""
+    if _is_bundled(script):
+        return _describe_bundled(script.absolute())
+    return describe_file(str(script), script.parent.name)
+
+
+@cache
+def _describe_bundled(script: Path) -> Entry:
+    """Describe a bundled script, with the name and topics of its menu entry."""
     entry = describe_file(str(script), script.parent.name)
-    if not _is_bundled(script):
-        return entry
     name = f"{script.parent.name}/{script.stem}"
     return entry._replace(name=name, topics=read_topics().get(name, ()))
 

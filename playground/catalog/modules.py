@@ -21,7 +21,7 @@ import sys
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from functools import lru_cache, partial
+from functools import cached_property, lru_cache, partial
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
 from time import time
@@ -101,6 +101,10 @@ class _Loader(SourceFileLoader):
     """Loads protocol files. It keeps the source, and writes no bytecode, which could go stale."""
 
     source: bytes | None = None
+
+    @cached_property
+    def file(self) -> Path:
+        return Path(self.path).resolve()
 
     def get_code(self, fullname: str) -> CodeType:
         self.source = self.get_data(self.path)
@@ -348,7 +352,7 @@ def _make_spec(path: Path, name: str) -> ModuleSpec:
 def _find_protocol_file(module: ModuleType) -> Path | None:
     """Return the path of a module that was imported from a protocol file, or else None."""
     loader = getattr(module, "__loader__", None)
-    return Path(loader.path).resolve() if isinstance(loader, _Loader) else None
+    return loader.file if isinstance(loader, _Loader) else None
 
 
 def _is_protocol_file_edited(module: Any) -> bool:

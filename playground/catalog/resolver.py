@@ -287,7 +287,8 @@ def _select_by_spelling(
 ) -> list[Entry]:
     """Return the entries for which one of the texts from `spell` is a spelling of `name`."""
     keys = make_keys(name)
-    return [entry for entry in listed if any(keys & make_keys(each) for each in spell(entry))]
+    found = (entry for entry in listed for text in spell(entry) if keys & make_keys(text))
+    return [*dict.fromkeys(found)]
 
 
 def _match_name(name: str, listed: Sequence[Entry]) -> list[Entry]:

@@ -91,12 +91,14 @@ def classes_in(*kinds: Any) -> dict[str, type[Any]]:
 def types_in(*kinds: Any) -> Iterator[Any]:
     """Yield these types and all types nested in them, each once."""
     found = list(kinds)
+    seen = {*kinds, Ellipsis}
     for kind in found:  # the list grows during the loop
         yield kind
         nested = [*list_members(kind), strip_marks(kind), *arguments_of(kind)]
         if is_composite(kind):
             nested += [class_of(kind), *fields_of(class_of(kind)).values()]
-        found += [part for part in dict.fromkeys(nested) if part not in (*found, Ellipsis)]
+        found += [part for part in dict.fromkeys(nested) if part not in seen]
+        seen.update(nested)
 
 
 def describe_type(kind: Any) -> str:

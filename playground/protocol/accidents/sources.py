@@ -17,7 +17,7 @@ from playground.protocol.containment import is_protocol_module
 
 _INSTALLATION_FOLDERS = ("site-packages", "dist-packages")
 
-_FROM_IMPORT = re.compile(r"^ *from ([\w.]+) import", re.MULTILINE)
+_FROM_IMPORT = re.compile(r"\n *from ([\w.]+) import")  # "^" would be tried at every character
 
 texts: dict[str, str] = {}
 """The text of each file. An author may edit a file while its old code still runs."""
@@ -66,7 +66,7 @@ def _find_home(value: object) -> Iterator[ModuleType]:
 
 def _list_imported(module: ModuleType, text: str) -> Iterator[ModuleType]:
     """Yield the modules from which a module imports names: a value does not show its origin."""
-    for name in _FROM_IMPORT.findall(text):
+    for name in _FROM_IMPORT.findall(f"\n{text}"):
         with suppress(ImportError, KeyError):
             yield from _find_home(sys.modules[resolve_name(name, module.__package__)])
 
