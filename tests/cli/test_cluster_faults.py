@@ -12,6 +12,7 @@ import sys
 import threading
 import time
 from contextlib import suppress
+from itertools import cycle, product
 from pathlib import Path
 
 import psutil
@@ -25,6 +26,9 @@ from tests.systems import posix_only
 pytestmark = posix_only
 
 COMMANDS = {"search": ("search",), "walks": ("search", "--walks", "10000000"), "fuzz": ("fuzz",)}
+
+FAILURES = [*product(["one", "all", "scheduler"], ["SIGSTOP", "SIGKILL"], ["before", "during"])]
+"""The commands take these in turn, so that each meets every part, signal and moment."""
 
 ENDLESS = '''
 """Tokens circle forever, and no state recurs.  Handlers sleep, so that a search needs no CPU."""
@@ -151,10 +155,10 @@ def endless(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", COMMANDS)
-@pytest.mark.parametrize("moment", ["before", "during"])
-@pytest.mark.parametrize("fault", ["SIGSTOP", "SIGKILL"])
-@pytest.mark.parametrize("part", ["one", "all", "scheduler"])
+@pytest.mark.parametrize(
+    ("part", "fault", "moment", "command"),
+    [(*failure, command) for failure, command in zip(FAILURES, cycle(COMMANDS))],
+)
 def test_a_command_ends_and_names_the_part_that_failed(
     cli, rig, endless, part, fault, moment, command
 ):

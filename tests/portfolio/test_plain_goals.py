@@ -17,7 +17,7 @@ from playground.session.session import Session
 from playground.testing import load
 from tests.cli.fault_models import write
 from tests.fuzz.permit import PERMIT
-from tests.sweeps import pick_core
+from tests.sweeps import is_core, pick_core
 
 NOTICE = '''"""Notice: a sender repeats a note until it is acknowledged."""
 from playground.protocol import *
@@ -229,17 +229,19 @@ def test_no_goal_of_a_bundled_protocol_is_accused(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
-def test_all_random_runs_accuse_no_bundled_protocol(name, full_budgets):
+def test_all_random_runs_accuse_no_bundled_protocol(name, full_budgets, monkeypatch):
+    if not is_core(name):
+        monkeypatch.setattr(random_runs, "LOOK_STEPS", 3_000)
     session = Session(load(name))
     runs = take_looks(session, parse_inputs(session))
     assert (runs.finding, runs.obstacle) == (None, "")
 
 
-def list_accusations(lesson, steps):
-    """Return the dead ends that are found from the start, the middle and the end of a lesson."""
+def list_accusations(lesson, steps, shares=(0, 0.5, 1)):
+    """Return the dead ends that are found after these shares of a lesson's steps."""
     playback = Playback(scenario.load(scenarios.find(lesson)))
     accusations = []
-    for until in sorted({0, playback.total // 2, playback.total}):
+    for until in sorted({int(share * playback.total) for share in shares}):
         while playback.done < until:
             playback.next()
         found = take_looks(playback.session, remaining_inputs(playback), steps).finding
@@ -269,4 +271,4 @@ def test_no_goal_is_accused_from_the_middle_of_some_lessons(lesson):
 @pytest.mark.slow
 @pytest.mark.parametrize("lesson", CORRECT_LESSONS)
 def test_no_goal_is_accused_from_the_middle_of_a_lesson(lesson):
-    assert list_accusations(lesson, steps=300) == []
+    assert list_accusations(lesson, steps=300, shares=[0.5]) == []

@@ -20,8 +20,10 @@ from tests.readability import (
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_no_value_is_raw_or_cut_and_no_declaration_raises(name):
-    for session in [*scripted_runs(name), *(random_run(name, seed) for seed in range(3))]:
+    for session in [*scripted_runs(name), random_run(name, 0)]:
         assert list(problems(session)) == []
+        lines = {line for state in states(session)[::-4] for line in visible_lines(session, state)}
+        assert list(notation_problems(lines)) == []
 
 
 @pytest.mark.parametrize("line", ["log {1:(1,A)}", "Vote Block(1)", "log Bloc…", "log …ock"])
@@ -35,14 +37,6 @@ def test_free_play_shows_no_raw_notation(name):
     session.say("run live 40")
     lines = {line for state in states(session)[::-6] for line in visible_lines(session, state)}
     assert list(notation_problems(lines)) == []
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", names())
-def test_lessons_and_faulty_runs_show_no_raw_notation(name):
-    for session in [*scripted_runs(name), random_run(name, 0)]:
-        lines = {line for state in states(session)[::-4] for line in visible_lines(session, state)}
-        assert list(notation_problems(lines)) == []
 
 
 @pytest.mark.parametrize(

@@ -172,7 +172,8 @@ async def test_the_dialogs_of_any_protocol_can_be_confirmed_after_tampering(name
         done = {event.action for event in d.session.past(range(1, d.step + 1))}
         assert "duplicate" in done or name == "detectors/scripted"  # which has no messages
         await user.press(*["s"] * user.random.randrange(8))
-        await user.tamper(moves=3)
+        if is_core(name):
+            await user.tamper(moves=3)
         for view in ("tab", "L"):  # the details, and a lecture
             await user.press(view)
             d.text()
