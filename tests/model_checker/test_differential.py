@@ -101,7 +101,7 @@ def missed(seed):
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(25), pytest.param(range(25, 400), marks=pytest.mark.slow)], ids=["few", "many"]
+    "seeds", [range(31), pytest.param(range(31, 400), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 def test_a_complete_search_misses_no_state_that_the_core_reaches(seeds):
     complete = {seed: runs for seed in seeds if (runs := missed(seed)) is not None}

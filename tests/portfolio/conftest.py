@@ -6,6 +6,10 @@ from tests.cli.conftest import cli as cli
 
 @pytest.fixture
 def brief_auto(monkeypatch):
+    shorten_auto(monkeypatch)
+
+
+def shorten_auto(monkeypatch):
     """End `--auto` after fixed work: a short turn of each search, and the random runs."""
     monkeypatch.setattr(auto, "FIRST_TURN_STATES", 500)
     monkeypatch.setattr(random_runs, "AUTO_STEPS", 1_500)

@@ -7,11 +7,13 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.catalog import names
-from playground.portfolio import auto, rising_bounds, stopwatch
+from playground.portfolio import auto, known_bounds, rising_bounds, stopwatch
 from playground.portfolio.check import check_protocol
 from playground.portfolio.known_bounds import list_hints
 from playground.portfolio.report import answer_request
+from playground.portfolio.turns import Turn
 from playground.search import Bounds, Faults, SearchError, search
+from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.search.request import read
@@ -154,6 +156,28 @@ def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
     monkeypatch.setattr(rising_bounds, "list_ladders", lambda *_: [])
     assert check_protocol(session, options).result.violation
     assert 10 < starts[-1] <= 20
+
+
+@pytest.mark.parametrize("module", [rising_bounds, known_bounds])
+def test_a_search_that_its_turn_cuts_short_is_repeated(tmp_path, monkeypatch, module):
+    session = Session(load(counter(tmp_path, "n.alarms > 2")))
+    options = SearchOptions(asks=parse_inputs(session), timers=3, bounds=Bounds(seconds=150))
+    tried = []
+
+    def cut_first_short(session, options, *others):
+        tried.append(options)
+        seconds = 0 if len(tried) == 1 else 150
+        return find_violation(session, options.with_bounds(seconds=seconds), *others)
+
+    monkeypatch.setattr(module, "find_violation", cut_first_short)
+    arguments = session, options, lambda _: None, stopwatch.Stopwatch(150)
+    if module is rising_bounds:
+        method = rising_bounds.RisingBounds(*arguments)
+    else:
+        method = known_bounds.HintedSearches(*arguments, None)
+        method._queue.append((known_bounds.Hint("late", options, {}), 1_000))
+    method.run(Turn())
+    assert method.violation and tried[0] == tried[1]
 
 
 def test_the_fuzzer_finds_what_no_bound_of_the_workload_reaches(cli, tmp_path):

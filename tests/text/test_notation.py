@@ -268,6 +268,7 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
     ("line", "sentence"),
     [
         ("", "a command is missing"),
+        ("ask p1 Propose value=(,)", "a value is missing before ','"),
         ("delivr m1", "did you mean deliver?"),
         ("kill p1", "did you mean crash?"),
         ("forge Accept", "sender and receiver, as in forge Accept p1>a2"),

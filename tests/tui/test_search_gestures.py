@@ -7,6 +7,7 @@ import gc
 import os
 import signal
 from pathlib import Path
+from types import SimpleNamespace
 
 import psutil
 import pytest
@@ -17,6 +18,7 @@ from playground.tui.dialogs.pick_screen import PickList
 from playground.tui.gestures.valence import IDLE_SECONDS
 from playground.tui.widgets.property_bar import PropertyBar
 from playground.tui.widgets.prose import Log
+from playground.tui.worker import ChildWorker
 from tests.systems import posix_only
 from tests.tui.driver import Driver, on_screen, playing
 
@@ -277,6 +279,34 @@ async def test_the_valence_is_computed_in_idle_time() -> None:
             await d.press("space")
         await d.command("goto 0")
         assert "bivalent A|B" in d.text()  # cached
+
+
+@with_valence
+@on_screen
+async def test_a_valence_that_takes_too_long_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("playground.tui.gestures.valence.MAX_SECONDS", 0)
+    async with playing(details=True) as d:
+        await d.until(lambda: "valence ?" in d.text())
+
+
+@with_valence
+@on_screen
+async def test_a_valence_is_not_shown_for_a_later_state(monkeypatch: pytest.MonkeyPatch) -> None:
+    replies = []
+
+    async def ask(*_):
+        replies.append(reply := asyncio.Future())
+        return SimpleNamespace(kind="valence", what=await reply)
+
+    monkeypatch.setattr(ChildWorker, "ask", ask)
+    async with playing(details=True) as d:
+        await d.until(lambda: replies)
+        await d.press("space")
+        replies[0].set_result("A-valent")
+        await d.until(lambda: len(replies) == 2)
+        assert "A-valent" not in d.text()
+        replies[1].set_result("B-valent")
+        await d.until(lambda: "B-valent" in d.text())
 
 
 @with_valence
