@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pickle
 from pathlib import Path
 
 import pytest
 
 from playground.cli.run import run
+from playground.teaching.grading import jobs
+from playground.teaching.grading.worker import Worker
 from tests.cli.running import Cli, Ran
 
 
@@ -23,6 +26,19 @@ def cli(capfd: pytest.CaptureFixture[str]) -> Cli:
         return Ran(status, out, err)
 
     return call
+
+
+@pytest.fixture
+def grading_here(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Grade in this process, without limits on time and memory. Jobs and results are pickled."""
+
+    def run_job(_worker, job, _limits):
+        result = pickle.loads(pickle.dumps(job))()
+        return pickle.loads(pickle.dumps(result))
+
+    monkeypatch.setattr(Worker, "run", run_job)
+    # A worker's cache would end with its command, and tests edit a challenge between two.
+    monkeypatch.setattr(jobs, "_load_task", jobs._load_task.__wrapped__)
 
 
 @pytest.fixture

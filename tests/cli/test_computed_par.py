@@ -12,6 +12,8 @@ from playground.teaching.slides.frames import record_scenario
 from playground.text.errors import BadInput
 from tests.cli.challenges import GOOD, IMPOSSIBLE, TASK, remove_par, write
 
+pytestmark = pytest.mark.usefixtures("grading_here")
+
 
 def load_task(source):
     return Task(scenario.parse(source, Path("task.toml")))

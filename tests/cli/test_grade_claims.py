@@ -26,6 +26,9 @@ from playground.values import text
 from playground.web.shared import collect
 from tests.cli.challenges import ELECTION, write_challenge
 from tests.cli.running import Cli
+from tests.sweeps import slow_unless
+
+pytestmark = pytest.mark.usefixtures("grading_here")
 
 CLAIM = 'impossible = true\ntitle = "Mine"\nprotocol = "raft"\n'
 
@@ -237,7 +240,7 @@ def check_no_run_is_missed(protocol: str, bounds: str, seed: int) -> None:
     assert task.prove() is not None, script_lines(session)
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", [slow_unless(seed == 0, seed) for seed in range(3)])
 @pytest.mark.parametrize(
     ("protocol", "bounds"),
     [

@@ -9,6 +9,8 @@ from playground.teaching.grading.rows import Row
 from playground.teaching.grading.students import Student
 from tests.cli.challenges import BEGIN, GOOD, TASK, solution, write
 
+pytestmark = pytest.mark.usefixtures("grading_here")
+
 UNFINISHED = solution(*BEGIN).replace("challenges/one_forged_yes", "task.toml")
 PDF = "%PDF-1.7"
 HTML = "<p>See my file.</p>"

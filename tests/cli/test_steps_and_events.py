@@ -9,6 +9,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.text.styled_text import plain_text
 from tests.helpers import find_foreign_steps
+from tests.sweeps import slow_unless
 from tests.teaching.slides.checks import make_deck, read_figure, read_prose
 
 # Between them: a known bug, many faults, lost state, a livelock, a block that ends, an event
@@ -16,7 +17,7 @@ from tests.teaching.slides.checks import make_deck, read_figure, read_prose
 LESSONS = ("rf_figure8", "3pc_two_leaders", "of_forgotten_ballot", "pc_two_leaders", "tpc_block_b")
 
 
-@pytest.mark.parametrize("name", LESSONS)
+@pytest.mark.parametrize("name", [slow_unless(name != "rf_figure8", name) for name in LESSONS])
 def test_commands_give_a_step_number_only_to_a_step_of_the_lesson(cli, name: str) -> None:
     steps = int(re.findall(r"Step \w+ of (\d+)", cli("play", name).out)[0])
     why = cli("why", name).out

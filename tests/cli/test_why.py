@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 
-def test_the_cited_steps_are_the_events_of_play(cli):
-    why = cli("why", "rf_figure8", "--json").json["why"]
+def test_json_explains_the_earliest_violation_and_cites_the_events_of_play(cli):
+    report = cli("why", "rf_figure8", "--json").json
+    why = report["why"]
+    assert why["property"] == "leaders_have_it_all" and report["fates"] == []
     events = {event["n"]: event for event in cli("play", "rf_figure8", "--json").json["events"]}
     [decisive] = why["known_bug"]["steps"]
     assert (events[decisive]["kind"], events[decisive]["dst"]) == ("Appended", "p1")
@@ -12,8 +14,7 @@ def test_the_cited_steps_are_the_events_of_play(cli):
     assert why["lines"] == cli("why", "rf_figure8", "--property", why["property"]).out.splitlines()
 
 
-def test_json_explains_the_earliest_violation_and_text_that_of_the_banner(cli):
-    assert cli("why", "rf_figure8", "--json").json["why"]["property"] == "leaders_have_it_all"
+def test_the_text_explains_the_violation_of_the_banner(cli):
     assert "(same_log) is violated" in cli("why", "rf_figure8").out.splitlines()[0]
 
 
@@ -37,7 +38,6 @@ def test_a_harmless_fault_has_its_fate_in_the_text_and_in_json(cli, tmp_path):
     [fate] = report["fates"]
     assert report["why"] is None
     assert (fate["step"], fate["kind"], fate["outcome"]) == (2, "drop", "bypassed")
-    assert cli("why", "rf_figure8", "--json").json["fates"] == []
 
 
 def test_bad_input_names_its_cause(cli):

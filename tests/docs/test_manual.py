@@ -107,6 +107,7 @@ def read(page: Path) -> str:
     return page.read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 def test_the_manual_builds_with_every_released_address_and_nothing_from_other_hosts(tmp_path):
     built = build(ROOT, tmp_path)
     assert built.returncode == 0, built.stderr

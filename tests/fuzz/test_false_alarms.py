@@ -164,7 +164,7 @@ def test_each_property_of_a_tampered_run_has_a_limit_of_its_own(tmp_path, monkey
     fuzz(load(str(tmp_path / "heavy.py")), steps=100).check()
 
 
-@pytest.mark.parametrize("name", ["zab", "multi_paxos"])
+@pytest.mark.parametrize("name", ["zab", pytest.param("multi_paxos", marks=pytest.mark.slow)])
 def test_a_log_that_has_lost_a_forwarded_command_is_not_accused(name):
     run = played(name, "leader * p1", "run fifo 40", "ask p2 Submit command=A", "drop * p2>p1")
     scope = Scope(asks=(), vary=False, properties=("committed",))

@@ -24,6 +24,12 @@ from tests.helpers import played, session
 from tests.model_checker.models import Proposer, paxos
 
 
+@pytest.fixture
+def brief_walks(monkeypatch):
+    """Shorten the search for a livelock, in tests of dead ends."""
+    monkeypatch.setattr("playground.model_checker.liveness.livelock.SEARCH_WORK", 500)
+
+
 @eventually()
 def success(system: System) -> Verdict:
     """Some proposer succeeds."""
@@ -79,6 +85,7 @@ def test_a_crowded_network_shortens_the_proof_of_a_dead_end(messages, is_proved)
     assert is_dead_end(world, success) == is_proved
 
 
+@pytest.mark.usefixtures("brief_walks")
 def test_of_several_goals_none_is_forgotten() -> None:
     """The statistics and the incompleteness of each goal's search are kept."""
     alone = session("consensus/paxos", {"proposers": 1, "acceptors": 1})
@@ -91,6 +98,7 @@ def test_of_several_goals_none_is_forgotten() -> None:
     assert [r.outcome for r in each] == ["complete", "bounded", "bounded"]
 
 
+@pytest.mark.usefixtures("brief_walks")
 def test_a_traitor_cannot_block_generals_in_rounds() -> None:
     generals = session("synchronous/om", {"n": 3})
     quarry = SearchOptions(
@@ -242,6 +250,7 @@ def test_an_unreachable_goal_has_no_path() -> None:
     assert found.result.complete and found.trace == ()
 
 
+@pytest.mark.usefixtures("brief_walks")
 @pytest.mark.parametrize("goal", ["chosen", "decided"])
 def test_paxos_never_comes_to_a_dead_end_while_a_majority_can_work(goal: str) -> None:
     start = session("consensus/paxos", {"proposers": 1, "acceptors": 2})

@@ -20,9 +20,15 @@ SAFE = [FILE.property("agreement"), FILE.property("validity")]
 TWICE = [("p1", Propose("A")), ("p2", Propose("B")), ("p1", Propose("C")), ("p2", Propose("D"))]
 
 
-@pytest.mark.parametrize("kind", ["atomic", "regular"])
-def test_nobody_disagrees_whoever_crashes(kind: str) -> None:
-    asks = TWICE if kind == "atomic" else TWICE[:2]
+@pytest.mark.parametrize(
+    ("kind", "asks"),
+    [
+        ("atomic", TWICE[:2]),
+        ("regular", TWICE[:2]),
+        pytest.param("atomic", TWICE, marks=pytest.mark.slow),
+    ],
+)
+def test_nobody_disagrees_whoever_crashes(kind: str, asks) -> None:
     found = search(FILE.module, SAFE, Faults(crashes=1, timers=0), setup={"kind": kind}, asks=asks)
     found.check()
     assert found.complete

@@ -105,7 +105,7 @@ def test_three_traitors_among_ten_cost_3609_messages() -> None:
 # ---- every behaviour of one traitor
 
 
-@pytest.mark.parametrize(("n", "each"), [(4, 3**3), (5, 3**4)])
+@pytest.mark.parametrize(("n", "each"), [(4, 3**3), pytest.param(5, 3**4, marks=pytest.mark.slow)])
 def test_no_behaviour_of_a_commander_breaks_a_property_if_there_are_four(n: int, each: int) -> None:
     assert len(behaviours(n, "c", "ATTACK")) == each
     assert breaking(n, "c") == {}

@@ -207,7 +207,7 @@ def leader(run: Session) -> raft.Server:
 
 
 @pytest.mark.parametrize(("name", "prevote"), RAFTS)
-@pytest.mark.parametrize("pid", ["p1", "p2", "p3"])
+@pytest.mark.parametrize("pid", ["p1", "p2", pytest.param("p3", marks=pytest.mark.slow)])
 def test_a_removed_raft_server_deposes_no_leader_and_can_return(
     name: str, prevote: bool, pid: Pid
 ) -> None:

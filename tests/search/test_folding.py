@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from math import inf
 from pathlib import Path
 
@@ -53,6 +54,7 @@ KNOWN_BUGS = [
 ]
 
 
+@cache
 def fuzz_to_first_failure(name: str, bug: str) -> FuzzResult:
     def stop(progress: Status) -> None:
         if progress.failed and progress.shrinking is None:

@@ -17,6 +17,7 @@ from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from tests.helpers import played
 from tests.helpers import session as set_up
+from tests.sweeps import slow_unless
 
 FACTS = {
     "available/causal_store concurrent_writes": "p1.store == {x: (A, (1, p1))} and "
@@ -105,7 +106,9 @@ FACTS = {
 }
 
 
-@pytest.mark.parametrize("case", FACTS)
+@pytest.mark.parametrize(
+    "case", [slow_unless(case != "detectors/heartbeat misled", case) for case in FACTS]
+)
 def test_a_showpiece_is_reached_and_violates_only_the_assumptions_it_declares(case: str) -> None:
     name, title = case.split()
     piece = load(name).showpieces[title]
@@ -151,7 +154,12 @@ def test_the_number_of_traitors_follows_the_setup() -> None:
 @pytest.mark.parametrize(
     ("protocol", "first", "name"),
     [
-        ("detectors/eventually_perfect", "cut {p1,p2} | {p3}", "two_sides"),
+        pytest.param(
+            "detectors/eventually_perfect",
+            "cut {p1,p2} | {p3}",
+            "two_sides",
+            marks=pytest.mark.slow,
+        ),
         ("leases/lease_service", "clock h1 rate=0.5", "two_owners"),
         ("synchronous/sm", "corrupt c two_faced", "caught"),
     ],

@@ -21,7 +21,7 @@ from playground.tui.app import Playground
 from playground.tui.screens.course import Contents
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
-from tests.tui.clock import clock
+from tests.tui.clock import clock, run_ready_tasks
 
 P = ParamSpec("P")
 
@@ -134,6 +134,16 @@ class Driver:
             assert monotonic() < end, self.text()
             await asyncio.sleep(pause)
             pause = min(1.3 * pause, 0.2)  # a condition may render the screen
+        await self.pilot.pause()
+
+    async def run_until(self, so: Callable[[], object]) -> None:
+        """Let a live run go on until a condition holds, for at most a simulated minute."""
+        end = clock.now + 60
+        while not so():
+            assert clock.now < end, self.text()
+            for _ in range(5):
+                clock.now += 0.05
+                await run_ready_tasks()
         await self.pilot.pause()
 
     async def pass_time(self, seconds: float) -> None:

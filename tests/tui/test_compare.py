@@ -64,7 +64,10 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
         assert verdicts(d)[0] == "no partition" and "✗ unavailable" not in d.pane("table")
 
 
-@pytest.mark.parametrize(("size", "keys"), [((80, 24), ()), ((80, 24), "L"), ((100, 30), "L")])
+@pytest.mark.parametrize(
+    ("size", "keys"),
+    [((80, 24), ()), ((80, 24), "L"), pytest.param((100, 30), "L", marks=pytest.mark.slow)],
+)
 @on_screen
 async def test_the_sides_and_the_narration_stay_in_place(size: tuple[int, int], keys: str) -> None:
     async with starting(beside(), size) as d:

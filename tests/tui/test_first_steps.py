@@ -53,7 +53,7 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
             assert f" {keys[0]} " in d.pane("keys")
             assert bool(d.session.state.broken) == (number == 7)
             await d.press(*keys)
-        await d.until(lambda: "▶ idle" in d.text())
+        await d.run_until(lambda: "▶ idle" in d.text())
         world, requests = d.session.world, d.session.state.requests
         assert not (world.cuts or world.down or d.session.outside()) and "safe so far" in d.text()
         assert [request.pending for request in requests] == [False, False]

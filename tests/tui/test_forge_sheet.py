@@ -201,7 +201,7 @@ async def test_a_later_violation_follows_when_the_user_runs_on(name: str) -> Non
         await d.press("enter", "enter")
         assert not d.session.state.list_alarms()
         await d.press("r")
-        await d.until(lambda: d.session.state.list_alarms())
+        await d.run_until(lambda: d.session.state.list_alarms())
 
 
 @on_screen

@@ -12,6 +12,7 @@ from playground.tui.app import Playground, open_comparison
 from playground.tui.screens.compare import Compare
 from playground.tui.session.first_lessons import read_semester
 from playground.views.pictures import drawings, stack_pictures
+from tests.sweeps import slow_unless
 from tests.tui.driver import on_screen, playing, starting
 
 SMALL = (80, 24)
@@ -21,7 +22,9 @@ SEMESTER_COMPARISONS = [
 ]
 
 
-@pytest.mark.parametrize("name", SEMESTER_COMPARISONS)
+@pytest.mark.parametrize(
+    "name", [slow_unless("cap_tour" not in name, name) for name in SEMESTER_COMPARISONS]
+)
 @pytest.mark.parametrize("keys", [(), ("L",)])
 @on_screen
 async def test_each_step_shows_its_main_lane(name: str, keys: tuple[str, ...]) -> None:

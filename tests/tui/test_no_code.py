@@ -20,10 +20,11 @@ COMMAND = re.compile(r"^\W*:\w")
 async def read_at_both_sizes(d):
     """Return the lines of the screen below its title, which has the name that users type."""
     lines = d.notices().splitlines()
-    for size in ((80, 24), (120, 40)):
-        await d.pilot.resize_terminal(*size)
-        await d.pilot.pause()
-        lines += d.text().splitlines()[1:]
+    lines += d.text().splitlines()[1:]
+    other_size = (120, 40) if d.app.size == (80, 24) else (80, 24)
+    await d.pilot.resize_terminal(*other_size)
+    await d.pilot.pause()
+    lines += d.text().splitlines()[1:]
     return [line for line in lines if not COMMAND.match(line)]
 
 

@@ -257,7 +257,7 @@ async def test_it_runs_until_it_is_paused() -> None:
 async def test_an_idle_run_continues_after_the_next_request() -> None:
     async with playing("broadcast/best_effort_broadcast") as d:
         await d.press("plus", "plus", "plus", "r")
-        await d.until(lambda: "▶ idle" in d.text())
+        await d.run_until(lambda: "▶ idle" in d.text())
         step = d.step
         d.play.gestures.act("ask p1 Broadcast m=z")
         await d.until(lambda: d.step == step + 3)

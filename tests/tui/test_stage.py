@@ -270,11 +270,11 @@ async def test_a_blocked_goal_replaces_safe_so_far(size):
 async def test_requests_stay_visible_in_a_live_run(size):
     async with playing("raft", size) as d:
         await d.press("plus", "plus", "plus", "r")
-        await d.until(lambda: d.pane("requests").count("committed") == 2)
+        await d.run_until(lambda: d.pane("requests").count("committed") == 2)
         await d.command("cut {p1} | {p2,p3}")
         await d.command("ask p1 Submit command=X")
         step = d.step
-        await d.until(lambda: d.step > step + 10)
+        await d.run_until(lambda: d.step > step + 10)
         assert re.search(r"p1 Submit X +pending", d.pane("requests"))
         assert "committed" in d.pane("requests") and "events/s" in d.pane("title")
 

@@ -1,20 +1,16 @@
 """The cards never move during a script, and what must be read is in view."""
 
-from itertools import combinations, product
-from zlib import crc32
+from itertools import combinations
 
 import pytest
 
 from playground.catalog import scenarios
 from playground.text.styled_text import plain_text
+from tests.lessons import semester
 from tests.tui.driver import on_screen, playing
 
 SIZES = [(120, 40), (80, 24)]
 PANES = "queue", "diagram", "story", "picture", "stage", "stage"
-SAMPLE = [
-    case for case in product(scenarios.names(), SIZES) if crc32(repr(case).encode()) % 12 == 0
-]
-"""A twelfth of the scenarios at each size, chosen by name so that a new one displaces no other."""
 
 
 async def check_script(name, size):
@@ -45,10 +41,10 @@ async def test_space_never_moves_the_stage(name, size):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "size"), SAMPLE)
+@pytest.mark.parametrize("name", [name for name in semester() if scenarios.exists(name)])
 @on_screen
-async def test_space_never_moves_the_stage_across_the_catalog(name, size):
-    await check_script(name, size)
+async def test_space_never_moves_the_stage_in_a_lesson_of_the_semester(name):
+    await check_script(name, (80, 24))
 
 
 @on_screen

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import cache
 from itertools import permutations, product
 from random import Random
 
@@ -18,6 +19,7 @@ ReadsFrom = dict[int, int | None]
 Initial = Mapping[Hashable, Hashable]
 
 
+@cache
 def draw_history(seed: int) -> tuple[History, Initial]:
     """Draw up to nine operations of up to four processes, and the initial value of each key.
 

@@ -92,7 +92,7 @@ def test_a_replay_to_another_receiver_is_a_forgery():
     assert "☠ Prepare (1,p1) (forged)" in history(session)[-1]
 
 
-@pytest.mark.parametrize("columns", [60, 80, 120])
+@pytest.mark.parametrize("columns", [60, pytest.param(80, marks=pytest.mark.slow), 120])
 def test_an_outputs_star_is_at_its_own_lifeline_and_no_row_is_shown_in_part(columns):
     session = play("raft", "run live 12")
     for value in "ABCD":
