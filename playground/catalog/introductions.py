@@ -13,7 +13,7 @@ Files are only searched, not loaded, because the screen asks before it draws its
 
 from __future__ import annotations
 
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 
 from playground.catalog import course, courses, protocol_index, scenarios
@@ -26,6 +26,7 @@ from playground.catalog.entries import (
     read_topics,
 )
 from playground.catalog.spelling import make_keys
+from playground.text.encodings import try_read_text
 
 
 def find_introduced(script: Path, place: CoursePlace | None = None) -> frozenset[str]:
@@ -51,7 +52,7 @@ def _is_listed_first(entry: Entry, script: Path) -> bool:
     """Check whether the menu lists a bundled lesson first among those of its protocol."""
     if not _is_bundled(script):
         return False
-    siblings = map(_describe_bundled, sorted(script.absolute().parent.glob("*.toml")))
+    siblings = map(_describe, sorted(script.parent.glob("*.toml")))
     own = [each for each in siblings if each.protocol == entry.protocol]
     is_in_protocols_family = entry.protocol.startswith(f"{entry.family}/")
     return is_in_protocols_family and min(own, key=rank_lesson).name == entry.name
@@ -92,15 +93,16 @@ def assign_introductions(file: CourseFile) -> dict[str, int]:
 
 
 def _describe(script: Path) -> Entry:
-    if _is_bundled(script):
-        return _describe_bundled(script.absolute())
-    return describe_file(str(script), script.parent.name)
+    """Describe a script by its path. A bundled one gets the name and topics of its menu entry."""
+    return _describe_version(script.absolute(), try_read_text(script))
 
 
-@cache
-def _describe_bundled(script: Path) -> Entry:
-    """Describe a bundled script, with the name and topics of its menu entry."""
+@lru_cache(maxsize=1024)
+def _describe_version(script: Path, _text: str) -> Entry:
+    """The text is part of the cache's key, because an author may edit the file."""
     entry = describe_file(str(script), script.parent.name)
+    if not _is_bundled(script):
+        return entry
     name = f"{script.parent.name}/{script.stem}"
     return entry._replace(name=name, topics=read_topics().get(name, ()))
 

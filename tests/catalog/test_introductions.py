@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.entries import KINDS, list_installed, read_topics
+from playground.catalog.introductions import find_introduced
 from playground.catalog.resolver import find_candidates, find_exact_kind
 from playground.catalog.spelling import make_keys
 
@@ -136,3 +137,11 @@ def test_a_released_alias_or_title_keeps_its_target(every: int) -> None:
         if (found := opened(spelling)) != [name.rpartition("/")[2]]
     }
     assert moved == {}
+
+
+def test_an_edited_lesson_introduces_its_new_protocol(tmp_path) -> None:
+    script = tmp_path / "lesson.toml"
+    for protocol in ("one.py", "two.py"):
+        (tmp_path / protocol).touch()
+        script.write_text(f'title = "T"\nprotocol = "{protocol}"\n', "utf-8")
+        assert find_introduced(script) == {str((tmp_path / protocol).resolve())}

@@ -179,7 +179,7 @@ def test_no_mutation_of_a_shipped_scenario_ends_in_a_traceback(data: st.DataObje
     mutant = source[:start] + piece + source[end:]
     said = ""
     try:
-        list(playback(mutant).play(until=1))
+        list(playback(mutant).play(until=3))
     except BadInput as error:
         said = str(error)
     assert "\n" not in said

@@ -12,7 +12,6 @@ import sys
 import threading
 import time
 from contextlib import suppress
-from itertools import cycle, product
 from pathlib import Path
 
 import psutil
@@ -27,8 +26,25 @@ pytestmark = posix_only
 
 COMMANDS = {"search": ("search",), "walks": ("search", "--walks", "10000000"), "fuzz": ("fuzz",)}
 
-FAILURES = [*product(["one", "all", "scheduler"], ["SIGSTOP", "SIGKILL"], ["before", "during"])]
-"""The commands take these in turn, so that each meets every part, signal and moment."""
+
+FAILURES = [
+    ("one", "SIGSTOP", "before", "search"),
+    ("one", "SIGKILL", "before", "fuzz"),
+    ("one", "SIGSTOP", "during", "walks"),
+    ("one", "SIGSTOP", "during", "fuzz"),
+    ("one", "SIGKILL", "during", "search"),
+    ("all", "SIGSTOP", "before", "walks"),
+    ("all", "SIGKILL", "before", "search"),
+    ("all", "SIGSTOP", "during", "search"),
+    ("all", "SIGKILL", "during", "fuzz"),
+    ("all", "SIGKILL", "during", "walks"),
+    ("scheduler", "SIGSTOP", "before", "fuzz"),
+    ("scheduler", "SIGKILL", "before", "walks"),
+    ("scheduler", "SIGSTOP", "during", "search"),
+    ("scheduler", "SIGKILL", "during", "fuzz"),
+    ("scheduler", "SIGKILL", "during", "walks"),
+]
+"""Each part gets each signal at each moment, and fails during each command."""
 
 ENDLESS = '''
 """Tokens circle forever, and no state recurs.  Handlers sleep, so that a search needs no CPU."""
@@ -155,10 +171,7 @@ def endless(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("part", "fault", "moment", "command"),
-    [(*failure, command) for failure, command in zip(FAILURES, cycle(COMMANDS))],
-)
+@pytest.mark.parametrize(("part", "fault", "moment", "command"), FAILURES)
 def test_a_command_ends_and_names_the_part_that_failed(
     cli, rig, endless, part, fault, moment, command
 ):

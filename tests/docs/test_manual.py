@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from docs.manual.conf import redirects
 from tests.cli.running import environment
 from tests.helpers import ROOT
 from tests.web.browser import PATIENCE
@@ -105,6 +106,12 @@ def sample(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def read(page: Path) -> str:
     return page.read_text(encoding="utf-8")
+
+
+def test_every_released_page_exists_or_redirects_to_one_that_does():
+    pages = {page.stem for page in ROOT.glob("docs/*.md")}
+    for name in {*RELEASED_PAGES} - pages:
+        assert redirects[f"docs/{name}"].partition(".html")[0] in pages
 
 
 @pytest.mark.slow

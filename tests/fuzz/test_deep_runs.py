@@ -82,9 +82,9 @@ def test_figure_8_is_found():
 def test_a_reply_from_before_a_restart_arrives_after_the_next_one(tmp_path):
     (tmp_path / "diskless.py").write_text(DISKLESS, "utf-8")
     protocol = load(str(tmp_path / "diskless.py"))
-    campaigns = (fuzz(protocol, 100_000, seed=seed) for seed in range(1, 6))  # some seeds miss it
-    found = next(each.violation for each in campaigns if each.violation)
-    assert sum(command.startswith("recover") for command in found.trace) >= 2
+    campaigns = (fuzz(protocol, 150_000, seed=seed) for seed in (1, 2, 3))  # some seeds miss it
+    found = next((each.violation for each in campaigns if each.violation), None)
+    assert found and sum(command.startswith("recover") for command in found.trace) >= 2
 
 
 def conflict(*logs, committed=""):

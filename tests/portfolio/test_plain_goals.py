@@ -1,5 +1,7 @@
 """The random runs of a plain search fail a goal only in a proven dead end that is a bug."""
 
+from math import ceil
+
 import pytest
 
 from playground.catalog import scenario, scenarios
@@ -241,7 +243,7 @@ def list_accusations(lesson, steps, shares=(0, 0.5, 1)):
     """Return the dead ends that are found after these shares of a lesson's steps."""
     playback = Playback(scenario.load(scenarios.find(lesson)))
     accusations = []
-    for until in sorted({int(share * playback.total) for share in shares}):
+    for until in sorted({ceil(share * playback.total) for share in shares}):
         while playback.done < until:
             playback.next()
         found = take_looks(playback.session, remaining_inputs(playback), steps).finding

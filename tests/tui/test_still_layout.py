@@ -42,9 +42,10 @@ async def test_space_never_moves_the_stage(name, size):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in semester() if scenarios.exists(name)])
+@pytest.mark.parametrize("size", SIZES)
 @on_screen
-async def test_space_never_moves_the_stage_in_a_lesson_of_the_semester(name):
-    await check_script(name, (80, 24))
+async def test_space_never_moves_the_stage_in_a_lesson_of_the_semester(name, size):
+    await check_script(name, size)
 
 
 @on_screen
