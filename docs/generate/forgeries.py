@@ -113,7 +113,9 @@ OPTIONS = {
     "byzantine/hotstuff_chained": "--states 500 " + USUAL,
     "byzantine/pbft": "--forgeries 2 --timers 0 --property true_results",
     "byzantine/pbft_mac": "--forgeries 2 --timers 0 --property true_results",
-    "byzantine/pbft_tentative": "--set clients=1 --forgeries 3 --timers 0 --states 90000",
+    "byzantine/pbft_tentative": (
+        "--set clients=1 --forgeries 3 --timers 0 --states 90000 --property true_results"
+    ),
     "coordination/anonymous_ring": "--set n=2 --forgeries 1 --states 6000",
     "coordination/chandy_lamport": "--forgeries 1 --walks 200",
     "coordination/leader_by_consensus": "--set n=2 --states 5000 " + USUAL,

@@ -231,7 +231,8 @@ def test_no_goal_of_a_bundled_protocol_is_accused(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
-def test_all_random_runs_accuse_no_bundled_protocol(name, full_budgets, monkeypatch):
+def test_the_random_runs_accuse_no_bundled_protocol(name, full_budgets, monkeypatch):
+    """Only a core protocol gets as many steps as in a user's search."""
     if not is_core(name):
         monkeypatch.setattr(random_runs, "LOOK_STEPS", 3_000)
     session = Session(load(name))
