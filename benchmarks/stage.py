@@ -68,13 +68,12 @@ def fits(shown: str, whole: str) -> bool:
 
 
 class Frame(NamedTuple):
-    """One state on one screen. `needed` is the height that the stage's wires need."""
+    """One state on one screen."""
 
     size: Size
     panes: StagePanes
     plan: Plan
     drawing: StageDrawing
-    needed: int
 
     @property
     def shows_all(self) -> bool:
@@ -119,15 +118,6 @@ class Frame(NamedTuple):
         return rows < self.panes.picture.measure_size(self.size[0])[1]
 
     @property
-    def wastes_rows(self) -> bool:
-        """Whether the picture is cut although the stage or the diagram could give it rows."""
-        picture = self.plan.get("picture")
-        if picture is None or self.panes.stage.look.history:  # whose rows are fixed
-            return False
-        below = "diagram" in self.plan and self.plan["diagram"].y > picture.y
-        return self.cuts_picture and (below or self.plan["stage"].height > self.needed)
-
-    @property
     def cards(self) -> object:
         """The upper left corner of each card."""
         spots = (spot for spot in self.drawing.spots if isinstance(spot.target, str))
@@ -149,7 +139,7 @@ def lay_out(opened: OpenSession, narrator: ScriptNarrator, panes: StagePanes, si
     plan = panes.make_plan(area, limit, rows, requests=opened.playback is None)
     layout = panes.stage.choose_layout(columns)
     drawing = layout.draw(plan["stage"].height - CAPTION_ROWS)
-    return Frame(size, panes, plan, drawing, layout.needs.wired + CAPTION_ROWS)
+    return Frame(size, panes, plan, drawing)
 
 
 def play_script(playback: Playback) -> Iterator[range]:
@@ -207,7 +197,6 @@ def count_faults(name: str, scripted: bool) -> dict[Size, Counter[str]]:
             overflows=overflows,
             steps=frame.steps_in_view if overflows else 0,
             abridged=frame.cuts_picture,
-            wasted=frame.wastes_rows,
             moved=cuts == here[0] and cards != here[1],
         )
     return counts
@@ -223,8 +212,8 @@ def main() -> None:
                 f"{what}, {size[0]}x{size[1]}, {total['states']:,} states: every deliverable "
                 f"message visible in {1 - total['hidden'] / total['states']:.1%} ({wanted:.0%} "
                 f"wanted); a label fits another message in {total['ambiguous']}, without an "
-                f"ellipsis in {total['alike']}; picture cut in {total['abridged']}, beside spare "
-                f"rows in {total['wasted']}; cards moved in {total['moved']}",
+                f"ellipsis in {total['alike']}; picture cut in {total['abridged']}; "
+                f"cards moved in {total['moved']}",
                 flush=True,
             )
             if total["overflows"]:

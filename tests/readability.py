@@ -28,6 +28,7 @@ from playground.views.pictures import drawings, stack_pictures
 from playground.views.queue_rows import queue_row
 from playground.views.requests import request_lines
 from playground.views.selection import Selection
+from playground.views.stage.captions import describe_step
 from playground.views.stage.cards import count_rows, draw_body, draw_header
 from playground.views.stage.chips import ChipMaker
 from playground.views.stage.layout import StageLayout
@@ -77,6 +78,12 @@ def scripted_runs(name):
 def states(session):
     last = min(session.state.step, 3 * STEPS)
     return [session.history.at(0), *(result.state for _, result in session.history.walk(1, last))]
+
+
+def caption(session, columns=76):
+    """Return the sentence about the last step, by default for a screen of 80 columns."""
+    before = session.history.at(session.state.step - 1)
+    return plain_text(describe_step(session.last(), before, session.state, columns))
 
 
 def make_scene(state, before=None, **look):

@@ -45,7 +45,7 @@ class Moment(NamedTuple):
 MOMENTS = (
     Moment("", 4, "a1 would refuse"),
     Moment("enter", 1.5, "AcceptRefused"),
-    Moment("down", 2, "a2 would set accepted"),
+    Moment("down", 2, "a2 would send Accepted"),
     Moment("enter", 1, "Accepted"),
     Moment("enter", 1.5, "a3 received Accept"),
     Moment("f", 4, "Violates Agreement"),

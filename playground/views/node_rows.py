@@ -157,6 +157,11 @@ def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | 
 def _headline_row(name: str, value: Any) -> VariableRow:
     stable = isinstance(value, OnDisk)
     value = value.value if stable else value
+    if value in (
+        (0, ""),
+        (0, "none"),
+    ):  # the usual first ballot or timestamp, which no node has chosen
+        value = None
     listing = listing_of(value)
     shown = label_text(value or NO_VALUE) if isinstance(value, str) else describe(listing or value)
     return VariableRow(name, make_visible(shown), stable, listing=listing, table=_tabulate(value))

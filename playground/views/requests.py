@@ -73,10 +73,6 @@ class RequestOutcome(NamedTuple):
         return FATE_MARKS[self.fate][1]
 
 
-PLAINLY_PENDING = RequestOutcome("pending", "pending")
-"""The outcome of a request that is under way, of which nothing else is known."""
-
-
 def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> RequestOutcome:
     """Describe what became of a request.
 
@@ -160,7 +156,7 @@ def _describe_wait(request: ClientRequest, state: State) -> RequestOutcome:
         return RequestOutcome("pending", f"pending: {earlier} elsewhere")
     world = state.world
     if state.flights or world.timers or world.rules.model.timing == "rounds":
-        return PLAINLY_PENDING
+        return RequestOutcome("pending", "pending")
     return RequestOutcome("pending", "pending, and nothing is under way")
 
 
@@ -219,16 +215,30 @@ def _is_over(request: ClientRequest, state: State) -> bool:
     )
 
 
-def request_lines(
-    state: State, columns: int, rows: int, again_key: str = ""
-) -> list[tuple[Pid, Line]]:
-    """List up to `rows` requests with their nodes, preferring the newest and the unanswered."""
+def count_urgent_rows(state: State, most: int) -> int:
+    """Return the fewest rows that list a failed, futile or obstructed request; 0 beyond `most`."""
+    for rows in range(1, most + 1):
+        outcomes = (request_outcome(request, state) for request in _pick_requests(state, rows))
+        if any(each.obstructed or each.fate in ("failed", "futile") for each in outcomes):
+            return rows
+    return 0
+
+
+def _pick_requests(state: State, count: int) -> list[ClientRequest]:
+    """Return up to `count` requests, preferring the newest and the unanswered."""
     requests = state.requests
     newest = len(requests) - 1
     best_first = sorted(
         range(len(requests)), key=lambda i: (i == newest, requests[i].pending, i), reverse=True
     )
-    shown = [requests[index] for index in sorted(best_first[:rows])]
+    return [requests[index] for index in sorted(best_first[:count])]
+
+
+def request_lines(
+    state: State, columns: int, rows: int, again_key: str = ""
+) -> list[tuple[Pid, Line]]:
+    """List up to `rows` requests with their nodes."""
+    shown = _pick_requests(state, rows)
     names = [elide(f"{request.pid} {event_text(request.input)}", columns // 2) for request in shown]
     widest = max(map(width, names), default=0)
     lines = []

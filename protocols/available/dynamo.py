@@ -168,8 +168,8 @@ class Client(_dynamo_messages.BaseClient):
     def __pane__(self) -> Pane:
         return Pane(
             pending=self.pending and _operation(self.pending),
-            via=as_list(self.coordinators()),
             context=OnDisk(as_pairs(self.seen)),
+            via=as_list(self.coordinators()),
         )
 
 
@@ -450,9 +450,9 @@ class Node(_dynamo_messages.BaseNode):
         task = min(self.tasks.values(), key=self.is_done, default=None)
         quorum = ""
         if task is not None and isinstance(task.request, GetKey):
-            quorum = f"{tally(task.answers, self.R)} read"
+            quorum = tally(task.answers, self.R)
         elif task is not None:
-            quorum = f"{tally({task.places[pid] for pid in task.answers}, self.W)} stored"
+            quorum = tally({task.places[pid] for pid in task.answers}, self.W)
         hints = (
             f"{as_pairs(kept, _values, '=')} for {pid}" for pid, kept in self.hints.items() if kept
         )

@@ -196,7 +196,7 @@ class Reader(Role):
         return Pane(
             phase=self.phase,
             replies=tally(self.answers, needed),
-            newest=_version(self.newest),
+            newest=_version(self.newest) if self.newest != (0, None) else "",
             acks=tally(self.acks, needed),
         )
 

@@ -13,7 +13,7 @@ from typing import Annotated, Literal
 
 from playground.protocol import Instant, Map, Message, Pid, Role, Timer
 from playground.protocol import logs, majority, ranked, stable, upon
-from playground.protocol.display import Pane, as_list, as_log, label_as, subscript, tally
+from playground.protocol.display import Pane, as_list, as_log, as_pairs, label_as, subscript, tally
 from playground.protocol.logs import Command, Committed, Slot, Submit
 
 Term = Annotated[int, ranked]
@@ -310,6 +310,7 @@ class BasicServer(Role):
             commit=f"{self.commit_index} of {self.last_log_index()}",
             leader=f"{votes} votes" if self.state.endswith("candidate") else self.leader,
             voted_for=self.voted_for,
+            matched=as_pairs(self.match_index if leads else {}),
         )
 
 

@@ -158,7 +158,8 @@ class Server(Careful):
 
     def __pane__(self) -> Pane:
         expiry = self.lease if self.state == "leader" and not self.offered else None
-        return super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
+        pane = super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
+        return pane.only("log", "lease", "commit", "leader", "voted_for")
 
 
 class Eager(Server):

@@ -58,7 +58,7 @@ async def test_a_field_is_typed_checked_and_sent() -> None:
         await d.press("enter")
         assert d.where == "ForgeSheet" and d.step == 7
         await d.press(*["backspace"] * 4, "8", "right", "down", "down", "Ж")
-        assert "a1 would set promised to (9,p1)" in d.text() and "was 1" in d.text()
+        assert "set promised to (9,p1)" in d.text() and "was 1" in d.text()
         await d.press("enter")
         assert d.session.state.in_flight()[-1].origin == "forged"
         assert str(d.session.transcript[-1][0]).replace('"', "") == (

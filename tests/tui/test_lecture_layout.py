@@ -43,7 +43,7 @@ def turn_pages(screen):
 
 def check_cards(stage, columns, rows):
     """Check that each card begins with fields, in the order in which its role lists them."""
-    drawing = stage.draw_cards(columns, rows)
+    drawing = stage.choose_layout(columns).draw(rows - stage.caption_rows)
     lines = [plain_text(cells) for cells in drawing.lines()]
     for view in stage.views if arrange_cards(len(stage.views), columns, 1) else ():
         card = next(spot for spot in drawing.spots if spot.target == view.pid)

@@ -153,7 +153,7 @@ async def test_a_right_click_offers_the_actions_of_a_node() -> None:
 @on_screen
 async def test_an_empty_queue_names_the_step_that_is_due() -> None:
     for name, words in [
-        ("synchronous/om", "would begin round"),
+        ("synchronous/om", "c would decide ATTACK"),
         ("detectors/fixed_timeout", "to the next timer"),
         ("impossibility/two_generals", "A ◷ Deadline"),
     ]:

@@ -47,7 +47,7 @@ async def test_on_120x40_everything_is_visible_at_once() -> None:
         for sight in (
             "a3 acceptor",
             "in flight",
-            "a1 would set",
+            "a1 would send",
             " · 1 of 11",
             "ballots",
             " now ─",
@@ -194,17 +194,6 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
         assert "space shows the answer" in d.text() and "what m1 would do" in d.text()
         await d.press("space", "3", "up")
         assert "─ event 9 ─" in d.text()
-
-
-@on_screen
-async def test_on_a_short_screen_the_diagram_is_beside_the_picture_if_its_lanes_fit() -> None:
-    async with playing(until=None) as d:
-        picture, diagram = (d.play.query_one(f"#{name}") for name in ("picture", "diagram"))
-        for size in (120, 28), (200, 29):
-            await d.pilot.resize_terminal(*size)
-            await d.pilot.pause()
-            assert picture.region.y == diagram.region.y and " now ─" not in d.text()
-            assert "a3" in d.pane("diagram") and "status" in d.pane("picture")
 
 
 @on_screen

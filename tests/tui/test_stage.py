@@ -61,7 +61,7 @@ async def click_chip(d: Driver, name: str, acceptor: str, **how: Any) -> None:
 async def test_the_arrows_follow_a_broadcast_and_an_inbox_and_enter_delivers(size):
     async with playing(size=size, until=2) as d:
         assert caption(d).startswith("p1 → a1 Accept (1,p1) A")
-        assert "a1 would set accepted to (1,p1) A" in caption(d)
+        assert "a1 would send Accepted to p1 and set accepted to (1,p1) A" in caption(d)
         for key, route in ("right", "p1 → a2"), ("down", "p2 → a2"), ("left", "p2 → a1"):
             await d.press(key)
             assert caption(d).startswith(route)
@@ -119,9 +119,9 @@ async def test_a_click_selects_and_a_double_click_delivers_inspects_or_fires(siz
         assert d.log()[-1] == "deliver m12"
         await d.click("a3 acceptor", times=2)
         assert "a3 at event 9" in d.text()
-        await d.press("escape")
+    async with playing("paxos", size) as d:  # a lesson's low cards have no row for a timer
         await d.click("◷ Retry")
-        assert caption(d).startswith("p1 ◷ Retry") and d.step == 9
+        assert caption(d).startswith("p1 ◷ Retry") and d.step == 1
         await d.click("◷ Retry", times=2)
         assert d.log()[-1] == "fire p1 Retry"
 
@@ -270,13 +270,13 @@ async def test_a_blocked_goal_replaces_safe_so_far(size):
 async def test_requests_stay_visible_in_a_live_run(size):
     async with playing("raft", size) as d:
         await d.press("plus", "plus", "plus", "r")
-        await d.run_until(lambda: d.pane("requests").count("committed") == 2)
+        await d.run_until(lambda: "Submit B  committed" in d.pane("requests"))
         await d.command("cut {p1} | {p2,p3}")
         await d.command("ask p1 Submit command=X")
         step = d.step
         await d.run_until(lambda: d.step > step + 10)
         assert re.search(r"p1 Submit X +pending", d.pane("requests"))
-        assert "committed" in d.pane("requests") and "events/s" in d.pane("title")
+        assert "p1 leads" in d.pane("picture") and "events/s" in d.pane("title")
 
 
 # ---- motion

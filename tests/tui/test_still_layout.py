@@ -1,5 +1,6 @@
 """The cards never move during a script, and what must be read is in view."""
 
+import re
 from itertools import combinations
 
 import pytest
@@ -46,6 +47,31 @@ async def test_space_never_moves_the_stage(name, size):
 @on_screen
 async def test_space_never_moves_the_stage_in_a_lesson_of_the_semester(name, size):
     await check_script(name, size)
+
+
+def locate_variables(stage):
+    """Yield the row of each variable of each card."""
+    lines = [*map(plain_text, stage.drawing.lines())]
+    for view in stage.views:
+        columns, rows, _ = next(spot for spot in stage.drawing.spots if spot.target == view.pid)
+        for row in view.rows:
+            name = re.compile(rf"(?<!\S)({row.title}|{row.title[:3]}\w*…)[ ▸]")
+            yield min(y for y in rows if name.search(lines[y][columns.start : columns.stop]))
+
+
+@pytest.mark.parametrize("name", ["paxos", "raft", "pbft", "two_phase_commit", "om", "dynamo"])
+@on_screen
+async def test_enter_moves_no_row_and_cuts_no_sentence_on_80x24(name):
+    async with playing(name, (80, 24)) as d:
+        stage = d.play.query_one("#stage")
+        layouts = set()
+        for _ in range(12):
+            layouts.add((stage.region, *locate_variables(stage)))
+            sentences = d.pane("story") + d.pane("stage").splitlines()[-1]
+            assert not re.search("…|local state", sentences)
+            assert "space-time" not in d.text()
+            await d.press("enter")
+        assert len(layouts) == 1
 
 
 @on_screen

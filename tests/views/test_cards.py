@@ -3,7 +3,6 @@
 import re
 
 from playground.core import Fire
-from playground.protocol.display import as_log
 from playground.text.styled_text import plain_text, width
 from playground.views.node_rows import VariableRow, label_layer_rows
 from playground.views.node_view import NodeView
@@ -75,17 +74,11 @@ def test_values_are_aligned_unless_that_truncates_one():
     assert body(*rows, columns=15) == ["learned  -", "n      (0,none)"]
 
 
-def test_a_small_card_keeps_what_has_changed_and_its_result():
-    rows = VariableRow("seq", "3", stable=False), PHASE
-    assert body(*rows, lines=1) == ["phase ▸accept ▾1"]
-    assert body(*rows, lines=2, decision="Decided A") == ["phase ▸accept", "✓ Decided A ▾1"]
-
-
-def test_a_small_card_keeps_a_log_that_has_not_changed():
-    log = VariableRow("log", "A B", stable=True, listing=as_log("AB"))
-    assert body(log, PHASE, lines=1) == ["log  A B ▾1"]
-    empty = VariableRow("log", "-", stable=True, listing=as_log(""))
-    assert body(empty, PHASE, lines=1) == ["phase ▸accept ▾1"]
+def test_a_small_card_keeps_its_first_field_and_a_row_for_its_result_whatever_changes():
+    rows = VariableRow("seq", "-", stable=False), PHASE
+    assert body(*rows, lines=1) == ["seq  - ▾1"]
+    assert body(*rows, lines=2)[0] == "seq  -"
+    assert body(*rows, lines=2, decision="Decided A") == ["seq  -", "✓ Decided A ▾1"]
 
 
 def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
@@ -102,7 +95,10 @@ def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
 
 def test_a_small_card_keeps_the_bug_that_is_a_traitors_strategy():
     traitor = {"bug": "bug TwoFaced", "rest": "bug TwoFaced", "corrupt": True}
-    assert body(VariableRow("log", "A", stable=True), lines=1, **traitor) == ["bug TwoFaced ▾1"]
+    assert (
+        body(VariableRow("log", "A", stable=True), PHASE, lines=2, **traitor)[1]
+        == "bug TwoFaced ▾1"
+    )
 
 
 def test_a_long_decision_keeps_its_value():

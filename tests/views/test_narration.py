@@ -9,10 +9,9 @@ import pytest
 from playground.catalog.catalog import load
 from playground.protocol import Model
 from playground.session.session import Session
-from playground.text.styled_text import plain_text
 from playground.views.narration import narrate
-from playground.views.stage.captions import describe_step
 from tests.helpers import played, session
+from tests.readability import caption
 from tests.why.first_faults import play_first_fault
 
 TOWNS = '''"""Towns: nodes with blanks and signs in their names."""
@@ -101,10 +100,10 @@ def test_nodes_may_have_any_names(tmp_path: Path) -> None:
 def test_the_narration_and_the_caption_say_when_a_delivery_changes_nothing():
     lines = "ask p1 Propose value=A", "deliver m1", "duplicate m4", "deliver m4"
     run = played("paxos", *lines)
-    assert "Nothing changes" not in plain_text(describe_step(run.last()))
+    assert "nothing" not in caption(run)
     run.say("deliver m4'")
     assert narrate(run.last()).endswith(". Nothing changes.")
-    assert plain_text(describe_step(run.last())).endswith("from a1. Nothing changes.")
+    assert caption(run).endswith("from a1 and changed nothing.")
 
 
 def test_a_delivery_that_sets_a_timer_is_not_said_to_change_nothing():

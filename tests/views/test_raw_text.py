@@ -17,7 +17,7 @@ from playground.views.selection import Selection
 from playground.views.stage.captions import describe_selection, describe_step
 from playground.views.step_summary import summarize_step
 from tests.helpers import played
-from tests.readability import random_run, scripted_runs, states, visible_lines
+from tests.readability import caption, random_run, scripted_runs, states, visible_lines
 
 RAW = re.compile(
     r"\b[A-Z]\w+\("  # a constructor
@@ -32,7 +32,7 @@ CALL = re.compile(r"[\w.]\(.* is ")
 def list_step_lines(session, run):
     for step, result in session.history.walk(1, min(len(run) - 1, 60)):
         record = step_record(run[step - 1], session.history.action(step), result)
-        yield plain_text(describe_step(record))
+        yield plain_text(describe_step(record, run[step - 1], result.state, 200))
         yield summarize_step(record)
 
 
@@ -132,4 +132,4 @@ def test_a_violation_and_its_explanation_use_labels(name, reason):
     ],
 )
 def test_a_headline_is_a_sentence_and_not_its_command(name, commands, headline):
-    assert plain_text(describe_step(played(name, *commands).last())) == headline
+    assert caption(played(name, *commands)) == headline

@@ -39,7 +39,7 @@ def test_a_node_shows_what_is_on_disk_what_changed_and_what_it_was() -> None:
     view = node_view("a1", session.history.at(1), session.state)
     rows = {row.name: row for row in view.rows}
     assert (view.role, view.up) == ("acceptor", True)
-    assert (rows["promised"].now, rows["promised"].was) == ("(1,p1)", "(0,none)")
+    assert (rows["promised"].now, rows["promised"].was) == ("(1,p1)", "-")
     assert rows["promised"].stable and not rows["learned"].stable
     assert rows["accepted"].was is None
 

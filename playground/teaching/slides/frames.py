@@ -306,7 +306,9 @@ def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Par
     if step.ask:
         return []
     if run and run.only_event:
-        return [Paragraph(run.track.hues.paint(describe_step(run.only_event)))]
+        before = run.track.get_state(run.state.step - 1)
+        sentence = describe_step(run.only_event, before, run.state, columns=160)  # two lines
+        return [Paragraph(run.track.hues.paint(sentence))]
     return [Paragraph(line((" · ".join(step.do), "code")))] if step.do else []
 
 

@@ -8,7 +8,7 @@ rewords a value for an audience.
 There are four tests for saying little, two of a variable's value and two of a label's part:
 
     EMPTY_VALUES       a value with nothing in it: "", "-", "{}", "()"
-    is_blank           a row that is empty, or reads "none", "(0,none)" or "0/3"
+    is_blank           a row that is empty, or reads "none" or "0/3"
     has_no_value       a part such as "vote none", "vote -" or "term 0"
     has_initial_value  a part such as "term 0" or "ballot (0,none)"
 """
@@ -26,8 +26,6 @@ from playground.views.node_rows import VariableRow
 NO_VALUE = describe(None)
 EMPTY_VALUES = ("", NO_VALUE, "{}", "()")
 
-LOWEST_BALLOT = describe((0, ""))
-"""The usual first ballot or timestamp, which no node has chosen. It reads "(0,none)"."""
 
 _ZERO_TALLY = re.compile(r"0/\d+")
 
@@ -62,8 +60,8 @@ def is_zero_tally(row: VariableRow) -> bool:
 
 
 def is_blank(row: VariableRow) -> bool:
-    """Check whether a row is empty, or says as little: no value, no ballot or no votes."""
-    return row.is_empty or row.now in ("none", LOWEST_BALLOT, "{}", "()") or is_zero_tally(row)
+    """Check whether a row is empty, or says as little: no value or no votes."""
+    return row.is_empty or row.now in ("none", "{}", "()") or is_zero_tally(row)
 
 
 def repeats(row: VariableRow, texts: Iterable[str]) -> bool:

@@ -24,7 +24,7 @@ from playground.tui.widgets.property_bar import PropertyBar
 from playground.tui.widgets.prose import Log, NarrationPane, Prose
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.stage_panes import StagePanes
-from playground.tui.widgets.stage_plan import MIN_DIAGRAM_ROWS, Plan, drop_empty
+from playground.tui.widgets.stage_plan import Plan, drop_empty
 from playground.tui.widgets.tiles import Tiles
 
 DETAIL_PANES = ("queue", "effect", "log")
@@ -39,7 +39,8 @@ EDGE_ROWS = 2
 """The upper and the lower edge of a frame."""
 
 MIN_CARD_ROWS = 3
-"""The height below which the details leave out the cards."""
+MIN_DIAGRAM_ROWS = 6
+"""The heights below which the details leave out the cards and the diagram."""
 
 
 def _limit_prompt(rows: int) -> int:
@@ -171,7 +172,7 @@ class PlayLayout:
             least_rows = 2 * TABLE_ROWS - EDGE_ROWS
             roomy_rows = 2 * (TABLE_ROWS + EDGE_ROWS)
         max_card_rows = min(area.height - least_rows, area.height * 2 // 5)
-        needed_card_rows = self._panes.stage.measure_rows(area.width, max_card_rows).least
+        needed_card_rows = self._panes.stage.measure_rows(area.width, max_card_rows)
         card_rows = min(needed_card_rows, max_card_rows) if max_card_rows >= MIN_CARD_ROWS else 0
         plan: Plan = {}
         plan["stage"], area = area.split_horizontal(card_rows)

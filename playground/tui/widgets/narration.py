@@ -22,15 +22,12 @@ PANE_ROWS = 32
 
 
 def count_rows(content: NarrationText, size: tuple[int, int]) -> int:
-    """Return the height to keep for a text on a screen of this size.
-
-    That is what it needs in normal letters, and on a larger screen at least a share of the rows:
-    a quarter, or more from 44 rows on, where the panes can spare them for large letters.
-    """
+    """Return the rows that a text needs, in large letters only if the panes can spare them."""
     columns, rows = size
     top = _count_top_rows(rows)
-    share = max(rows // 4, min(rows - PANE_ROWS, rows * 2 // 5)) if top else 0
-    return max(top + len(arrange(content, columns, 0, enlarge=False).lines), share)
+    spare = min(rows - PANE_ROWS, rows * 2 // 5) - top
+    layout = arrange(content, columns, spare, enlarge=columns >= MIN_LARGE_COLUMNS)
+    return top + sum(1 for cells in layout.lines if cells)  # gaps use only rows that are left
 
 
 def _count_top_rows(screen_rows: int) -> int:

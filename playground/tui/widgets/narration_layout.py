@@ -133,6 +133,7 @@ class _Typesetter(NamedTuple):
         yield [*large, question, choices]
         yield [*small, question, choices]
         yield [*small, question, self.list_choices(content.choices)]
+        yield [*small, question, self._line_up_small(content.barless_choices or content.choices)]
 
     def propose_small(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
         """Yield layouts in normal letters: with a line for each choice, and then one for all."""

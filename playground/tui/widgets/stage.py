@@ -30,7 +30,7 @@ from playground.views.selection import Selection
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.cards import count_rows
-from playground.views.stage.layout import Needs, StageLayout
+from playground.views.stage.layout import StageLayout
 from playground.views.stage.motion import Motion
 from playground.views.stage.past import Past
 from playground.views.stage.scene import Look, Scene
@@ -83,7 +83,7 @@ class Stage(Lines):
         """Whether a click on the history goes to its step."""
         self.describe_idle: Callable[[], str] = lambda: ""
         """Returns what the nodes are waiting for, while there is nothing to select."""
-        self.wave: Sequence[StepRecord] = ()
+        self.wave: Sequence[int] = ()
         """The steps that the caption describes instead of the selection, while a script moves."""
         self._cache = NodeViews()
         self.views = self._cache.of(session.state, session.state)
@@ -108,12 +108,12 @@ class Stage(Lines):
         self.past.follow(before.step)
         self._layout = None
 
-    def measure_rows(self, columns: int, limit: int) -> Needs:
+    def measure_rows(self, columns: int, limit: int) -> int:
         """Return the rows that the stage needs on a screen that can spare at most `limit`."""
         if limit != self._limit:
             self._limit = limit
             self._layout = None
-        return Needs(*(rows + self.caption_rows for rows in self.choose_layout(columns).needs))
+        return self.choose_layout(columns).least_rows + self.caption_rows
 
     @property
     def caption_rows(self) -> int:
@@ -146,10 +146,6 @@ class Stage(Lines):
         self._card_rows = max(so_far, *needed)
         self._layout_columns = columns
         self._layout = None
-
-    def draw_cards(self, columns: int, rows: int) -> StageDrawing:
-        """Return the cards that a pane of this size would show. It also holds the caption."""
-        return self.choose_layout(columns).draw_cards(max(rows - self.caption_rows, 0))
 
     def show_selection(self, look: Look | None = None) -> None:
         """Take a new selection or look. Call `redraw` afterwards."""
@@ -186,7 +182,7 @@ class Stage(Lines):
     def describe(self, columns: int) -> list[Line]:
         """Say what is selected and what `enter` would do, or else how the run can continue."""
         if self.wave:
-            return describe_wave(self.wave, columns)
+            return describe_wave(self.past.log, self.wave, columns)
         arrows = "←↑↓→" if self.can_focus else "↑↓"  # in a lecture, left and right take steps
         lines = describe_selection(self._session, self.selection, columns, arrows, self.look.asking)
         if lines:

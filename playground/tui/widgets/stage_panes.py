@@ -1,18 +1,16 @@
 """The stage with the panes below it. Play, lectures and comparisons all use them.
 
 A screen calls `show_state`, places the panes as `make_plan` says, and then calls `redraw`. The plan
-is one of the three in `stage_plan.py`. The stage's own layout is chosen for a `limit`, the rows
+comes from `stage_plan.py`. The stage's own layout is chosen for a `limit`, the rows
 that the area has without a question or a violation, so that those do not move its cards.
 
 So there are three heights: `screen_rows` of the whole terminal, which decides whether the stage has
-a history; the `limit`; and `area.height`, which is what the panes have now. The stage answers with
-its `Needs`: the `least` rows that show every message, the `wired` ones that also show the wires
-between the nodes, and its `usual` ones.
+a history; the `limit`; and `area.height`, which is what the panes have now.
 
 The *picture* is the protocol's own table, such as the replicas' logs, and the *diagram* is the
 space-time diagram. A *wave* is a group of steps that are shown together.
 
-On a tall screen the stage has a *history*, the latest events below its cards. The rows below such a
+On a tall screen the stage has a *history*, the latest events below its cards. The rows below the
 stage are the *band*, which holds the picture and the requests. A stage is *selecting* if it shows a
 selected message, which the lanes of a comparison do not.
 """
@@ -20,7 +18,6 @@ selected message, which the lanes of a comparison do not.
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial
 
 from textual.app import ComposeResult
 from textual.geometry import Region
@@ -39,19 +36,20 @@ from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_plan import (
     MIN_BAND_ROWS,
     MIN_PICTURE_ROWS,
+    MIN_REQUEST_ROWS,
     Plan,
     count_band_rows,
+    count_low_band_rows,
     fix_stage_rows,
     plan_band,
     plan_picture_first,
-    plan_without_history,
 )
 from playground.views.hues import Hues
-from playground.views.requests import request_lines
+from playground.views.requests import count_urgent_rows, request_lines
 from playground.views.selection import Selection
-from playground.views.stage.layout import Needs, count_history_rows
+from playground.views.stage.card_row import arrange_cards
+from playground.views.stage.layout import count_history_rows, count_present_rows
 from playground.views.stage.past import Past
-from playground.views.stage.results import can_cards_tell_all, shows_requests
 from playground.views.step_log import StepLog
 
 HISTORY_SCREEN_ROWS = 30
@@ -125,8 +123,7 @@ class StagePanes:
         self.stage.show_selection(self.stage.look._replace(asking=asking))
         self.picture.draw(before, state, asking)
         self.diagram.follow(until)
-        shown = range(since + 1, state.step + 1) if wave else ()
-        self.stage.wave = [self.diagram.step_log[n].event for n in shown]
+        self.stage.wave = range(since + 1, state.step + 1) if wave else ()
         self.diagram.set_title("space-time", f"{state.step} of {len(self.diagram.step_log)}")
 
     def allow_travel(self, find_mark: Callable[[int], Cell | None]) -> None:
@@ -158,17 +155,14 @@ class StagePanes:
         self.requests.fit_to_size()
         self.picture.fit_to_size()
 
-    def measure_stage(self, columns: int, limit: int, screen_rows: int, band: int = 0) -> Needs:
-        """Choose the stage's layout for `limit` rows, and return what it needs.
+    def measure_stage(self, columns: int, limit: int, screen_rows: int) -> None:
+        """Choose the layout of a stage that has `limit` rows to itself."""
+        self.set_history(self._has_room_for_history(columns, limit, screen_rows))
+        self.stage.measure_rows(columns, limit)
 
-        It has a history if there is room for that above a `band`, which a small lane lacks.
-        """
-        stage = self.stage
-        nodes = len(self.selection.state.world.rules.pids)
-        least = count_history_rows(nodes, columns) + stage.caption_rows
-        history = screen_rows >= HISTORY_SCREEN_ROWS and limit - band >= least
-        self.set_history(history)
-        return stage.measure_rows(columns, limit - band if history else limit)
+    def _has_room_for_history(self, columns: int, limit: int, screen_rows: int) -> bool:
+        least = count_history_rows(len(self.stage.views), columns) + self.stage.caption_rows
+        return screen_rows >= HISTORY_SCREEN_ROWS and limit >= least
 
     @property
     def is_picture_first(self) -> bool:
@@ -181,56 +175,48 @@ class StagePanes:
 
     def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
         """Divide an area among the panes. It has `limit` rows unless a violation or a question
-        takes some. With `requests`, these get a pane too, unless it would only repeat the cards.
+        takes some. With `requests`, these get a pane too.
         """
-        divide = partial(self._divide_area, area, limit, screen_rows)
-        return self.add_requests(divide) if requests else divide(0)
-
-    def add_requests(self, divide: Callable[[int], Plan]) -> Plan:
-        """Return the plan that `divide` makes for the number of requests, or for none if their
-        pane would only repeat the cards.
-        """
-        state = self.selection.state
-        if state.requests and can_cards_tell_all(state):
-            plan = divide(0)
-            stage = plan.get("stage")
-            if stage and shows_requests(self.stage.draw_cards(*stage.size), state):
-                return plan
-        return divide(len(state.requests))
-
-    def _divide_area(self, area: Region, limit: int, screen_rows: int, listed: int) -> Plan:
-        """Return a plan with room for `listed` requests.
-
-        The picture comes first in a run from a given state. Otherwise the plan depends on whether
-        the stage has a history, which `measure_stage` decides.
-        """
-        state = self.selection.state
+        stage = self.stage
         band = self._count_band_rows(area.width, limit, screen_rows)
-        needs = self.measure_stage(area.width, limit, screen_rows, band)
+        self.set_history(self._has_room_for_history(area.width, limit - band, screen_rows))
+        if not stage.look.history:
+            band = self._count_low_band_rows(area.width, limit)
+        # On a low screen, nodes that are too many for a row of cards come before the band.
+        yields_band = stage.look.history or arrange_cards(len(stage.views), area.width, 1)
+        least = stage.measure_rows(area.width, limit - band if yields_band else limit)
         picture = self.picture.measure_size(area.width)
         _, picture_rows = picture
-        self.requests.titled = self.stage.look.history
-        # The diagram is `annotated` if its notes hold vector clocks, or sum up steps.
-        if self.is_picture_first and not self.diagram.annotated:
+        if self.is_picture_first:
             self.requests.titled = False
+            listed = len(self.selection.state.requests) if requests else 0
             return plan_picture_first(
-                area, needs, listed, min(picture_rows, MAX_GIVEN_PICTURE_ROWS)
+                area, least, listed, min(picture_rows, MAX_GIVEN_PICTURE_ROWS)
             )
-        if not self.stage.look.history:
-            if self.diagram.annotated:  # the user has asked for its notes, which need the room
-                picture = (0, 0)
-            # On a low screen, the diagram stands in for the history. Without lifelines it is left
-            # out of the plan.
-            lifelines = len(state.world.rules.pids) if screen_rows < HISTORY_SCREEN_ROWS else 0
-            return plan_without_history(area, needs, listed, picture, lifelines)
-        if self.stage.look.selecting:
+        if stage.look.selecting or not stage.look.history:
             stage_rows = fix_stage_rows(area.height, limit, band, picture_rows)
         else:  # there is no preview to keep in place, so the picture takes what it needs
             stage_rows = area.height - (picture_rows if band else 0)
-        return plan_band(area, max(stage_rows, needs.least), listed, picture)
+        return self.fill_band(area, max(stage_rows, least), requests, picture)
+
+    def fill_band(
+        self, area: Region, stage_rows: int, requests: bool, picture: tuple[int, int]
+    ) -> Plan:
+        """Place a stage of this height above the picture and, if they are wanted, the requests."""
+        state = self.selection.state
+        self.requests.titled = self.stage.look.history
+        listed = len(state.requests) if requests else 0
+        urgent = count_urgent_rows(state, min(listed, MIN_REQUEST_ROWS))
+        return plan_band(area, stage_rows, listed, picture, urgent)
+
+    def _count_low_band_rows(self, columns: int, limit: int) -> int:
+        """Return the rows below a stage without a history."""
+        least = count_present_rows(len(self.stage.views), columns) + self.stage.caption_rows
+        picture_rows = count_low_band_rows(limit, least) if self._has_picture else 0
+        return max(picture_rows, MIN_REQUEST_ROWS) if self.stage.look.selecting else picture_rows
 
     def _count_band_rows(self, columns: int, limit: int, screen_rows: int) -> int:
-        """Return the rows below the stage that its layout must do without."""
+        """Return the rows below a stage with a history."""
         if self.stage.look.selecting:
             return count_band_rows(screen_rows, self._has_picture)
         # In a small lane the history comes first, and the picture gets the rows that it leaves.

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
-from functools import partial
 
 from textual.geometry import Region, Size
 
@@ -26,7 +25,6 @@ from playground.tui.widgets.stage_plan import (
     MIN_STAGE_ROWS,
     Plan,
     choose_still_band,
-    plan_band,
 )
 from playground.views.node_view import NodeViews
 from playground.views.stage.card_row import arrange_cards
@@ -68,23 +66,19 @@ class StillPanes:
         return self.room.height if panes.picture.drawings else 0
 
     def _measure_stage(self) -> int:
-        """Choose the stage's layout, and return the fewest rows in which it shows all messages."""
+        """Choose the stage's layout, and return the rows that it asks for."""
         stage = self._panes.stage
         self._panes.set_history(self._has_history)
         limit = self._stage_rows
-        if not self._has_history and self._has_cards:
-            limit += self._band  # the cards' share allows for a picture
-        elif self._has_cards:
+        if self._has_history and self._has_cards:
             limit -= CAPTION_ROWS  # so that a selection finds room without shortening the cards
-        return stage.measure_rows(self.room.width, limit + stage.caption_rows).least
+        return stage.measure_rows(self.room.width, limit + stage.caption_rows)
 
     def make_plan(self, area: Region, requests: bool) -> Plan:
-        """Place the panes in an area, which differs from the room below notes or off the script."""
-        divide = partial(self._divide, area)
-        return self._panes.add_requests(divide) if requests else divide(0)
+        """Place the panes in an area, which differs from the room below notes or off the script.
 
-    def _divide(self, area: Region, requests: int) -> Plan:
-        """Rows beyond the room go to the caption, then to the band. Missing ones are the band's."""
+        Rows beyond the room go to the caption, then to the band. Missing ones are the band's.
+        """
         least = self._measure_stage()
         if not (self._band or requests):
             return {"stage": area}
@@ -92,6 +86,5 @@ class StillPanes:
         rows = max(rows, min(least, self._stage_rows))
         if requests and not self._band:
             rows = min(rows, area.height - MIN_REQUEST_ROWS)
-        self._panes.requests.titled = True
         picture = self._panes.picture.measure_size(area.width) if self._band else (0, 0)
-        return plan_band(area, rows, requests, picture)
+        return self._panes.fill_band(area, rows, requests, picture)

@@ -1,7 +1,7 @@
 """The sentences around the stage: what has just happened, and what `enter` would do.
 
 In a `StepRecord`, `done` is the session action, and `action` its verb. `what` is the message, timer
-or input concerned, and `told` has the outputs. A selection's `due` is the step that must come next
+or input concerned. A selection's `due` is the step that must come next
 because no message can arrive, such as a timeout. A *wave* is a group of events that a lesson shows
 together, on the way to the result of one of its steps.
 """
@@ -9,7 +9,6 @@ together, on the way to the result of one of its steps.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import assert_never
 
 from playground.core import (
     Ask,
@@ -21,7 +20,6 @@ from playground.core import (
     Forge,
     Heal,
     Recover,
-    SetClock,
     Tick,
 )
 from playground.nouns import format_count
@@ -42,18 +40,26 @@ from playground.session.transitions import (
 )
 from playground.session.verbs import StepVerb, inflect
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
-from playground.views.effect import describe_effect, describe_trial, try_at_node
+from playground.text.styled_text import (
+    Line,
+    format_short,
+    justify,
+    line,
+    line_width,
+    make_visible,
+    width,
+)
+from playground.views.effect import describe_effect, describe_tick, describe_trial, try_at_node
 from playground.views.event_text import event_text
+from playground.views.facts import MAX_VALUE_COLUMNS, OUTPUT, Fact, fit_facts, list_facts
 from playground.views.narration import describe_no_change, describe_node_action, phrase_action
 from playground.views.node_view import crash_step, node_view
 from playground.views.open_question import HIDDEN_EFFECT_LINE
 from playground.views.queue_rows import queue_row
 from playground.views.selection import Selection
-from playground.views.stage.outcomes import describe_outcome
 from playground.views.step_log import StepLog
 from playground.views.timers import timer_view
-from playground.views.violation import Violation, find_headline_step, find_violation
+from playground.views.violation import find_headline_step
 
 NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
 
@@ -62,55 +68,70 @@ def draw_headline(log: StepLog, state: State, since: int, columns: int) -> Line:
     """Sum up the steps after `since` by the one that violated a property, or else by the last."""
     step = find_headline_step(state, since)
     place = line((f"event {step}: ", "dim")) if step < state.step else ()
-    return place + _fit_step(log[step].event, find_violation(state), columns - line_width(place))
+    return place + _describe_logged(log, step, columns - line_width(place))
 
 
-def _fit_step(step: StepRecord, violation: Violation | None, columns: int) -> Line:
-    """Describe a step, briefly if its outcome would otherwise be cut off."""
-    whole = describe_step(step, violation)
-    if line_width(whole) <= columns:
-        return whole
-    return elide_line(describe_step(step, violation, brief=True), columns)
+def _describe_logged(log: StepLog, step: int, columns: int) -> Line:
+    return describe_step(log[step].event, log.state(step - 1), log.state(step), columns)
 
 
-def describe_step(
-    step: StepRecord, violation: Violation | None = None, brief: bool = False
-) -> Line:
-    """Say in one sentence what a step was and what came of it. Wrong results are named first."""
-    no_change = describe_no_change(step)
-    if step.action is StepVerb.TICK:
-        outcome = describe_outcome(step, violation, brief) or line("No variable changed")
-        cells = line(*outcome, " as a new round began")
-    else:
-        # An output, or that nothing changes, says more than the content of the event.
-        cells = _describe_cause(step, spelt=not (brief and (step.told or no_change)))
-        is_handled = step.action is StepVerb.DELIVER or isinstance(step.done, Ask | Fire | Recover)
-        if is_handled and (outcome := describe_outcome(step, violation, brief)):
-            cells += line(" and ", *outcome)
+def describe_step(step: StepRecord, before: State, after: State, columns: int) -> Line:
+    """Say within `columns` what the step between two states was, and what came of it."""
     note = f"; {make_visible(step.plain_note)}" if step.note else ""
-    return line(*cells, (note, "warn"), ".", f" {no_change}" if no_change else "")
+    ending = line((note, "warn"), ".")
+    room = columns - line_width(ending)
+    if step.action is StepVerb.TICK:
+        opening = line(f"Round {before.ticks} ended" if before.ticks else "Round 1 began")
+        outcome = fit_facts(list_facts(step, before, after), room - line_width(opening) - len(": "))
+        cells = line(*opening, ": " if outcome else "", *outcome)
+    elif cause := _find_cause(step):
+        facts = list_facts(step, before, after)
+        if describe_no_change(step):
+            facts = [Fact(OUTPUT, "changed", line("nothing"), nodes=cause.nodes)]
+        cells = fit_facts(facts, room, cause) or line(
+            (cause.nodes, "name"), f" {cause.verb} ", *cause.brief
+        )
+    else:
+        cells = _describe_intervention(step, room)
+    return elide_line(cells + ending, columns)
 
 
-def _describe_cause(step: StepRecord, spelt: bool) -> Line:
-    """Describe the action of a step in the past tense. `spelt` adds the fields of its event."""
-    did = inflect(step.action).past
-    name = step.kind or ""
-    what = (event_text(step.what) if step.what and spelt else name, "strong")
-    node = (step.pid or "", "name")
+def _find_cause(step: StepRecord) -> Fact | None:
+    """Return what made a node act, or None if no handler was to run in this step."""
+    label = event_text(step.what) if step.what else ""
+    spelt = line((label, "strong"))
+    brief = line((step.kind or "", "strong"))
     match step.done:
         case MessageAction("deliver"):
-            return line(node, f" {did} ", what, f" from {step.src}")
-        case MessageAction() | EditInFlight() | ReplayMessage() | Forge():
-            return line(what, f" from {step.src} to {step.dst} {did}")
+            spelt += line(f" from {step.src}")
+            brief += line(f" from {step.src}")
         case Ask(_, Oracle(who)) if step.action is not StepVerb.ASK:
-            return line(node, f" {did} {who}")
-        case Ask() | Fire():
-            return line(node, f" {did} ", what)
+            spelt = brief = line(who)
+        case Ask() if width(label) <= MAX_VALUE_COLUMNS:  # no preview has shown its content
+            brief = spelt
+        case Ask() | Fire() | Recover():
+            pass
+        case _:
+            return None
+    return Fact(OUTPUT, inflect(step.action).past, spelt, brief, step.pid or "")
+
+
+def _describe_intervention(step: StepRecord, columns: int) -> Line:
+    """Describe a fault, or a change of the time, in the past tense."""
+    did = inflect(step.action).past
+    node = (step.pid or "", "name")
+    match step.done:
+        case MessageAction() | EditInFlight() | ReplayMessage() | Forge() if step.what:
+            fate = f" from {step.src} to {step.dst} {did}"
+            spelt = line((event_text(step.what), "strong"), fate)
+            return (
+                spelt if line_width(spelt) <= columns else line((step.kind or "", "strong"), fate)
+            )
         case CrashInStep(_, after):
             return line(node, f" {did} after {format_count(after, 'effect')}")
         case Crash(_, int()):  # a crash point, which is still to come
             return line(node, f" {describe_node_action(step)}")
-        case Crash() | Recover() | Corrupt():
+        case Crash() | Corrupt():
             return line(node, f" {did}")
         case Cut(links) | Heal(links) if links:
             return line(f"The network {did}", ": ", (make_visible(spell_links(links)), "strong"))
@@ -118,18 +139,16 @@ def _describe_cause(step: StepRecord, spelt: bool) -> Line:
             return line(f"The network {did}")
         case Elapse():
             return line(f"Time {did}")
-        case Tick() | SetClock():
-            return line(make_visible(phrase_action(step)))
-    assert_never(step.done)
+    return line(make_visible(phrase_action(step)))
 
 
-def describe_wave(events: Sequence[StepRecord], columns: int) -> list[Line]:
+def describe_wave(log: StepLog, steps: Sequence[int], columns: int) -> list[Line]:
     """Return a line for the first and the last step of a wave, with the number of the others."""
-    between = len(events) - 2
+    between = len(steps) - 2
     more = line((f" +{between} more", "dim")) if between > 0 else ()
-    lines = [_fit_step(events[0], None, columns - line_width(more)) + more]
-    if len(events) > 1:
-        lines.append(_fit_step(events[-1], None, columns))
+    lines = [_describe_logged(log, steps[0], columns - line_width(more)) + more]
+    if len(steps) > 1:
+        lines.append(_describe_logged(log, steps[-1], columns))
     return lines
 
 
@@ -210,10 +229,10 @@ def _describe_action(
     """Name a step other than a delivery, and say what it would do."""
     if isinstance(action, Elapse):
         by = format_short(action.by)
-        return line(("Time passes", "key")), line(f"It would advance by {by}, to the next timer.")
+        return line(("Time passes", "key")), line(f"Time would advance by {by}, to the next timer.")
     if isinstance(action, Tick):
         name = f"End of round {state.ticks}" if state.ticks else "Start of round 1"
-        return line((name, "key")), line(f"The nodes would begin round {state.ticks + 1}.")
+        return line((name, "key")), describe_tick(session, state, columns)
     if isinstance(action, Fire):
         how = "chooses" if is_choice(action) else "◷"
         what = str(timer_view(state, action.pid, action.timer))

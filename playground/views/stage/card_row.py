@@ -135,13 +135,11 @@ class CardRow:
         across = range(left, left + self._places.columns)
         self._drawing.spots.append(Spot(across, range(1, self.top), view.pid))
         self._surface.put(left, 1, self._frame(header.cells, inner, "┌─┐"), header.fill)
-        for y, (cells, _, timer, has_request) in zip(range(2, self.top), body, strict=False):
+        for y, (cells, _, timer) in zip(range(2, self.top), body, strict=False):
             is_picked = timer is not None and timer == scene.timer
             self._surface.put(
                 left, y, self._frame(cells, inner, "│ │"), "pick" if is_picked else fill
             )
-            if has_request and y < self._surface.rows:
-                self._drawing.requesting.add(view.pid)
             if timer is not None:
                 self._drawing.spots.append(Spot(across, range(y, y + 1), timer))
 

@@ -3,18 +3,10 @@
 A card often has more *entries* than rows. Each has a rank (see `peers`), the best ones are shown in
 their usual order, and a mark such as "▾2" counts the others, so nothing is left out silently.
 
-*Peers* are nodes with the same fields. They show the same fields in the same rows, so that their
-values can be compared across the cards. One plan for all of them therefore takes only as many
-fields as the most crowded card has room for. Spare rows unfold long values (see `unfolding`).
-
-For example, two peers have three fields and four rows below their headers. p1 also has a crash
-point and a result, which outrank the third field, so only two fields fit there:
-
-    p1                 p2
-    term 2             term 2       the plan: the same rows at every peer
-    log 1 1            log 1
-    ✂ crash after 1    ▾1 more      each card's own entries, and the mark for the third field
-    (result)     ▾1
+*Peers* are nodes with the same fields. They show the same fields in the same rows, so that values
+can be compared across the cards and from step to step. Their values never decide which fields
+those are. A card's last rows are kept for the entries that come and go, such as a result. Spare
+rows unfold long values (see `unfolding`).
 
 The rows keep their order: the fields, then the card's own entries. The status is in the header,
 where a role's name gives way to it. What is still too long, such as a term, follows the fields.
@@ -58,15 +50,11 @@ PHASE_COLUMNS = 8
 
 
 class Entry(NamedTuple):
-    """A row of a card. The lower its `rank`, the sooner it gets room.
-
-    It may show a `timer`. It `has_request` if it shows a pending request unabridged.
-    """
+    """A row of a card. The lower its `rank`, the sooner it gets room. It may show a `timer`."""
 
     cells: Line
     rank: int
     timer: Fire | None = None
-    has_request: bool = False
 
 
 class Overflow(NamedTuple):
@@ -205,8 +193,11 @@ def count_rows(view: NodeView, columns: int = USUAL_COLUMNS) -> int:
     optional = [status_overflows, view.clock, view.queued, view.crash_after is not None]
     rows = header_and_result + len(view.rows) + timers + sum(1 for each in optional if each)
     if hasattr(view.node, "__pane__"):
-        return rows + sum(len(row.table) for row in view.rows)
-    return rows + sum(len(unfold_field(row, USUAL_COLUMNS, MAX_ITEMS)) for row in view.rows)
+        heights = [len(row.table) for row in view.rows]
+    else:
+        heights = [len(unfold_field(row, USUAL_COLUMNS, MAX_ITEMS)) for row in view.rows]
+    headings = sum(1 for height in heights[:-1] if height)
+    return rows + sum(heights) + headings
 
 
 class _Draft(NamedTuple):
@@ -242,7 +233,8 @@ def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: 
     drafts, plan = _plan_peers(scene, list_field_names(view), columns, rows)
     whole_status = [*draw_status(view, rest, columns)]
     status = [entry for entry in whole_status if entry not in plan.omitted]
-    entries = [*_draw_planned_fields(scene, view, plan, columns)]
+    fields = _draw_planned_fields(scene, view, plan, columns)
+    entries = [Entry(scene.hues.paint(cells), OTHER) for cells in fields]
     own = [*status, *drafts[view.pid].extras]
     kept = _pick_best([entry.rank for entry in own], rows - len(entries))
     entries += [own[index] for index in kept]
@@ -259,7 +251,7 @@ def _plan_peers(
     """Return the draft of each node that has these fields, and the plan that they share."""
     peers = [view for view in scene.views if list_field_names(view) == names]
     drafts = [_draft_card(scene, peer, columns) for peer in peers]
-    ranks = rank_fields(peers, scene.look.pinned)
+    ranks = rank_fields(peers[0], scene.look.pinned)
     field_count = min(_count_fitting_fields(draft, ranks, rows) for draft in drafts)
     most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
     spare = rows - len(ranks) - most_other_entries  # positive only if no card hides an entry
@@ -288,8 +280,15 @@ def _draft_card(scene: Scene, view: NodeView, columns: int) -> _Draft:
 
 
 def _count_fitting_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
-    """Return how many fields, which have these ranks, are among a card's best `rows` entries."""
-    ranked = [*ranks, *(entry.rank for entry in (*draft.status, *draft.extras))]
+    """Return how many fields fit beside the rows that a card keeps for its other entries."""
+    view = draft.view
+    ranked = [*ranks, RESULT]
+    if draft.status and _is_important(view, view.status):
+        ranked.append(RESULT)
+    elif view.has_timers:
+        ranked.append(TIMER)
+    if view.crash_after is not None:
+        ranked.append(URGENT)
     return sum(1 for index in _pick_best(ranked, rows) if index < len(ranks))  # fields come first
 
 
@@ -299,20 +298,26 @@ def _pick_best(ranks: Sequence[int], count: int) -> list[int]:
     return sorted(best_first[:count])
 
 
-def _draw_planned_fields(
-    scene: Scene, view: NodeView, plan: _Plan, columns: int
-) -> Iterator[Entry]:
-    """Yield each field's row and the rows that it unfolds into, padded to the planned height."""
-    detailed = scene.look.detailed
+def _draw_planned_fields(scene: Scene, view: NodeView, plan: _Plan, columns: int) -> Iterator[Line]:
+    """Yield each field's row, and then the unfolded values, padded to their planned heights."""
     name_columns = max((width(view.rows[index].title) for index in plan.fields), default=0)
+
+    def draw(row: VariableRow) -> Line:
+        return _draw_name_and_value(row, view.up, scene.look.detailed, name_columns, columns)
+
+    later: list[Line] = []
     for index, height in plan.fields.items():
         row = view.rows[index]
         below = unfold_field(row, _measure_field_room(scene, columns), height) if height else ()
-        heading = make_heading(row) if below else row
-        lines = [_draw_name_and_value(heading, view.up, detailed, name_columns, columns)]
-        lines += below if view.up else map(dim, below)
-        lines += [()] * (height - len(below))
-        yield from (Entry(scene.hues.paint(cells), OTHER) for cells in lines)
+        block = [*(below if view.up else map(dim, below)), *[()] * (height - len(below))]
+        if not height or index == len(view.rows) - 1:
+            yield draw(make_heading(row) if below else row)
+            yield from block
+        else:
+            yield draw(row)
+            heading = clip(f"─ {row.title} ─", columns) if below else ""
+            later += [line((heading, "dim")), *block]
+    yield from later
 
 
 def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list[Entry]:
@@ -326,10 +331,14 @@ def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list
     roomy = (index for index, entry in enumerate(entries) if line_width(entry.cells) <= room)
     at = max(roomy, default=len(entries) - 1)
     entry = entries[at]
-    is_cut = line_width(entry.cells) > room
     cells = justify(elide_line(entry.cells, room), mark, columns)
-    marked = entry._replace(cells=cells, has_request=entry.has_request and not is_cut)
+    marked = entry._replace(cells=cells)
     return [*entries[:at], marked, *entries[at + 1 :]]
+
+
+def _is_important(view: NodeView, status: str) -> bool:
+    """A term or a view tells leaders apart, and a traitor's header has no room for its role."""
+    return view.corrupt or status[-1:].isdigit()
 
 
 def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]:
@@ -338,8 +347,7 @@ def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]
     A bug's name is the same throughout a run, so it gives way to the node's state.
     """
     if status := rest.status:
-        # A term or a view tells leaders apart, and a traitor's header has no room for its role.
-        is_important = view.corrupt or status[-1].isdigit()
+        is_important = _is_important(view, status)
         is_plain = not is_important or status == view.role  # else it would read as a field
         if is_plain and width(f"({status})") <= columns:
             status = f"({status})"
@@ -407,9 +415,8 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
             yield Entry(cells, TIMER if index == 0 else OTHER, timer.fire)
     if view.queued:
         yield Entry(elide_line(line(("then ", "dim"), view.queued), columns), OTHER)
-    result = draw_result(scene, view, columns)
-    if result.cells:
-        yield Entry(scene.hues.paint(result.cells), RESULT, has_request=result.has_request)
+    if result := draw_result(scene, view, columns):
+        yield Entry(scene.hues.paint(result), RESULT)
 
 
 def _draw_timer(timer: TimerView, tag: str, columns: int) -> Line:

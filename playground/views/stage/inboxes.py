@@ -26,19 +26,23 @@ from playground.text.styled_text import line, line_width
 from playground.views.grouping import group_by
 from playground.views.node_view import NodeView
 from playground.views.selection import Target, is_blocked
+from playground.views.stage.card_row import NARROW_SCREEN_COLUMNS
 from playground.views.stage.cards import Header, draw_header
 from playground.views.stage.chips import ChipMaker, scroll_stack, stack_messages
-from playground.views.stage.line_cards import MIN_EXTRA_COLUMNS, LineCard, PeerTable
+from playground.views.stage.line_cards import MIN_EXTRA_COLUMNS, LineCard, PeerTable, Place
 from playground.views.stage.peers import RESULT, list_field_names
 from playground.views.stage.scene import Deck, Scene, identify_pile, index_decks
 from playground.views.stage.surface import Spot, StageDrawing, Surface
 
-CARD_SHARE = Fraction(5, 9)
+CARD_SHARE = Fraction(4, 7)
 """The cards' share of the width. Just over half: state needs more room than a chip or two."""
 
 HEADER_SHARE = Fraction(1, 4)
 MAX_HEADER_COLUMNS = 24
 """The headers' share of the width, and their limit, which holds a name with a usual status."""
+
+STILL_HEADER_SHARE = Fraction(1, 5)
+"""Their share on cards of two lines, where the rest of a status can stand below them."""
 
 CHIP_COLUMNS = 14
 """The width below which fewer chips share a line."""
@@ -75,7 +79,10 @@ class InboxLayout:
         columns = surface.columns
         self._cards_end = floor(columns * CARD_SHARE) if self._has_inboxes else columns - 1
         """The first column after the cards."""
-        self._header_width = min(MAX_HEADER_COLUMNS, floor(columns * HEADER_SHARE))
+        self._is_still = inbox_rows > 1 and columns >= NARROW_SCREEN_COLUMNS
+        """Whether the cards have enough room without taking columns from the other parts."""
+        share = STILL_HEADER_SHARE if self._is_still else HEADER_SHARE
+        self._header_width = min(MAX_HEADER_COLUMNS, floor(columns * share))
         """The width of the headers."""
         self._headers: dict[Pid, Header] = {}
         self._tables: dict[Pid, PeerTable] = {}
@@ -89,7 +96,8 @@ class InboxLayout:
         inboxes = group_by(lambda flight: deck_of[flight.envelope.dst], flights)
         visible = self._scroll(rows, deck_of)
         self._arrange_tables([decks[n] for n in visible])
-        self._widen_cards(inboxes.values())
+        if not self._is_still:
+            self._widen_cards(inboxes.values())
         y = 1
         for n, deck in enumerate(decks):
             inbox = sorted(inboxes.get(n, ()), key=lambda flight: is_blocked(scene.state, flight))
@@ -165,7 +173,7 @@ class InboxLayout:
         """Give the entries more room if they need it: first what the inboxes can spare, and then
         the blanks after the longest header.
 
-        On 90 columns, the cards end at 50 and the headers take 22, which leaves 25 for entries.
+        On 90 columns, the cards end at 51 and the headers take 22, which leaves 26 for entries.
         Say that these need 40, the inboxes 36, and the longest header 10 and its two blanks. Then
         the cards end at 53 and the headers take 12, so the entries get 38.
         """
@@ -202,16 +210,16 @@ class InboxLayout:
         surface.put(1, y, line(" ", *header.cells, blank), header.fill)
         room = self._cards_end - self._header_width - MARGIN_COLUMNS
         card = self._tables[view.pid].draw(view, room, self._inbox_rows)
+        if self._inbox_rows > 1:
+            self._move_extra_below_header(view, card)
         borrowed = self._move_result_to_inbox(view, card, y) if idle else 0
         fill = scene.choose_fill(deck)
-        rows = range(y, y + card.rows)
+        rows = range(y, y + self._inbox_rows)
         background = line("│" if scene.look.plain else " ", " " * (room + 1))
         for row in rows:
             surface.put(1 + self._header_width, row, background, fill)
         self._drawing.spots.append(Spot(range(1, self._cards_end + borrowed), rows, view.pid))
         self._draw_entries(card, y, fill)
-        if any(entry.has_request for _, entry in card.shown):
-            self._drawing.requesting.add(view.pid)
         mark = card.draw_mark(view)
         surface.put(self._cards_end - 1 - line_width(mark), rows[-1], mark, fill)
 
@@ -225,6 +233,13 @@ class InboxLayout:
                 across = range(x, x + line_width(entry.cells))
                 self._drawing.spots.append(Spot(across, range(y, y + 1), entry.timer))
 
+    def _move_extra_below_header(self, view: NodeView, card: LineCard) -> None:
+        """Show the best entry that has no room among the fields below the header."""
+        if card.hidden_extras:
+            place = Place(-self._header_width, 1, self._header_width - 1)
+            entry = self._tables[view.pid].fit_extra(view, card.hidden_extras.pop(0), place.columns)
+            card.shown.append((place, entry))
+
     def _move_result_to_inbox(self, view: NodeView, card: LineCard, y: int) -> int:
         """Show a result that has no room on its card in the empty inbox, and return its width."""
         result = next((entry for entry in card.hidden_extras if entry.rank == RESULT), None)
@@ -234,8 +249,6 @@ class InboxLayout:
             return 0
         card.hidden_extras.remove(result)
         entry = self._tables[view.pid].fit_extra(view, result, room)
-        if entry.has_request:
-            self._drawing.requesting.add(view.pid)
         # The card's background tells it from a chip.
         padded = line(" " * indent, *entry.cells, " ")
         self._surface.put(self._cards_end, y, padded, "card")
@@ -243,7 +256,7 @@ class InboxLayout:
 
     def _draw_inbox(self, inbox: list[InFlightMessage], folded: list[int], y: int) -> None:
         """Draw the chips that fit, scrolled to the selection, and count the others."""
-        left, right = self._cards_end + PATH_COLUMNS, self._surface.columns - 1
+        left, right = self._cards_end + PATH_COLUMNS, self._surface.columns
         if inbox or folded:
             self._surface.text(left - 1, y, "◂", "wire")
         if folded:

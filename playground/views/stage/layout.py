@@ -1,7 +1,7 @@
 """Chooses the stage's layout for a screen, measures it and draws it.
 
 The layout and the places of the cards depend on the screen, the nodes and the partition. A change
-in the number of messages never moves a card: at most, the cards give up their last rows.
+in the number of messages never moves or shortens a card.
 
 The first of these arrangements that fits is taken:
 
@@ -24,16 +24,14 @@ own, because each is one line or several share a card, the past is drawn below t
 A *deck* is the nodes that share a card, and a *wall* the line between two sides of a partition. The
 nodes are a *crowd* in arrangements 2 and 3. A `detailed` look has neither wires nor a history.
 
-The screen first asks for the stage's `needs`, divides its rows among its panes, and then calls
+The screen first asks for the stage's `least_rows`, divides its rows among its panes, and then calls
 `draw` with the stage's share.
 """
 
 from __future__ import annotations
 
 from fractions import Fraction
-from functools import cached_property
 from math import floor
-from typing import NamedTuple
 
 from playground.text.styled_text import Line
 from playground.views.stage.card_row import CardPlaces, CardRow, arrange_cards
@@ -50,7 +48,7 @@ from playground.views.stage.lifelines import (
 from playground.views.stage.past import Row
 from playground.views.stage.scene import Deck, Look, Scene
 from playground.views.stage.surface import PastLine, StageDrawing, Surface
-from playground.views.stage.wires import Wires, count_wire_rows
+from playground.views.stage.wires import Wires
 
 TOP_ROW = 1
 """The row above the cards, which names the sides of a partition."""
@@ -59,22 +57,20 @@ NAMES_ROW = 1
 """The row with the nodes' names on their lifelines: the now line, or the top of the past."""
 
 GAP_ROW = 1
-"""Without a history, the row between the cards and the wires."""
+"""Without a history, the row between the cards and the wires, if the messages can spare it."""
 
-CARD_SHARE = Fraction(3, 8)
-"""Without a history, the cards' share of the rows. The wires and other panes need more."""
 
 CARD_SHARE_WITH_HISTORY = Fraction(1, 2)
-"""With a history, which replaces the diagram's pane, the cards may take more."""
+"""The cards' greatest share of a stage with a history."""
 
 TINY_CARD_ROWS = 3
-"""A header and two entries. On a low screen, cards exceed their share for this, if a wire fits."""
+"""A header and two entries. On a low screen, cards keep this height if one wire fits."""
 
 MIN_CARD_ROWS = 4
-"""The height to which cards shrink to show more messages: a header and three entries."""
+"""The least height that other panes leave to the cards: a header and three entries."""
 
-WIRE_ROWS = 5
-"""Without a history, the usual height of the wires, which keeps the panes below them in place."""
+WIRE_ROWS = 4
+"""Without a history, the rows that the cards leave to the messages."""
 
 FLIGHT_ROWS = 4
 """The rows that are kept free below the now line. They hold the sends of most lessons' states."""
@@ -82,11 +78,9 @@ FLIGHT_ROWS = 4
 MIN_PAST_ROWS = 3
 """The rows of the past that remain however many messages are in flight."""
 
-LIFELINE_ROWS = MIN_PAST_ROWS + NAMES_ROW + FLIGHT_ROWS
-"""The usual minimum below the cards: the past, the now line and the messages in flight."""
 
-MIN_LIFELINE_ROWS = LIFELINE_ROWS - 2
-"""The same in a comparison's lane, or while a long question takes rows."""
+MIN_LIFELINE_ROWS = MIN_PAST_ROWS + NAMES_ROW + 2
+"""The fewest rows below the cards: the past, the now line and two rows of messages."""
 
 MIN_CROWD_ROWS = 13
 """The height that nodes keep if there are too many for a line each.
@@ -102,19 +96,6 @@ INBOX_SHARE = Fraction(3, 4)
 """Each one-line card gets a second row for its inbox if all then stay within this share."""
 
 
-class Needs(NamedTuple):
-    """The heights that the stage asks for.
-
-    least  shows every message, if need be in stacks without wires
-    wired  shows every message on its wire
-    usual  does not depend on the messages, and so keeps the panes below in place
-    """
-
-    least: int
-    wired: int
-    usual: int
-
-
 def count_history_rows(nodes: int, columns: int) -> int:
     """Return the least height at which a stage has room for a history."""
     if arrange_cards(nodes, columns, 1):
@@ -126,7 +107,7 @@ def count_history_rows(nodes: int, columns: int) -> int:
 def count_present_rows(nodes: int, columns: int) -> int:
     """Return the least height at which a stage without a history has its usual rows."""
     if arrange_cards(nodes, columns, 1):
-        return TOP_ROW + MIN_CARD_ROWS + WIRE_ROWS
+        return TOP_ROW + MIN_CARD_ROWS + GAP_ROW + WIRE_ROWS
     return count_history_rows(nodes, columns) - NAMES_ROW - MIN_PAST_ROWS
 
 
@@ -138,7 +119,7 @@ def _limit_card_rows(look: Look, limit: int) -> int:
         beside_lifelines = max(limit - TOP_ROW - MIN_LIFELINE_ROWS, MIN_CARD_ROWS)
         return min(floor(limit * CARD_SHARE_WITH_HISTORY), beside_lifelines)
     beside_one_wire = limit - TOP_ROW - GAP_ROW - 1
-    return max(floor(limit * CARD_SHARE), min(TINY_CARD_ROWS, beside_one_wire))
+    return max(limit - TOP_ROW - WIRE_ROWS, min(TINY_CARD_ROWS, beside_one_wire))
 
 
 class StageLayout:
@@ -167,28 +148,16 @@ class StageLayout:
             rows_each = floor(limit * INBOX_SHARE) // len(scene.views)
             self._inbox_rows = max(min(rows_each, MAX_INBOX_ROWS), 1)
 
-    @cached_property
-    def needs(self) -> Needs:
-        """With a history, the needs do not depend on the messages, which push the now line up."""
+    @property
+    def least_rows(self) -> int:
+        """The height that the stage asks for. It does not depend on the messages."""
         if self._cards_above_past:
-            top = TOP_ROW + self._cards_above_past.rows
-            return Needs(top + MIN_LIFELINE_ROWS, top + LIFELINE_ROWS, top + LIFELINE_ROWS)
+            return TOP_ROW + self._cards_above_past.rows + MIN_LIFELINE_ROWS
         if self._has_history:
-            rows = self._count_crowd_rows() + NAMES_ROW + MIN_PAST_ROWS
-        elif self._cards is None:
-            rows = self._count_crowd_rows()
-        elif self._scene.look.detailed:
-            rows = TOP_ROW + self._cards.rows
-        else:
-            top = TOP_ROW + self._cards.rows
-            stacked, wired = self._count_message_rows(self._scene)
-            return Needs(top + stacked, top + wired, top + WIRE_ROWS)
-        return Needs(rows, rows, rows)
-
-    def _count_message_rows(self, scene: Scene) -> tuple[int, int]:
-        """Return the rows below the cards for the messages in stacks, and for them on wires."""
-        stacked, wired = count_wire_rows(scene, self._decks)
-        return GAP_ROW + max(stacked, 1), GAP_ROW + max(wired, 1)
+            return self._count_crowd_rows() + NAMES_ROW + MIN_PAST_ROWS
+        if self._cards is None or len(self._decks) < len(self._scene.views):
+            return self._count_crowd_rows()
+        return TOP_ROW + self._cards.rows + (0 if self._scene.look.detailed else WIRE_ROWS)
 
     def _count_crowd_rows(self) -> int:
         """Return the height of the nodes if they are too many for a card each."""
@@ -208,42 +177,25 @@ class StageLayout:
             return self._draw_cards_above_past(self._cards_above_past, surface)
         return self._draw_crowd_above_past(surface)
 
-    def draw_cards(self, rows: int) -> StageDrawing:
-        """Draw the cards as `draw` does, but save the time that wires and the past would take."""
-        surface = Surface(self._columns, rows, self._scene.look.plain)
-        has_past = self._has_room_for_past(rows)
-        if has_past and not self._cards_above_past:
-            rows = self._count_crowd_rows()
-        if self._cards is None:
-            return self._draw_present(self._scene, surface, rows)
-        keeps_height = has_past and self._cards_above_past
-        places = self._cards if keeps_height else self._shorten(self._cards, self._scene, rows)
-        drawing = StageDrawing(surface)
-        CardRow(self._scene, self._decks, places, drawing).draw(0)
-        return drawing
-
     def _has_room_for_past(self, rows: int) -> bool:
         if cards := self._cards_above_past:
             return rows > TOP_ROW + cards.rows + MIN_PAST_ROWS + NAMES_ROW
         return self._has_history and rows > self._count_crowd_rows() + NAMES_ROW
 
-    def _shorten(self, cards: CardPlaces, scene: Scene, rows: int) -> CardPlaces:
-        """Shrink the cards for the messages down to their minimum, and further for the screen."""
-        room = rows - TOP_ROW
-        stacked = 0 if scene.look.detailed else self._count_message_rows(scene)[0]
-        beside_messages = max(room - stacked, MIN_CARD_ROWS)
-        return cards._replace(rows=max(min(cards.rows, beside_messages, room), 1))
-
     def _draw_present(self, scene: Scene, surface: Surface, rows: int) -> StageDrawing:
         """Draw the nodes and the messages. If rows are short, the cards give up some of theirs."""
         if self._cards is None:
-            inbox_rows = self._inbox_rows if self.needs.least <= rows else 1
+            inbox_rows = self._inbox_rows if self.least_rows <= rows else 1
             return InboxLayout(scene, self._decks, inbox_rows, surface).draw(rows)
         drawing = StageDrawing(surface)
-        cards = CardRow(scene, self._decks, self._shorten(self._cards, scene, rows), drawing)
+        most = _limit_card_rows(scene.look._replace(history=False), rows)
+        places = self._cards._replace(rows=max(min(self._cards.rows, most), 1))
+        cards = CardRow(scene, self._decks, places, drawing)
         cards.draw(rows)
-        if below := range(cards.top + GAP_ROW, rows):
-            Wires(scene, cards, drawing).draw(below, roomy=True)
+        if below := range(cards.top, rows):
+            wires = Wires(scene, cards, drawing)
+            is_full = wires.count_rows(len(below)) == len(below)
+            wires.draw(below if is_full else below[GAP_ROW:] or below, roomy=True)
         return drawing
 
     def _draw_cards_above_past(self, places: CardPlaces, surface: Surface) -> StageDrawing:

@@ -4,6 +4,7 @@ A column is as wide as its widest entry needs, and is at the same place on every
 cards can be read downwards. Columns get room in the order of their rank (see `peers`), but stand in
 their usual order. Each first gets its usual width, or as much of that as fits; one that would get
 less than its least width is left out and counted. What remains then widens them towards whole.
+A card of two lines deals its columns out to them in turn, so a field never changes its line.
 
 *Peers* are nodes with the same fields. An *extra* is an entry that is no field, such as a timer or
 a result. A plain status and a bug's name have columns of their own, so equal nodes show them alike.
@@ -11,7 +12,7 @@ a result. A plain status and a bug's name have columns of their own, so equal no
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from itertools import chain, zip_longest
 from typing import NamedTuple
@@ -57,7 +58,6 @@ class Place(NamedTuple):
 class LineCard(NamedTuple):
     """The entries that a card shows, and those that it leaves out."""
 
-    rows: int
     shown: list[tuple[Place, Entry]]
     hidden_fields: list[VariableRow]
     hidden_extras: list[Entry]
@@ -79,7 +79,7 @@ class PeerTable:
         extras = [column for group in groups for column in zip_longest(*group)]
         self._extras = {peer.pid: [each[n] for each in extras] for n, peer in enumerate(peers)}
         """Each peer's entry in each column after the fields, or None."""
-        fields = map(_measure_field, list_fields(peers), rank_fields(peers, scene.look.pinned))
+        fields = map(_measure_field, list_fields(peers), rank_fields(peers[0], scene.look.pinned))
         self._columns = (*fields, *map(_measure_extras, extras))
 
     @property
@@ -89,10 +89,12 @@ class PeerTable:
 
     def draw(self, view: NodeView, columns: int, rows: int) -> LineCard:
         """Arrange the entries of one of the peers in `rows` lines."""
-        places = _place_columns(self._columns, columns, rows)
-        has_mark = len(places) < len(self._columns)
-        used = max((place.y + 1 for place in places.values()), default=1)
-        card = LineCard(rows if has_mark else used, [], [], [])
+        table = [*self._columns]
+        if rows > 1:  # the fields come first, since there is room below the header for an extra
+            extras = table[len(view.rows) :]
+            table[len(view.rows) :] = [each._replace(rank=OTHER) for each in extras]
+        places = _place_columns(tuple(table), columns, rows)
+        card = LineCard([], [], [])
         for index, row in enumerate(view.rows):
             if place := places.get(index):
                 cells = self._scene.hues.paint(_draw_field(row, view.up, place.columns))
@@ -158,32 +160,26 @@ def _place_columns(table: tuple[Column, ...], columns: int, rows: int) -> dict[i
 
 
 def _fill_lines(table: Sequence[Column], lines: Sequence[int]) -> dict[int, Place]:
+    """Place the columns that fit on lines of these widths."""
+    places = {}
+    for y, room in enumerate(lines):
+        own = {index: table[index] for index in range(y, len(table), len(lines))}
+        x = 0
+        for index, size in sorted(_share_line(own, room).items()):
+            places[index] = Place(x, y, size)
+            x += size + GAP
+    return places
+
+
+def _share_line(table: Mapping[int, Column], room: int) -> dict[int, int]:
     """Give each column its usual width in the order of rank, and then share out what is left."""
-    widths: dict[int, int] = {}
-
-    def widen(index: int, most: int) -> None:
-        """Give a column the greatest width up to `most` at which all chosen ones still fit."""
-        for size in range(min(most, max(lines)), table[index].least - 1, -1):
-            tried = widths | {index: size}
-            if len(dict(_flow(tried, lines))) == len(tried):
-                widths[index] = size
-                return
-
-    for index in sorted(range(len(table)), key=lambda index: table[index].rank):
-        widen(index, table[index].usual)
-    for index in list(widths):
-        widen(index, table[index].whole)
-    return dict(_flow(widths, lines))
-
-
-def _flow(widths: Mapping[int, int], lines: Sequence[int]) -> Iterator[tuple[int, Place]]:
-    """Place columns in their usual order on lines of these widths, until one does not fit."""
-    x = y = 0
-    for index, size in sorted(widths.items()):
-        while x + size > lines[y]:
-            x = 0
-            y += 1
-            if y == len(lines):
-                return
-        yield index, Place(x, y, size)
-        x += size + GAP
+    widths = {}
+    for index in sorted(table, key=lambda index: table[index].rank):
+        if table[index].least <= room:
+            widths[index] = min(table[index].usual, room)
+            room -= widths[index] + GAP
+    room += GAP  # the last column needs none
+    for index, size in widths.items():
+        widths[index] = min(table[index].whole, size + room)
+        room -= widths[index] - size
+    return widths

@@ -2,34 +2,23 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
-
 from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
-from playground.session.state import State
 from playground.text.elision import elide, elide_or_clip, fit_event
 from playground.text.styled_text import Line, line, width
 from playground.views.event_text import event_text
 from playground.views.node_view import NodeView
-from playground.views.requests import PLAINLY_PENDING, is_refused, request_outcome
+from playground.views.requests import is_refused, request_outcome
 from playground.views.stage.scene import Scene
-from playground.views.stage.surface import StageDrawing
 from playground.views.violation import Violation, find_last_step, find_violation
 
 
-class Result(NamedTuple):
-    """A card's last row. It `has_request` if it shows a pending request unabridged."""
-
-    cells: Line
-    has_request: bool = False
-
-
-def draw_result(scene: Scene, view: NodeView, columns: int) -> Result:
+def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
     """Draw a node's wrong result, the request that it works on, or its last decision or reply."""
     violation = find_violation(scene.state)
     if violation and (wrong := _find_wrong_result(scene, violation, view.pid)):
-        return Result(line((_shorten("✗", event_text(wrong), columns), "alarm")))
+        return line((_shorten("✗", event_text(wrong), columns), "alarm"))
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
         outcome = request_outcome(request, scene.state)  # as in the list of requests
@@ -38,25 +27,8 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Result:
             text = f"{outcome.sign} {asked} {'waits' if outcome.fate == 'pending' else 'is lost'}"
             if width(text) > columns:
                 text = _shorten(outcome.sign, asked, columns)
-            is_whole = width(f"{outcome.sign} {asked}") <= columns
-            return Result(line((text, outcome.tag)), is_whole and outcome.fate == "pending")
-    return Result(_draw_last_result(view, request, violation, columns))
-
-
-def can_cards_tell_all(state: State) -> bool:
-    """Check whether cards with enough room would say all that the list of requests does.
-
-    A card has one request, and says only that it waits. The list also has a node's other requests,
-    what each waits for, and which result answers it.
-    """
-    requests = state.requests
-    is_one_each = len({request.pid for request in requests}) == len(requests)
-    return is_one_each and all(request_outcome(each, state) == PLAINLY_PENDING for each in requests)
-
-
-def shows_requests(drawing: StageDrawing, state: State) -> bool:
-    """Check whether every request stands unabridged on its node's card, marked as pending."""
-    return all(request.pid in drawing.requesting for request in state.requests)
+            return line((text, outcome.tag))
+    return _draw_last_result(view, request, violation, columns)
 
 
 def _draw_last_result(

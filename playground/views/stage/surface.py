@@ -173,7 +173,6 @@ class StageDrawing:
                it includes messages that did not fit
     past       the lines of the history, oldest first
     lifelines  the column of each node in the history
-    requesting the nodes whose cards show their pending requests unabridged
     """
 
     def __init__(self, surface: Surface) -> None:
@@ -184,7 +183,6 @@ class StageDrawing:
         self.grid: list[list[tuple[int, Target]]] = []
         self.past: list[PastLine] = []
         self.lifelines: dict[Pid, int] = {}
-        self.requesting: set[Pid] = set()
 
     def add_chip(self, chip: Chip) -> None:
         self.chips.append(chip)

@@ -1,8 +1,9 @@
 """Spreads a value over the spare rows of a card: records as a table, anything else wrapped.
 
-A field is *folded* if its own row hides a part of its value. Unfolded, that row keeps a heading,
-and the value follows in the rows below. If even those are too few, a count such as "+5" stands for
-the entries that are left out: the oldest of a log or a table, and otherwise the last.
+A field is *folded* if its own row hides a part of its value. Unfolded, the value follows a heading
+below all fields, so that these keep their rows. The last field's own row serves as its heading. If
+even the spare rows are too few, a count such as "+5" stands for the entries that are left out: the
+oldest of a log or a table, and otherwise the last.
 
 *Peers* are nodes with the same fields. A field gets the same number of rows on all their cards.
 
@@ -35,11 +36,13 @@ def share_spare_rows(fields: Sequence[Sequence[VariableRow]], columns: int, rows
     if rows < 1:
         return heights
     long = [n for n, field in enumerate(fields) if any(_is_folded(row, columns) for row in field)]
+    headed = [index for index in long if index < len(fields) - 1]
     equal_share = rows // max(len(long), 1)
     for share in (equal_share, rows):  # the second pass hands out what the first has left
         for index in long:
             used_by_others = sum(heights) - heights[index]
-            most = min(share, rows - used_by_others)
+            headings = sum(1 for other in headed if heights[other] or other == index)
+            most = max(min(share, rows - used_by_others - headings), 0)
             heights[index] = max(len(unfold_field(row, columns, most)) for row in fields[index])
     return heights
 

@@ -27,23 +27,9 @@ from playground.text.styled_text import clip, line, width
 from playground.views.grouping import group_by
 from playground.views.selection import Target
 from playground.views.stage.card_row import CardRow
-from playground.views.stage.chips import ChipMaker, merge_equal, scroll_stack, stack_messages
+from playground.views.stage.chips import ChipMaker, scroll_stack, stack_messages
 from playground.views.stage.scene import Deck, Scene, Send, index_decks
 from playground.views.stage.surface import Chip, StageDrawing
-
-
-def count_wire_rows(scene: Scene, decks: Sequence[Deck]) -> tuple[int, int]:
-    """Return the rows that show every message in stacks, and those that show them on wires.
-
-    The first is never the greater: in as many rows as there are sends, wires are drawn instead.
-    """
-    sends = _list_sends(scene, decks)
-    _, folded, omitted = scene.traffic
-    deck_of = index_decks(decks)
-    inboxes = group_by(lambda f: deck_of[f.envelope.dst], (f for send in sends for f in send))
-    tallest = max((len(merge_equal(inbox)) for inbox in inboxes.values()), default=0)
-    counting_row = 1 if folded or omitted else 0  # it counts the messages that are not drawn
-    return counting_row + min(tallest, len(sends)), counting_row + len(sends)
 
 
 def _list_sends(scene: Scene, decks: Sequence[Deck]) -> list[Send]:

@@ -85,9 +85,9 @@ def test_a_card_counts_what_it_leaves_out_and_leaves_out_only_what_a_peer_has_no
             for view, count in zip(peers, counts, strict=True):
                 lines = draw_card(scene, view, columns, rows)
                 assert len(lines) <= rows and max(map(len, lines), default=0) <= columns
-                if max(counts) <= rows:
+                if max(*counts, len(view.rows) + 2) <= rows:  # two rows may be kept free
                     assert not count_marked(lines)
-                else:
+                elif max(counts) > rows or count_marked(lines):
                     shown = [text for text in lines if not re.fullmatch(r" *(▾\d+( more)?)?", text)]
                     assert len(shown) + count_marked(lines) == count
 

@@ -12,12 +12,12 @@ from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.styled_text import line, line_width, plain_text
 from playground.tui.widgets.stage_panes import StagePanes
-from playground.tui.widgets.stage_plan import plan_without_history
+from playground.tui.widgets.stage_plan import plan_band
 from playground.views.effect import describe_effect
 from playground.views.hues import Hues
 from playground.views.node_view import node_view
 from playground.views.selection import Selection
-from playground.views.stage.layout import Needs, StageLayout
+from playground.views.stage.layout import StageLayout
 from playground.views.stage.motion import Motion
 from playground.views.stage.scene import Look, Scene
 from playground.views.stage.surface import Surface
@@ -72,7 +72,6 @@ def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
         loses_rows = bool(state.broken) and frame.plan["stage"].height < frame.needed
         usual = places.setdefault((frame.size, state.world.cuts), frame.cards)
         assert frame.cards == usual or (loses_rows and is_one_below_another(frame.cards))
-        assert not frame.wastes_rows
         if frame.panes.selection.key is not None:
             assert any(frame.panes.selection.key in chip.keys for chip in drawing.chips)
 
@@ -81,7 +80,7 @@ def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
 def test_lessons_show_their_messages_and_keep_their_cards_in_place(name):
     for size, counts in count_faults(name, scripted=True).items():
         assert counts["hidden"] <= counts["states"] * (1 - WANTED[size])
-        assert counts["moved"] == counts["alike"] == counts["wasted"] == 0
+        assert counts["moved"] == counts["alike"] == 0
 
 
 def test_a_whole_round_of_pbft_fits_on_80x24():
@@ -163,7 +162,7 @@ def test_the_sentence_names_changes_refusals_violations_and_obstacles():
         key = session.state.flight(name).key
         return plain_text(describe_effect(session, session.state, key, 120))
 
-    assert say("m4").startswith("a1 would set promised to (1,p2) and send Promise (1,p2)")
+    assert say("m4") == "a1 would send Promise (accepted none) to p2 and set promised to (1,p2)."
     session.say("deliver m4")
     assert say("m1").startswith("a1 would refuse with PrepareRefused")
     session.say("crash a2")
@@ -180,7 +179,7 @@ def test_the_sentence_names_a_new_entry_and_a_new_term_but_not_the_role_that_sta
         "forge AppendEntries p1>p2 term=5 prev_index=1 prev_term=1 entries=((5, X),) commit=0"
     )
     said = plain_text(describe_effect(session, session.state, session.state.keys - 1, 200))
-    assert said.startswith("p2 would move on to term 5, add X₅ to log")
+    assert "enter term 5, add X₅ to log" in said and "follower" not in said
 
 
 def test_wide_and_combining_characters_keep_the_columns_straight():
@@ -190,15 +189,16 @@ def test_wide_and_combining_characters_keep_the_columns_straight():
     assert [plain_text(cells) for cells in surface.lines()] == [" x识e\u0301共 "]
 
 
-@pytest.mark.parametrize("rows", range(8, 50, 3))
+@pytest.mark.parametrize("rows", [8, 14, 17, 21, 40])
+@pytest.mark.parametrize("columns", [80, 120])
 @pytest.mark.parametrize("picture", [(0, 0), (40, 5), (100, 30)])
-def test_the_panes_never_overlap_and_the_picture_is_whole_if_it_can_be(rows, picture):
-    whole, needs = Region(0, 3, 120, rows), Needs(11, 13, 20)
-    plan = plan_without_history(whole, needs, 1, picture, 5)
+def test_the_panes_never_overlap_and_the_picture_is_whole_if_it_can_be(rows, columns, picture):
+    whole = Region(0, 3, columns, rows)
+    plan = plan_band(whole, 13, 4, picture, urgent=0)
     assert all(whole.contains_region(region) for region in plan.values())
     assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
-    assert plan["stage"].height >= min(needs.wired, rows - 1)
-    if 0 < picture[1] <= rows - needs.wired - 1:
+    assert plan["stage"].height == min(13, rows)
+    if 0 < picture[1] <= rows - 13:
         assert plan["picture"].height >= picture[1]
 
 
@@ -214,33 +214,9 @@ def lists_requests(session, columns=120, rows=36):
     return "requests" in panes.make_plan(Region(0, 0, columns, rows), rows, rows + 4, requests=True)
 
 
-PROPOSAL = "ask p1 Propose value=A"
-
-
-@pytest.mark.parametrize("size", [(80, 20), (120, 36)])
-@pytest.mark.parametrize(
-    ("commands", "is_listed"),
-    [
-        ([PROPOSAL], False),
-        ([PROPOSAL, "ask p2 Propose value=B"], False),
-        ([PROPOSAL, "ask p1 Propose value=B"], True),  # a card has only one of them
-        ([PROPOSAL, "crash a1", "crash a2", "crash a3"], True),  # it says what is in the way
-        ([PROPOSAL, "finish"], True),  # it says which result answers it
-        ([f"ask p1 Propose value={'A' * 30}"], True),  # it is too long for the card
-    ],
-)
-def test_the_requests_are_listed_only_if_that_adds_to_the_cards(size, commands, is_listed):
-    assert lists_requests(play("paxos", *commands), *size) == is_listed
-
-
-@pytest.mark.parametrize("name", ["pbft", "dynamo"])
-def test_the_cards_alone_are_drawn_as_on_the_whole_stage(name):
-    for frame in list_frames(name, scripted=False, most=1):
-        whole = frame.drawing
-        alone = frame.panes.stage.draw_cards(frame.size[0], frame.plan["stage"].height)
-        assert alone.requesting == whole.requesting
-        cards = [spot for spot in whole.spots if isinstance(spot.target, str)]
-        texts = [[*map(plain_text, each.surface.lines())] for each in (alone, whole)]
-        for columns, rows, _ in cards:
-            own = slice(columns.start, columns.stop)
-            assert all(texts[0][y][own] == texts[1][y][own] for y in rows)
+def test_a_request_takes_a_row_of_the_picture_only_if_something_is_in_its_way():
+    session = play("two_phase_commit", "ask c Begin")
+    assert not lists_requests(session, 80, 21)
+    assert lists_requests(session, 120, 37)
+    session.say("cut {c} | {p1,p2,p3}")
+    assert lists_requests(session, 80, 21)

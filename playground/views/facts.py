@@ -1,0 +1,296 @@
+"""The facts of a step, and the sentence that states as many of them as fit into a line.
+
+The preview of a step and its caption have the same facts, in two tenses. The most important come
+first: outputs, a new role, sent messages, and changes to the rows of a card. A fact is stated whole
+or not at all, because half of one could be false.
+
+In a `StepRecord`, `what` is the message, timer or input that was handled, and `told` has the
+outputs. A card's row has changed if it has a previous value, `was`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby
+from typing import NamedTuple
+
+from playground.core import Fire
+from playground.protocol import Decision, Event, Message, Pid
+from playground.protocol.labels import SEPARATOR
+from playground.session.events import StepRecord
+from playground.session.state import State
+from playground.text.styled_text import Line, line, line_width, make_visible, width
+from playground.values import naturally
+from playground.views.event_text import event_text, is_refusal
+from playground.views.grouping import group_by, list_nodes_by_fact
+from playground.views.node_rows import VariableRow
+from playground.views.node_view import NodeView, node_view
+from playground.views.partitions import node_list
+from playground.views.violation import find_violation
+
+OUTPUT, ROLE, SEND, TALLY, ROW, MINOR = range(6)
+"""The ranks of facts. A minor one, such as an emptied row, is stated only if there is no other."""
+
+MAX_VALUE_COLUMNS = 32
+"""The width of the longest value that a sentence quotes from a card."""
+
+MAX_FACTS = 4
+"""The most facts in one sentence, however wide the screen is."""
+
+OUTPUT_VERBS = {
+    "committed": "commit",
+    "decided": "decide",
+    "delivered": "deliver",
+    "executed": "execute",
+    "installed": "install",
+    "learned": "learn",
+    "returned": "return",
+    "voted": "vote",
+}
+"""The names of outputs that can follow the name of their node as a verb, with their infinitives."""
+
+INFINITIVES = OUTPUT_VERBS | {
+    "added": "add",
+    "became": "become",
+    "changed": "change",
+    "cleared": "clear",
+    "counted": "count",
+    "entered": "enter",
+    "has": "have",
+    "refused": "refuse",
+    "reported": "report",
+    "restarted": "restart",
+    "sent": "send",
+    "started": "start",
+    "stopped": "stop",
+}
+
+_ROLE_NAME = re.compile(r"[a-z -]*(er|or|ary|ant|candidate|backup|replica)")
+"""A status that reads well after "became", unlike "reading" or "prevote"."""
+
+_TALLY = re.compile(r"(?P<count>\d+)(?:/(?P<needed>\d+)(?: ✓)?| ✓)(?P<rest> [^/]+)?")
+"""What `tally` writes, perhaps with more words: "1/2", "2/2 ✓ votes" or "3 ✓ for #1"."""
+
+
+class Fact(NamedTuple):
+    """What some nodes did: "p1,p2", "sent", "Vote yes to c". The `brief` rest is "Vote to c"."""
+
+    rank: int
+    verb: str
+    rest: Line = ()
+    brief: Line = ()
+    nodes: str = ""
+
+
+def list_facts(step: StepRecord, before: State, after: State) -> list[Fact]:
+    """Return the facts of a step between two states, the most important first."""
+    found = [(pid, _describe_output(output)) for pid, output in _sort_outputs(step, after)]
+    changed = [step.pid] if step.pid else dict.fromkeys(change.pid for change in step.changes)
+    for pid in changed:
+        found += [(pid, fact) for fact in _list_card_facts(pid, before, after)]
+    shared = list_nodes_by_fact(found)
+    facts = [fact._replace(nodes=_name_nodes(pids)) for fact, pids in shared.items()]
+    facts += _list_sends(step)
+    facts.sort(key=lambda fact: fact.rank)
+    major = [fact for fact in facts if fact.rank < MINOR]
+    return major or facts or [*dict.fromkeys(_list_timer_facts(step, before, after))]
+
+
+def _name_nodes(pids: Iterable[Pid]) -> str:
+    return node_list(naturally({*pids}))
+
+
+def _sort_outputs(step: StepRecord, after: State) -> list[tuple[Pid, Event]]:
+    """Return the outputs: wrong ones first, and then decisions."""
+    violation = find_violation(after) if len(step.told) > 1 else None
+    wrong = [(pid, record.output) for pid, record in violation.results] if violation else []
+
+    def rank(told: tuple[Pid, Event]) -> tuple[bool, bool]:
+        _, output = told
+        return told not in wrong, not isinstance(output, Decision)
+
+    return sorted(step.told, key=rank)
+
+
+def _describe_output(output: Event) -> Fact:
+    name, parts = _split_label(output)
+    if name.lower() in OUTPUT_VERBS:
+        return Fact(OUTPUT, name.lower(), _spell(parts[:1], parts[1:]), _spell(parts[:1]))
+    words = [name, *parts[:1]]
+    return Fact(OUTPUT, "reported", _spell(words, parts[1:]), _spell(words))
+
+
+def _list_sends(step: StepRecord) -> Iterator[Fact]:
+    """Yield a fact for each kind of message, with what all of them say and the cause does not."""
+    known = _split_label(step.what)[1] if isinstance(step.what, Message) else []
+    envelopes = (flight.envelope for flight in step.sent)
+    for group in group_by(lambda each: type(each.message), envelopes).values():
+        first = group[0].message
+        name, parts = _split_label(first)
+        if any(each.message != first for each in group):
+            parts = []
+        words = [name, *(part for part in parts[:1] if part not in known)]
+        spelt = _spell(words, [part for part in parts[1:] if part not in known])
+        senders = _name_nodes(each.src for each in group)
+        receivers = _name_nodes(each.dst for each in group)
+        if receivers == step.src and is_refusal(first):
+            yield Fact(SEND, "refused", line("with ", *spelt), line("with ", name), senders)
+        else:
+            is_mutual = senders == receivers and senders != group[0].src
+            to = line(" among themselves" if is_mutual else f" to {receivers}")
+            yield Fact(SEND, "sent", spelt + to, _spell([name]) + to, senders)
+
+
+def _split_label(event: Event) -> tuple[str, list[str]]:
+    """Split "Vote term 1 · granted" into its name and its two parts."""
+    name, _, label = event_text(event).partition(" ")
+    return name, label.split(SEPARATOR) if label else []
+
+
+def _spell(words: Sequence[str], details: Sequence[str] = ()) -> Line:
+    return line((" ".join(words), "strong"), f" ({', '.join(details)})" if details else "")
+
+
+def _list_card_facts(pid: Pid, before: State, after: State) -> Iterator[Fact]:
+    if pid in before.world.down or pid in after.world.down:  # a crash resets the card
+        return
+    view = node_view(pid, before, after)
+    if view.status_changed:
+        yield from _list_status_facts(node_view(pid, None, before), view)
+    yield from (_describe_row(row) for row in view.rows if row.was not in (None, row.now))
+
+
+def _list_timer_facts(step: StepRecord, before: State, after: State) -> Iterator[Fact]:
+    """Yield the timers that the step's node has started, restarted or stopped."""
+    fired = step.done.timer if isinstance(step.done, Fire) else None
+    for key in naturally(before.world.timers | after.world.timers):
+        pid, timer = key
+        if pid != step.pid or pid in after.world.down:
+            continue
+        name = line(f"its {type(timer.bare).__name__} timer")
+        if key not in before.world.timers:
+            yield Fact(MINOR, "started", name, nodes=pid)
+        elif key not in after.world.timers:
+            if timer != fired:
+                yield Fact(MINOR, "stopped", name, nodes=pid)
+        elif timer == fired:
+            yield Fact(MINOR, "restarted", line("the timer"), nodes=pid)
+        elif before.clock.running.get(key) != after.clock.running.get(key):
+            yield Fact(MINOR, "restarted", name, nodes=pid)
+
+
+def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[Fact]:
+    """Yield "became candidate" for a status's first part, and "entered term 2" for a number."""
+    was = old.status.lower().split(SEPARATOR)
+    role, *others = new.status.split(SEPARATOR)
+    if new.leads:  # its card has the role in capitals
+        role = role.lower()
+    for part in filter(None, (role, *others)):
+        if part.lower() in was:
+            continue
+        if re.fullmatch(r"\w+ \d+", part):
+            yield Fact(ROW, "entered", _spell([part]))
+        elif part != role:
+            yield Fact(MINOR, "set", line("its status to ", (part, "strong")))
+        elif _ROLE_NAME.fullmatch(part):
+            yield Fact(ROLE, "became", _spell([part]))
+        else:
+            yield Fact(ROLE, "set", line("its status to ", (part, "strong")))
+
+
+def _describe_row(row: VariableRow) -> Fact:
+    name = row.title
+    if row.is_empty:
+        return Fact(MINOR, "cleared", line(name))
+    if tally := _TALLY.fullmatch(row.now):
+        return _describe_tally(name, *tally.groups(""))
+    if row.grew and row.listing and row.entry:
+        index, _ = row.entry
+        entry = _spell([make_visible(row.listing.items[index])])
+        if re.fullmatch("[A-Z]{4,}", name):  # a value such as ATTACK, with those who support it
+            return Fact(ROW, "counted", line(*entry, f" for {name}"))
+        return Fact(ROW, "added", line(*entry, f" to {name}"), line(f"an entry to {name}"))
+    if width(row.now) > MAX_VALUE_COLUMNS:
+        return Fact(ROW, "changed", line(f"its {name}"))
+    if name == "voted for":  # Raft's name for it, which many protocols have taken over
+        return Fact(ROW, "voted", line("for ", (row.now, "strong")))
+    first, *others = row.now.split(SEPARATOR)
+    is_role = name in ("role", "state") and row.now.isalpha()  # as on a card without a status
+    return Fact(ROLE if is_role else ROW, "set", line(f"{name} to ", *_spell([first], others)))
+
+
+def _describe_tally(name: str, count: str, needed: str, rest: str) -> Fact:
+    """Say "has 1 of 2 promises". What is counted may also follow the value, as in "1/2 votes"."""
+    rank = TALLY if int(count) else MINOR
+    amount = (f"{count} of {needed}" if needed else count, "strong")
+    if rest.endswith("s"):
+        return Fact(rank, "has", line(amount, rest))
+    if name.endswith("s"):
+        return Fact(rank, "has", line(amount, f" {name}{rest}"))
+    if name == "quorum":
+        return Fact(rank, "has", line(amount, f" nodes in its quorum{rest}"))
+    return Fact(rank, "set", line(f"{name} to ", amount, rest))
+
+
+def fit_facts(
+    facts: Sequence[Fact], columns: float, cause: Fact | None = None, would: bool = False
+) -> Line:
+    """State the facts after their `cause`, in a sentence without its full stop.
+
+    If not even one fits, the result is the cause alone, or ().
+    """
+    sentences = (_join_facts(each, would) for each in _list_versions(facts, cause))
+    return next((each for each in sentences if line_width(each) <= columns), ())
+
+
+def _list_versions(facts: Sequence[Fact], cause: Fact | None) -> Iterator[list[Fact]]:
+    """Yield ever shorter lists of facts.
+
+    The content of the cause goes first, since the preview has shown it. Changes to the card go
+    before the content of a sent message, which may tell a yes from a no.
+    """
+    opening = [cause] if cause else []
+    facts = facts[:MAX_FACTS]
+    yield [*opening, *facts]
+    brief_opening = [*map(_shorten, opening)]
+    main = max(sum(1 for fact in facts if fact.rank <= SEND), 1)
+    for count in range(len(facts), 0, -1):
+        yield [*brief_opening, *facts[:count]]
+        if count <= main:
+            yield [*brief_opening, *map(_shorten, facts[:count])]
+    for fact in facts[1:]:  # the first is too long even alone
+        yield [*brief_opening, _shorten(fact)]
+    yield opening
+    yield brief_opening
+
+
+def _shorten(fact: Fact) -> Fact:
+    return fact._replace(rest=fact.brief or fact.rest)
+
+
+def _join_facts(facts: Sequence[Fact], would: bool) -> Line:
+    """Join facts as in "p1 committed A and B, and sent Ack to c; p2 committed A"."""
+    cells: Line = ()
+    for nodes, own in groupby(facts, lambda fact: fact.nodes):
+        by_verb = group_by(lambda fact: fact.verb, own).values()
+        clauses = [_write_clause(each, would) for each in by_verb]
+        has_inner_list = any(len(each) > 1 for each in by_verb)
+        cells += line("; " if cells else "", (nodes, "name"), " would " if would else " ")
+        cells += _join(clauses, ", and " if has_inner_list else " and ")
+    return cells
+
+
+def _write_clause(facts: Sequence[Fact], would: bool) -> Line:
+    """Write facts that have the same verb."""
+    verb = facts[0].verb
+    tag = "refusal" if verb == "refused" else ""
+    rest = _join([fact.rest for fact in facts], " and ")
+    return line((INFINITIVES.get(verb, verb) if would else verb, tag), " " if rest else "", *rest)
+
+
+def _join(parts: Sequence[Line], conjunction: str) -> Line:
+    cells, *others = parts
+    for number, part in enumerate(others, start=1):
+        cells += line(conjunction if number == len(others) else ", ", *part)
+    return cells

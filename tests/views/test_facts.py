@@ -1,0 +1,50 @@
+"""The preview and the caption state a step's most important facts, whole."""
+
+import pytest
+
+from playground.text.styled_text import plain_text
+from playground.views.selection import Selection
+from playground.views.stage.captions import describe_selection
+from tests.helpers import played
+from tests.readability import caption
+from tests.tui.driver import on_screen, playing
+
+PREPARED = "ask p1 Propose value=A", "deliver Prepare p1>a1"
+
+
+def preview(session, columns=78):
+    return plain_text(describe_selection(session, Selection(session.state), columns)[1])
+
+
+@pytest.mark.parametrize(
+    ("columns", "rest"),
+    [
+        (99, " (1,p1) from p1, sent Promise (accepted none) to p1 and set promised to (1,p1)."),
+        (76, " from p1 and sent Promise (accepted none) to p1."),
+        (56, " from p1 and sent Promise to p1."),
+        (40, " (1,p1) from p1."),
+    ],
+)
+def test_a_narrower_caption_has_fewer_facts(columns, rest):
+    assert caption(played("paxos", *PREPARED), columns) == f"a1 received Prepare{rest}"
+
+
+def test_a_tally_is_read_aloud_in_both_tenses():
+    session = played("paxos", *PREPARED, "drop m2", "drop m3")
+    assert preview(session) == "p1 would have 1 of 2 promises."
+    session.say("deliver Promise a1>p1")
+    assert caption(session).endswith("from a1 and has 1 of 2 promises.")
+
+
+@on_screen
+async def test_a_new_role_comes_before_sends_and_rows():
+    async with playing("raft", (80, 24)) as d:
+        assert "p1 would become candidate and send RequestVote to p2,p3." in d.text()
+        await d.press("enter")
+        assert "p2 would send Vote (granted) to p1, enter term 1 and vote for p1." in d.text()
+
+
+def test_a_variable_that_is_not_on_the_card_is_not_named():
+    session = played("raft", "ask p2 Submit command=B")
+    assert [change.field for change in session.last().changes] == ["waiting"]
+    assert caption(session) == "p2 got the request Submit B."
