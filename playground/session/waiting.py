@@ -146,7 +146,8 @@ def _explain_unobstructed(state: State, key: Key) -> str:
         return f"the run is over: `{key('undo')}` undoes an event"
     if clients:
         return f"{idle}, and nothing will be resent: {ask} gives a node another input"
-    return f"the nodes are waiting for a request ({_format_names(inputs)}): {ask} submits one"
+    names = f" ({_format_names(inputs)})" if len(inputs) <= MAX_LISTED_NAMES else ""
+    return f"the nodes are waiting for a request{names}: {ask} submits one"
 
 
 def _accepted_inputs(state: State) -> set[str]:
