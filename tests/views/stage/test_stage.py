@@ -47,10 +47,6 @@ def area(chip):
     return Region(chip.x, chip.y, chip.columns, len(chip.lines))
 
 
-def is_one_below_another(cards):
-    return len({x for _, x, _ in cards}) == 1
-
-
 @pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
     places = {}
@@ -68,10 +64,8 @@ def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
             if y < chip.y - 1:  # below the cards, it covers no other node's lifeline
                 covered = {x for x, _ in drawing.doors.values() if chip.x <= x < area(chip).right}
                 assert covered == {x}
-        # A violation takes rows, so nodes that are lines may then lose their second one.
-        loses_rows = bool(state.broken) and frame.plan["stage"].height < frame.needed
         usual = places.setdefault((frame.size, state.world.cuts), frame.cards)
-        assert frame.cards == usual or (loses_rows and is_one_below_another(frame.cards))
+        assert frame.cards == usual
         if frame.panes.selection.key is not None:
             assert any(frame.panes.selection.key in chip.keys for chip in drawing.chips)
 
