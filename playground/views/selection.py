@@ -55,12 +55,16 @@ class Selection:
         self._skip_to_deliverable()
 
     def follow(self, state: State) -> None:
-        """Move to another state, and from the current message on to one that can be delivered."""
+        """Move to another state, and from the current message on to one that can be delivered.
+
+        After an undo, the first message that has come back is current instead.
+        """
+        before = self.state
         # If all messages were blocked, none is worth staying at, so start again from the first.
         here = self.key if self.passable else None
         if not self.passable:
             self.index = 0
-        self._all = _update_keys(self._all, self.state, state)
+        self._all = _update_keys(self._all, before, state)
         self.state = state
         self.due = None
         self.by_hand = False
@@ -70,6 +74,15 @@ class Selection:
         self._list_keys()
         self._stay_at(here)
         self._skip_to_deliverable()
+        if state.step < before.step:
+            self._select_restored(before)
+
+    def _select_restored(self, undone: State) -> None:
+        for index, key in enumerate(self.keys):
+            later = undone.flights.get(key)
+            if later is None or later.held != self.state.flights[key].held:
+                self.index = index
+                return
 
     def _skip_to_deliverable(self) -> None:
         """Move on to a message that can be delivered, wrapping around at the end. Stay if none."""

@@ -106,7 +106,7 @@ class InboxLayout:
                 y += 1
             # A card that is scrolled away can still be selected. `y` does not advance for it, so
             # its door is at the upper or the lower border, where a path to it then ends.
-            self._add_stops(deck, inbox)
+            self._add_stops(deck, [] if n in visible else inbox)
             self._drawing.doors |= {view.pid: (self._cards_end, min(y, rows - 1)) for view in deck}
             if n in visible:
                 self._draw_line(deck, inbox, y)
@@ -125,12 +125,12 @@ class InboxLayout:
         first = max(deck_of.get(selected, 0) - count + 1, 0)
         return range(first, min(first + count, len(self._decks)))
 
-    def _add_stops(self, deck: Deck, inbox: list[InFlightMessage]) -> None:
-        """Add a line's targets for the arrow keys. Those on the card share the first column."""
+    def _add_stops(self, deck: Deck, undrawn: list[InFlightMessage]) -> None:
+        """Begin a row of targets for the arrow keys. Those on the card share the first column."""
         row: list[tuple[int, Target]] = [(0, view.pid) for view in deck]
         row += [(0, timer.fire) for timer in deck[0].timers]
         if self._has_inboxes:
-            row += enumerate(self._scene.pick_stops(inbox), len(row))
+            row += [(self._cards_end, key) for key in self._scene.pick_stops(undrawn)]
         self._drawing.grid.append(row)
 
     def _draw_line(self, deck: Deck, inbox: list[InFlightMessage], y: int) -> None:
@@ -258,16 +258,19 @@ class InboxLayout:
     def _draw_inbox(self, inbox: list[InFlightMessage], folded: list[int], y: int) -> None:
         """Draw the chips that fit, scrolled to the selection, and count the others."""
         left, right = self._cards_end + PATH_COLUMNS, self._surface.columns
+        grid = self._drawing.grid
+        first_stops = grid[-1]  # the row that `_add_stops` began
+        count_stops = []
         if inbox or folded:
             self._surface.text(left - 1, y, "◂", "wire")
         if folded:
             chip = self._maker.make_count(folded, f"⊘ {len(folded):,}{'' if inbox else ' blocked'}")
             right -= chip.columns
             self._drawing.add_chip(chip._replace(x=right, y=y))
-            # The count is one more target for the arrow keys, in the row that `_add_stops` began.
-            self._drawing.grid[-1].append((len(self._drawing.grid[-1]), chip.keys[0]))
+            count_stops.append((right, chip.keys[0]))
         capacity = max((right - left) // (CHIP_COLUMNS + 1), 1) * self._inbox_rows
-        shown = scroll_stack(stack_messages(inbox, capacity), self._scene.current, capacity)
+        stack = stack_messages(inbox, capacity)
+        shown = scroll_stack(stack, self._scene.current, capacity)
         if more := len(inbox) - sum(map(len, shown)):
             right -= len(f"+{more}")
             self._surface.text(right, y, f"+{more}", "dim")
@@ -278,6 +281,14 @@ class InboxLayout:
             row, place = divmod(n, per_row)
             chip = self._maker.make(equal, pitch - 1, sender=True)
             self._drawing.add_chip(chip._replace(x=left + place * pitch, y=y + row))
+        # Chips that are scrolled away continue a single row sideways, and several rows vertically.
+        first = stack.index(shown[0]) if shown else 0
+        for n, equal in enumerate(stack):
+            place = (n - first) % per_row if self._inbox_rows > 1 else n
+            if n and not place:
+                grid.append([])
+            grid[-1] += [(left + place * pitch, key) for key in self._scene.pick_stops(equal)]
+        first_stops += count_stops
 
     def _draw_path(self, flight: InFlightMessage) -> None:
         """Draw the selected message's way from its sender's line to its receiver's."""

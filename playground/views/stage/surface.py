@@ -164,6 +164,10 @@ class _Stop(NamedTuple):
     y: int
     target: Target
 
+    @property
+    def is_message(self) -> bool:
+        return isinstance(self.target, int)
+
 
 class StageDrawing:
     """The stage at one size. The chips are kept off the surface, so that they can move.
@@ -205,7 +209,8 @@ class StageDrawing:
 
         Left and right follow the reading order, but from a message at the end of a row they skip
         to the next message. Up and down take the nearest target in the next row that has one, but
-        never another node's timer; with no such row, they move by one in the reading order.
+        never another node's timer; with no such row, they move by one in the reading order. They
+        stay among the messages, or among the cards, as long as there are more in that direction.
         """
         stops = [_Stop(x, y, each) for y, row in enumerate(self.grid) for x, each in row]
         at = next((n for n, stop in enumerate(stops) if stop.target == target), None)
@@ -219,13 +224,12 @@ class StageDrawing:
         return stops[max(min(at + (right or down), len(stops) - 1), 0)].target
 
     def _find_in_next_row(self, start: _Stop, down: int) -> _Stop | None:
-        for y in range(len(self.grid))[start.y :: down][1:]:  # the rows below, or above
-            stops = [_Stop(x, y, each) for x, each in self.grid[y]]
-            # A timer in another column belongs to another node.
-            allowed = [s for s in stops if s.x == start.x or not isinstance(s.target, Fire)]
-            if allowed:
-                return min(allowed, key=lambda stop: abs(stop.x - start.x))
-        return None
+        rows = range(len(self.grid))[start.y :: down][1:]  # those below, or above
+        stops = (_Stop(x, y, each) for y in rows for x, each in self.grid[y])
+        # A timer in another column belongs to another node.
+        allowed = [s for s in stops if s.x == start.x or not isinstance(s.target, Fire)]
+        alike = [stop for stop in allowed if stop.is_message == start.is_message]
+        return min(alike or allowed, key=lambda s: (s.y * down, abs(s.x - start.x)), default=None)
 
 
 def _find_message_after_row(stops: Sequence[_Stop]) -> _Stop | None:
@@ -235,6 +239,6 @@ def _find_message_after_row(stops: Sequence[_Stop]) -> _Stop | None:
     """
     start, *ahead = stops
     row_goes_on = bool(ahead) and ahead[0].y == start.y
-    if row_goes_on or not isinstance(start.target, int):  # a message is given by its key
+    if row_goes_on or not start.is_message:
         return None
-    return next((stop for stop in ahead if isinstance(stop.target, int)), None)
+    return next((stop for stop in ahead if stop.is_message), None)
