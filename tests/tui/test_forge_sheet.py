@@ -128,13 +128,13 @@ async def test_a_message_without_fields_is_not_edited() -> None:
         assert d.where == "Play" and "Prepare has no fields" in d.notices()
 
 
-@pytest.mark.parametrize("key", "ef")
+@pytest.mark.parametrize("keys", [["e"], ["f", "up"]])
 @on_screen
-async def test_typing_a_field_changes_only_that_field(key: str) -> None:
+async def test_typing_a_field_changes_only_that_field(keys: list[str]) -> None:
     async with playing() as d:
         await d.press("space")
         real = d.play.selection.flight
-        await d.press(key, "tab", "end", "Z", "enter")
+        await d.press(*keys, "tab", "end", "Z", "enter")
         forged = d.session.state.in_flight()[-1].envelope
         assert real and forged.message == replace(real.envelope.message, value="Z")
         assert (forged.src, forged.dst) == (real.envelope.src, real.envelope.dst)
@@ -144,7 +144,7 @@ async def test_typing_a_field_changes_only_that_field(key: str) -> None:
 async def test_the_fields_of_a_chosen_attack_can_be_edited() -> None:
     async with playing() as d:
         await d.press("space", "e")
-        assert " was " not in d.pane("parts")
+        assert "X  was A" in d.pane("parts")
         await click(d, "Claim a later round")
         await d.press("tab", "end", "Z", "enter")
         command = str(d.session.transcript[-1][0])
@@ -169,7 +169,7 @@ async def test_the_sheet_is_drawn_and_takes_keys_before_any_attack_is_tried(name
         assert "searching…" in d.text() and "Fields" in d.text()
         assert ":forge " not in d.text() and "▸" not in d.pane("attacks")
         await d.press("escape", "f", "tab")
-        assert "searching…" in d.text() and ":forge " in d.text()
+        assert "1 of " in d.pane("attacks") and ":forge " in d.text()
         await d.press("escape", "f", "down")
         assert "2 of " in d.pane("attacks")
         best = d.app.screen.query_one(AttackList).attacks[0].draft
@@ -219,3 +219,21 @@ async def test_an_angle_bracket_in_a_value_is_no_arrow() -> None:
         before = d.pane("parts")
         await d.click("<two")
         assert d.pane("parts") == before
+
+
+@on_screen
+async def test_the_fields_are_those_of_the_highlighted_attack() -> None:
+    async with playing("paxos") as d:
+        await d.press("f")
+        await d.until(lambda: "▸ Fake Decide X" in d.text())
+        assert "message Decide" in d.prose("parts")
+        await d.press("tab", "Z", "enter")
+        assert str(d.session.transcript[-1][0]) == "forge Decide p1>a1 value=Z"
+
+
+@pytest.mark.usefixtures("stalled")
+@on_screen
+async def test_an_edit_by_hand_does_not_wait_for_the_attacks() -> None:
+    async with playing() as d:
+        await d.press("space", "e", "tab", "end", "Z")
+        assert "searching…" in d.text() and "▸ By hand" in d.text() and "value=Z" in d.text()

@@ -35,7 +35,6 @@ from playground.tui.widgets.forge_lists import AttackList, DraftRows
 from playground.tui.widgets.lines import Lines
 
 BY_HAND_LABEL = "By hand"
-REAL_FIELDS_HEADING = "Fields of the real message"
 
 OUTCOME_ROWS = 2
 """The rows that say what the receivers would do."""
@@ -47,19 +46,16 @@ class ForgeSheet(Modal[None]):
     `attacks` is the left list. Its entries are `attacks.attacks`, and `attacks.chosen` is the
     highlighted one. `parts` is the right list, with a `row` for each part of its `draft`.
 
-    The other attacks are tried after the sheet has been drawn, so it goes through these states:
+    The fields are always those of the highlighted attack, and `enter` sends them. The other attacks
+    are tried after the sheet has been drawn, and the first is then highlighted, unless the user
+    `_has_chosen` already, by moving to an attack or by entering the fields.
 
-    state                       the fields show    `enter` sends
-    `_search` is running        the real message   the first attack, once the search is complete
-    the attacks are listed      the real message   the first attack, which is highlighted
-    the user `_has_chosen`      the chosen draft   the fields
-
-    The user chooses by moving to an attack, or by entering the fields, which is possible at once.
     Until it is known what `enter` sends, the sheet shows no command and highlights nothing.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("enter", "submit", "send", show=False),
+        Binding("tab,shift+tab", "switch", "switch lists", show=False),
         Binding("escape", "dismiss", "cancel", show=False),
     ]
 
@@ -151,6 +147,8 @@ class ForgeSheet(Modal[None]):
             found = []
         # They go above "By hand", which keeps the cursor if the user has chosen already.
         self.attacks.insert(found, len(found) if self._has_chosen else 0)
+        if not self._has_chosen:
+            self.parts.load(self.attacks.chosen.draft)
         if not found:
             self._remark = otherwise
             self.attacks.display = False
@@ -158,19 +156,28 @@ class ForgeSheet(Modal[None]):
         self._show_outcome()
 
     @property
-    def _draft(self) -> Draft:
-        """What `enter` sends."""
-        return self.parts.draft if self._has_chosen else self.attacks.chosen.draft
+    def _starts_by_hand(self) -> bool:
+        """Whether `tab` leads to the real message, so that an edit changes only what is typed."""
+        return self._forger.flight is not None and not self._has_chosen
+
+    def action_switch(self) -> None:
+        if self._starts_by_hand:
+            self._highlight_own_attack()
+            self._load_highlighted_attack()
+        elif not self._has_chosen:  # a key that is typed ahead must reach the same fields
+            self._complete_search()
+        self.focus_next()
+
+    def _highlight_own_attack(self) -> None:
+        self.attacks.has_cursor = True
+        self.attacks.place(self.attacks.count() - 1)
+        self.attacks.fit_to_size()
 
     @on(events.DescendantFocus)
-    def _start_by_hand(self) -> None:
-        """When the fields get the focus before any choice, highlight the user's own attack."""
-        if self.parts.has_focus and not self._has_chosen:
+    def _follow_focus(self) -> None:
+        if self.parts.has_focus:
             self._has_chosen = True
-            self.attacks.has_cursor = True
             self._load_real_message()
-            self.attacks.place(self.attacks.count() - 1)
-            self.attacks.fit_to_size()
         self._show_outcome()
 
     @on(DraftRows.Edited)
@@ -178,8 +185,7 @@ class ForgeSheet(Modal[None]):
         """Store the edited draft as the user's own attack, and highlight that."""
         self._impossible = None
         self.attacks.attacks[-1] = try_attack(self._forger, BY_HAND_LABEL, self.parts.draft)
-        self.attacks.place(self.attacks.count() - 1)
-        self.attacks.fit_to_size()
+        self._highlight_own_attack()
         self._show_outcome()
 
     @on(Lines.Moved)
@@ -201,10 +207,8 @@ class ForgeSheet(Modal[None]):
             return
         if not self.attacks.attacks:
             return
-        draft = self._draft
+        draft = self.parts.draft
         columns = self.size.width - 2  # a margin on each side
-        self.parts.heading = "Fields" if self._has_chosen else REAL_FIELDS_HEADING
-        self.parts.mark_stale()
         notes, remark = self._describe_effect(draft, columns)
         command, objections = self._describe_command(draft)
         for objection in objections:
@@ -221,8 +225,6 @@ class ForgeSheet(Modal[None]):
         self.query_one(KeyHints).set_content(*self._list_keys())
 
     def _show_waiting(self) -> None:
-        self.parts.heading = REAL_FIELDS_HEADING
-        self.parts.mark_stale()
         note = line((" enter sends the first attack, as soon as it is found.", "dim"))
         self.query_one("#outcome", Lines).show([note])
         self.query_one(SplitBar).set_content(line((f" {self._verb}", "title")), ())
@@ -265,7 +267,8 @@ class ForgeSheet(Modal[None]):
         keys = [(" enter", "add" if row and not row.tree else "send", "submit")]
         keys.append(("esc", "cancel", "dismiss"))
         if self.attacks.display:
-            keys.append(("tab", "attacks" if row else "edit the fields", "app.focus_next"))
+            edit = "edit the real message" if self._starts_by_hand else "edit the fields"
+            keys.append(("tab", "attacks" if row else edit, "switch"))
         if row and row.tree:
             keys.append(("← → or type", "change", "focused.turn(1)"))
         if row and row.item:
@@ -289,9 +292,9 @@ class ForgeSheet(Modal[None]):
             self.parts.action_turn(1)
         elif not self.parts.problem:
             try:
-                lines = self._forger.spell(self._draft).splitlines()
+                lines = self._forger.spell(self.parts.draft).splitlines()
                 # Try it first, or a forgery that fails would still start the next round.
-                self._forger.send(self._draft)
+                self._forger.send(self.parts.draft)
                 errors = (self._submit(each) for each in lines)
                 problem = next(filter(None, errors), "")  # stops at the first
             except BadInput as error:

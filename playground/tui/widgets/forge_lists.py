@@ -133,7 +133,6 @@ class DraftRows(CursorLines):
     def __init__(self, forger: Forger, original: Draft | None) -> None:
         """The list is empty until `load`. It marks the differences from `original`."""
         super().__init__(id="parts")
-        self.heading = "Fields"
         self._forger = forger
         self._original = original
         self.parts: Sequence[Row] = ()
@@ -177,7 +176,7 @@ class DraftRows(CursorLines):
 
     def head(self) -> Line:
         more = "↓ more " if self.scroll_offset.y + self.rows < self.count() else ""
-        title = line((f"  {self.heading}", "focus" if self.has_focus else "dim"))
+        title = line(("  Fields", "focus" if self.has_focus else "dim"))
         return justify(title, line((more, "dim")), self.columns)
 
     def line(self, index: int) -> Line:
