@@ -60,12 +60,13 @@ def list_shown(offers, columns):
 
 
 def check_help(actions, offers):
-    """The help begins with at most twelve keys, among which are all those of the footer."""
+    """The help begins with at most twelve keys and partition, and so with all of the footer."""
     dozen = select_dozen(offers)
     heading, *rows = (plain_text(item.text).split() for item in help_page(actions, offers)[:14])
-    first_keys = {row[0] for row in rows[: len(dozen)]}
+    wanted = {a.key for a in offers if a in dozen or a.id == "cut"}
+    first_keys = {row[0] for row in rows[: len(wanted)]}
     assert heading[0] == "Main" and len(dozen) <= 12
-    assert first_keys == {action.key for action in dozen}
+    assert first_keys == wanted
     assert first_keys >= {action.key for action in select_footer_actions(offers, 250)}
 
 
@@ -149,3 +150,12 @@ async def test_the_footer_alone_leads_through_a_loss_a_run_and_back() -> None:
 def test_free_play_classifies_only_a_detector_that_runs_by_itself(name):
     opened = OpenSession(Session(catalog.load(name)), None, None)
     assert opened.is_about_detectors == name.startswith("detectors/")
+
+
+@pytest.mark.parametrize(("name", "key"), [("paxos", "c crash"), ("om", "C traitor")])
+@on_screen
+async def test_free_play_offers_undo_and_the_fault_of_its_model(name: str, key: str) -> None:
+    async with playing(name, (80, 24)) as d:
+        for pressed in ("enter", "x"):
+            await d.press(pressed)
+            assert key in d.pane("keys") and "u undo" in d.pane("keys")

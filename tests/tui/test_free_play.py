@@ -66,7 +66,7 @@ def check_footer(session, selection, offers):
     assert ("heal" in narrow) == bool(world.cuts) and ("recover" in narrow) == bool(world.down)
     if Situation(selection).has_message:
         assert {"drop", "forge", "help"} <= narrow
-        assert "duplicate" in narrow or (world.cuts and world.down)
+        assert {"duplicate", "corrupt"} & narrow or (world.cuts and world.down)
         assert "deliver" in narrow or explain_refusal(selection)
     if not session.state.flights:
         assert not {"drop", "duplicate"} & {action.id for action in offers}

@@ -181,6 +181,8 @@ def help_page(
     other actions by group, commands, symbols and terms.
     """
     dozen = {action.name for action in select_dozen(offers)}
+    # A partition is a main move, but in the dozen it would displace a key that the footer needs.
+    dozen |= {action.name for action in offers if action.id == "cut" and action.footer}
     actions = available_actions(actions)
     shared = _find_shared_key(actions)
     first_rows = [*_action_rows((each for each in actions if each.name in dozen), shared)]

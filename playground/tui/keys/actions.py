@@ -116,7 +116,7 @@ PLAY_ACTIONS: tuple[PlayAction, ...] = (
                82, main=True, scope=Scope.COMPARISON, on_message=True),
     PlayAction("message.duplicate", "duplicate", "d", "duplicate",
                "Put a second copy of the message in flight.",
-               80, main=True, scope=Scope.COMPARISON, on_message=True),
+               79, main=True, scope=Scope.COMPARISON, on_message=True),
     PlayAction("message.hold", "hold", "h", "hold",
                "Make schedules skip the message, or release it.",
                scope=Scope.COMPARISON, on_message=True),

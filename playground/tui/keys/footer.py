@@ -17,7 +17,7 @@ from playground.values import replace
 MAX_KEYS = 12
 
 SHORT_LABELS: dict[ActionId, str] = {"duplicate": "dup"}
-"""The labels for a footer that is too narrow for all its main actions."""
+"""The labels for a footer that is too narrow for all its keys."""
 
 
 def select_dozen(actions: Sequence[UserAction]) -> list[UserAction]:
@@ -31,9 +31,10 @@ def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[U
     """Return the most important of the dozen that fit, in their original order."""
     offered = [a for a in select_dozen(actions) if a.footer]
     fitting = _fit(offered, columns)
-    if all(a in fitting for a in offered if a.main):
+    if len(fitting) == len(offered):
         return fitting
-    return _fit([replace(a, label=SHORT_LABELS.get(a.id, a.label)) for a in offered], columns)
+    shortened = [replace(a, label=SHORT_LABELS.get(a.id, a.label)) for a in offered]
+    return max(fitting, _fit(shortened, columns), key=len)
 
 
 def _fit(actions: Sequence[UserAction], columns: int) -> list[UserAction]:

@@ -35,6 +35,9 @@ WAY_BACK_PRIORITY = 98
 TAUGHT_PRIORITY = 120
 """For a tutorial's most relevant key. Each further key has one less."""
 
+FREE_PLAY_PRIORITIES: dict[ActionId, int] = {"corrupt": 80, "crash": RULES_ACTION.footer + 1}
+"""Without a script, faults are the main moves. A traitor ranks even above a duplicate."""
+
 WAVE_LABELS: dict[ActionId, str] = {"next": "finish step", "wave": "one wave", "help": "help"}
 
 
@@ -178,7 +181,9 @@ def _prioritize(situation: Situation) -> dict[ActionId, int]:
         return {"menu": WAY_BACK_PRIORITY}
     if situation.follows_script:
         return {"run": SIDE_PATH_PRIORITY}
-    return {"next": SIDE_PATH_PRIORITY} if situation.diverged else {}
+    if situation.diverged:
+        return {**FREE_PLAY_PRIORITIES, "next": SIDE_PATH_PRIORITY}
+    return {} if situation.challenge else FREE_PLAY_PRIORITIES
 
 
 def _check_actions(situation: Situation) -> Possibilities:
