@@ -177,7 +177,7 @@ class Exercise(msgspec.Struct, forbid_unknown_fields=True):
 
     action: Literal[
         "deliver", "drop", "duplicate", "forge", "crash", "cut", "undo",
-        "ask", "run", "heal", "recover",
+        "ask", "run", "heal", "recover", "why",
     ]  # fmt: skip
     say: Annotated[str, msgspec.Meta(description="narration, in Markdown")]
     node: Annotated[str, msgspec.Meta(description="the node at which its form starts")] = ""

@@ -41,6 +41,7 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
         "a enter",
         "v enter",
         "r",
+        "! escape",
     ]
     async with starting(Playground(), size) as d:
         await d.press("enter")
@@ -53,7 +54,8 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
             assert f" {keys[0]} " in d.pane("keys")
             assert bool(d.session.state.broken) == (number == 7)
             await d.press(*keys)
-        await d.run_until(lambda: "▶ idle" in d.text())
+            if keys == ["r"]:
+                await d.run_until(lambda: "▶ idle" in d.text())
         world, requests = d.session.world, d.session.state.requests
         assert not (world.cuts or world.down or d.session.outside()) and "safe so far" in d.text()
         assert [request.pending for request in requests] == [False, False]
@@ -100,16 +102,16 @@ async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
         await d.press("space")
         assert d.step == 1 and "your turn" in d.notices()
         await d.press("x", "x")
-        assert "1 of 14" in d.text() and "Press B to reset" in d.text()
+        assert "1 of 15" in d.text() and "Press B to reset" in d.text()
         await d.press("B", "enter", "u", "u")
         assert "space starts the script" in d.text()
         await d.press("space", "x")
-        assert "3 of 14" in d.text()
+        assert "3 of 15" in d.text()
     task = resume_latest()
     task.finish()
     resumed = OpenSession.from_journal(task)
     resumed.close()
-    assert narrator_for(resumed).heading == "exercise 3 of 14"
+    assert narrator_for(resumed).heading == "exercise 3 of 15"
 
 
 @on_screen

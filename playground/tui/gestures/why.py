@@ -113,6 +113,9 @@ class Why(GesturePart):
 
         From the other order of a race, if that has no violation, return to the failure.
         """
+        if self.play.narrator.exercise:
+            self.play.narrator.record_action("why")
+            self.play.show_story()
         violation = find_violation(self.session.state)
         answer = self._current
         if violation is None and (flipped := self._flipped):

@@ -301,7 +301,7 @@ class ScriptNarrator(RulesNarrator):
             tries = "tries the script's next step" + (f": {commands}" if commands else ".")
             yield line((f"{key_of('next')} ", "key"), (tries, "dim"))
 
-    # The next three properties are hooks for `TutorialNarrator`.
+    # The next four members are hooks for `TutorialNarrator`.
 
     @property
     def exercise(self) -> list[Line]:
@@ -317,6 +317,9 @@ class ScriptNarrator(RulesNarrator):
     def form_values(self) -> dict[str, str]:
         """The values with which a tutorial's exercise starts a form."""
         return {}
+
+    def record_action(self, action: ActionId) -> None:
+        """Take note of an action of the user's that adds no command to the session."""
 
     def find_forbidden(self, selected: Envelope | None) -> frozenset[StepVerb]:
         """Return the verbs that the rules of an unsolved challenge exclude now."""

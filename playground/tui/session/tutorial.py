@@ -1,6 +1,7 @@
 """The narration of a scenario with exercises, each of which waits for the user to act.
 
-Progress follows from the session's commands, so undo keeps it and `--resume` restores it.
+Progress follows from the session's commands, so undo keeps it and `--resume` restores it. Only
+`why` is no such command, so a resumed session asks for it again.
 """
 
 from __future__ import annotations
@@ -42,6 +43,7 @@ INSTRUCTIONS: dict[ActionId, str] = {
     "run": "run the protocol",
     "heal": "heal the partition",
     "recover": "recover the node",
+    "why": "ask why the run went as it did",
 }
 
 
@@ -94,12 +96,20 @@ class TutorialNarrator(ScriptNarrator):
             # Any command that goes back in the history, such as `goto`, counts as an undo.
             action = "undo" if end < start else _find_exercised_action(entry.command)
             if action == self._exercises[self._completed].action:
-                self._completed += 1
-                self._exercise_start = end
+                self._complete_exercise(end)
             else:  # a detour; if it goes back beyond the exercise's start, that start moves too
                 self._exercise_start = min(self._exercise_start or start, end)
-            if self._completed == len(self._exercises):
-                record_completed(self._playback.file.path)
+
+    def _complete_exercise(self, step: int) -> None:
+        self._completed += 1
+        self._exercise_start = step
+        if self._completed == len(self._exercises):
+            record_completed(self._playback.file.path)
+
+    def record_action(self, action: ActionId) -> None:
+        waiting = self._next_exercise if self._active else None
+        if waiting and waiting.action == action:
+            self._complete_exercise(self._opened.session.state.step)
 
     @property
     def _active(self) -> bool:
@@ -182,7 +192,7 @@ class TutorialNarrator(ScriptNarrator):
             return _key_prompt("crash", f"{INSTRUCTIONS['crash']} again: no node is down")
         if action == "run" and self._is_idle:
             return _key_prompt("return", "reset the run: nothing can happen in this one")
-        way_back = "" if action == "undo" else self._describe_way_back()
+        way_back = "" if action in ("undo", "why") else self._describe_way_back()
         return _key_prompt(action, INSTRUCTIONS[action] + way_back)
 
     def _describe_way_back(self) -> str:
