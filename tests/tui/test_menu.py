@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from playground.tui.screens import menu_entries
 from playground.tui.screens.menu import Menu
 from playground.tui.screens.menu_entries import (
     FIRST_LESSONS,
+    FIRST_PROTOCOLS,
     START_FAMILY,
     all_entries,
 )
@@ -43,7 +45,7 @@ async def test_a_new_user_sees_where_to_start() -> None:
     async with starting(Playground()) as d:
         assert "▸   Tutorial" in d.text()
         starts = [entry.name for entry in all_entries() if entry.family == START_FAMILY]
-        assert starts == list(FIRST_LESSONS)
+        assert starts == [*FIRST_LESSONS, *FIRST_PROTOCOLS]
         await d.type("dueling")
         assert START_FAMILY not in d.app.screen.query_one(EntryList)._rows  # nothing is found twice
 
@@ -189,17 +191,21 @@ async def test_the_preview_does_not_give_away_the_result() -> None:
 async def test_lessons_are_folded_under_their_protocol() -> None:
     async with playing("impossibility/two_generals") as d:
         await d.press("m")
-        assert "▸ two_generals +" in d.text() and "no message is lost" not in d.text()
+        assert re.search(r"▸ Two Generals +\d+ lessons", d.text())
+        assert "no message is lost" not in d.text()
         await d.press("ctrl+e", "down")
         assert "▸   Two Generals: no message is lost" in d.text()
         await d.press("ctrl+e")
-        assert "▸ two_generals +" in d.text() and "no message is lost" not in d.text()
+        assert (
+            "▸ Two Generals 12 lessons" in d.prose("entries")
+            and "no message is lost" not in d.text()
+        )
 
 
 @on_screen
 async def test_an_ambiguous_name_filters_the_menu() -> None:
     async with starting(Playground(first=lambda: Menu(query="ring")), (80, 24)) as d:
-        assert "ring_lcr" in d.text() and "Tutorial" not in d.text()
+        assert "Chang-Roberts" in d.text() and "Tutorial" not in d.text()
 
 
 @on_screen
@@ -217,3 +223,20 @@ async def test_a_slide_title_leads_to_its_lesson() -> None:
         assert "Slide: Leader: Choosing a Suitable Value" in d.text()
         await d.press("enter")
         assert d.where == "Play" and "adopts an unchosen value" in d.text()
+
+
+@on_screen
+async def test_the_first_screen_offers_free_play() -> None:
+    async with starting(Playground(), (80, 24)) as d:
+        for title in ("Paxos", "Raft", "Two-phase commit", "PBFT"):
+            assert f"Free play: {title}" in d.text()
+        await d.click("Free play: Raft", times=2)
+        assert d.session.protocol.name == "replication/raft" and d.play.opened.playback is None
+
+
+@on_screen
+async def test_a_protocol_is_found_by_its_id_and_listed_by_its_title() -> None:
+    async with starting(Playground(), (80, 24)) as d:
+        await d.type("synod_ofcons")
+        await d.until(lambda: "consensus/synod_ofcons" in d.pane("preview"))
+        assert "▸ Synod " in d.pane("entries")

@@ -96,6 +96,6 @@ def test_each_term_has_a_scenario_that_shows_it() -> None:
 def test_a_protocols_preview_lists_its_properties_by_their_names_on_the_screen(
     offered: list[Entry],
 ) -> None:
-    [paxos] = (entry for entry in offered if entry.name == "consensus/paxos")
+    paxos = next(entry for entry in offered if entry.name == "consensus/paxos")
     listed = plain_text(preview(paxos)[-1])
     assert listed.startswith("Properties. ") and listed.endswith(", Termination")

@@ -140,7 +140,7 @@ async def test_a_finished_lesson_is_remembered_and_the_menu_offers_the_next() ->
         assert f"N next: {read_semester().title(1)}" in d.text()
         await d.press("m")
         assert "normal case ✓ Nodes" in d.text()
-    async with starting(Playground(), (80, 24)) as d:
+    async with starting(Playground(), (80, 30)) as d:
         assert f"1 of {len(read_semester().list_week(1))} done" in d.text()
         await d.press("down")
         assert "▸ Continue week 1" in d.text()
@@ -172,7 +172,7 @@ async def test_a_challenge_counts_once_it_is_solved_and_not_when_its_hints_are_r
 @on_screen
 async def test_a_week_unfolds_into_its_lessons_and_deeper_courses() -> None:
     async with starting(Playground()) as d:
-        await d.press(*["down"] * 4, "ctrl+e")
+        await d.press(*["down"] * 8, "ctrl+e")
         assert "go deeper: Remote procedure calls" in d.pane("entries")
         await d.press("down", "ctrl+e")
         assert "▸ Week 1" in d.text() and "go deeper" not in d.pane("entries")

@@ -45,6 +45,14 @@ EARLIER_FAMILY = "earlier runs"
 START_FAMILY = "start here"
 SEMESTER_FAMILY = "semester"
 
+FIRST_PROTOCOLS = (
+    "consensus/paxos",
+    "replication/raft",
+    "commit/two_phase_commit",
+    "byzantine/pbft",
+)
+"""The protocols whose free play is offered below the first lessons."""
+
 MAX_RUN_TITLE_COLUMNS = 45
 """The width of an earlier run's title, which must leave room for its number of commands."""
 
@@ -66,7 +74,7 @@ def all_entries() -> list[Entry]:
         *(_next_lesson_entry(packaged) if done else ()),
         *_missed_entry(),
         *_local_entries(),
-        *(packaged[name]._replace(family=START_FAMILY) for name in FIRST_LESSONS),
+        *(packaged[name]._replace(family=START_FAMILY) for name in FIRST_LESSONS + FIRST_PROTOCOLS),
         *weeks,
         *(entry for entry in packaged.values() if entry.name not in deeper),
         *map(_earlier_entry, journals[1:]),
@@ -88,7 +96,7 @@ def _list_weeks(packaged: dict[str, Entry]) -> Iterator[Entry]:
         elif done:
             more = f"{minutes} min · {done} of {len(lessons)} done"
         else:
-            more = f"{minutes} min"
+            more = f"{format_count(len(lessons), 'lesson')} · {minutes} min"
         title = semester.name_week(number)
         head = Entry(
             "course", courses.SEMESTER, "", title, "", more=more, done=done == len(lessons)

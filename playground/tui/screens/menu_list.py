@@ -7,16 +7,17 @@ below it. Matches are never grouped.
 from __future__ import annotations
 
 from playground.catalog.entries import LOCAL_FAMILY, Entry, group_lessons
+from playground.text.english import format_count
 from playground.text.styled_text import Line, clip_line, line, make_visible
+from playground.tui.screens.menu_entries import START_FAMILY
 from playground.tui.widgets.lines import CursorLines
 
-NAME_COLUMNS = 22
-WEEK_COLUMNS = 26
-"""The widths of a protocol's and a week's title, each with its number of lessons."""
+TITLE_COLUMNS = 24
+"""The width to which a protocol's or a week's title is padded."""
 
 
 def is_head(entry: Entry) -> bool:
-    return entry.kind == "protocol" or entry.is_week
+    return entry.is_week or (entry.kind == "protocol" and entry.family != START_FAMILY)
 
 
 def _name_group(entry: Entry) -> str:
@@ -114,7 +115,7 @@ class EntryList(CursorLines, can_focus=False):
             return
         group = _name_group(entry)
         lessons = self._lessons.get(group)
-        if not lessons or not (is_head(entry) or entry in lessons):
+        if not lessons or not (entry.kind == "protocol" or entry.is_week or entry in lessons):
             return
         self._unfolded ^= {group}
         self._show(next(e for e in self._entries if is_head(e) and _name_group(e) == group))
@@ -150,8 +151,11 @@ class EntryList(CursorLines, can_focus=False):
             return line((title, "now"), (f"  {make_visible(row.about)}", "dim"))
         if row.kind == "answers":
             return line("  " if row.week else "", (title, "now"))
-        if is_head(row):
-            return self._describe_head(row, title)
+        if row.kind == "protocol":
+            return self._describe_protocol(row)
+        if row.is_week:
+            progress = (f"  {row.more}", "good" if row.done else "dim")
+            return line((title.ljust(TITLE_COLUMNS), "strong"), progress)
         if row.kind == "course":
             return self._describe_course(row, title)
         if _is_next_lesson(row):
@@ -183,12 +187,11 @@ class EntryList(CursorLines, can_focus=False):
             return "challenge"
         return make_visible(row.short_name) if row.kind == "scenario" else row.kind
 
-    def _describe_head(self, row: Entry, title: str) -> Line:
-        group = _name_group(row)
-        lessons = len(self._lessons.get(group, ()))
-        sign = "-" if group in self._unfolded else "+"  # the next toggle hides or shows so many
-        count = f" {sign}{lessons}" if lessons else ""
-        columns = WEEK_COLUMNS if row.is_week else NAME_COLUMNS
-        name = line((title, "strong"), (count.ljust(columns - len(title)), "key"))
-        about = make_visible(row.about) or row.more
-        return line(*name, " ", (about, "good" if row.done else "dim"))
+    def _describe_protocol(self, row: Entry) -> Line:
+        headline = row.about if ": " in row.about else f"{row.title}: {row.about}"
+        title, _, summary = make_visible(headline).partition(": ")
+        if row.family == START_FAMILY:
+            return line(f"  Free play: {title}")
+        lessons = self._lessons.get(row.protocol)
+        count = f"  {format_count(len(lessons), 'lesson'):>10}" if lessons else ""
+        return line((title.ljust(TITLE_COLUMNS), "strong"), (count, "key"), (f"  {summary}", "dim"))
