@@ -53,7 +53,7 @@ class Look(NamedTuple):
     chosen   the index of the selected lane
     pitch    the rows of a lane that needs no more
     most     the rows that the whole overview may take
-    enlarge  draws values of one letter in large letters, where the pitch has room for them
+    enlarge  draws values of one letter in large letters, if all are such and have room
     """
 
     columns: int
@@ -66,8 +66,12 @@ class Look(NamedTuple):
 def draw_overview(rows: Sequence[LaneRow], look: Look) -> Drawing:
     wall = _place_wall(rows, look.columns)
     edges = [_list_edges(row, wall, look.columns) for row in rows]
+    if not all(_can_enlarge(*lane, look) for lane in zip(rows, edges, strict=True)):
+        look = look._replace(enlarge=None)
     indents = _align_answers(rows, edges, look)
     needs = [len(_draw_lane(*lane, indents, look, None)) for lane in zip(rows, edges, strict=True)]
+    if look.enlarge and look.most is not None and 1 + sum(needs) > look.most:
+        return draw_overview(rows, look._replace(enlarge=None))  # large letters cannot be cut
     widest = max(range(len(rows)), key=lambda index: len(rows[index].boxes))
     drawing = Drawing([_draw_labels(rows[widest], edges[widest])], [None])
     for index, height in enumerate(_share_rows(needs, look)):
@@ -93,6 +97,15 @@ def _list_edges(row: LaneRow, wall: int, columns: int) -> list[int]:
     if count == 2:
         return [0, wall, columns]
     return [columns * n // count for n in range(count + 1)]
+
+
+def _can_enlarge(row: LaneRow, edges: Sequence[int], look: Look) -> bool:
+    """Check whether all of a lane's values have large letters, with room for the answers beside."""
+    for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True):
+        large = _enlarge(box.chips, look)
+        if box.chips and not (large and _fits_beside(box, _measure_indent(large), right - left)):
+            return False
+    return True
 
 
 def _share_rows(needs: Sequence[int], look: Look) -> list[int]:
@@ -152,9 +165,8 @@ def _draw_lane(
         least = 1 if height > MIN_LANE_ROWS else 0  # a verdict matters more than an old answer
         more_marks = more_marks[: max(spare, least)]
         rows = height - 1 - len(more_marks)
-        short = look._replace(pitch=min(look.pitch, rows + 1))  # large letters cannot be cut
         boxes = [
-            _fit_box(box, right - left, indents.get(left, 0), short, rows)
+            _fit_box(box, right - left, indents.get(left, 0), look, rows)
             for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True)
         ]
     sides = (_join_boxes(parts, edges, walls) for parts in zip_longest(*boxes, fillvalue=()))
@@ -251,9 +263,7 @@ def _fit_box(box: SideBox, columns: int, indent: int, look: Look, rows: int) -> 
 
 
 def _draw_nodes(box: SideBox, columns: int, look: Look) -> list[Line]:
-    """Return the chips of a box, in large letters if that leaves the answers room beside them."""
-    large = _enlarge(box.chips, look)
-    if large and _fits_beside(box, _measure_indent(large), columns):
+    if large := _enlarge(box.chips, look):
         return large
     lines: list[Line] = [()]
     for cells in _draw_chips(box.chips):
