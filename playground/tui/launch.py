@@ -18,6 +18,7 @@ from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.keys.keymap import keymap
 from playground.tui.lazy import lazy_import
 from playground.tui.session.first_lessons import find_start
+from playground.tui.textual_internals import configure_terminal_input
 from playground.tui.themes import themes
 
 if TYPE_CHECKING:
@@ -99,6 +100,7 @@ def _run_app(app: Playground, notice: str) -> int:
     if notice:
         app.call_later(app.notify, make_visible(notice), markup=False)
     consent.stop_asking()
+    configure_terminal_input()
     status = app.run()
     if app.opened is not None:
         app.opened.close()

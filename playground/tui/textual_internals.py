@@ -6,6 +6,9 @@ Any release of Textual may change these names, so `pyproject.toml` allows only t
 
 from __future__ import annotations
 
+import codecs
+import os
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -21,6 +24,7 @@ from textual.strip import Strip
 from textual.worker import WorkerFailed, get_current_worker
 
 if TYPE_CHECKING:
+    from rich.console import RenderableType
     from textual._xterm_parser import XTermParser
     from textual.app import ComposeResult
     from textual.driver import Driver
@@ -45,9 +49,15 @@ class HookedApp(App[int]):
 
     def _fatal_error(self) -> None:
         """Omit the traceback with local variables, which no setting of Textual turns off."""
-        if self._exception is not None:
-            self.report_crash(self._exception)
         self.panic()
+
+    def panic(self, *renderables: RenderableType) -> None:
+        """Report the error. If its input thread fails, Textual passes only a traceback to print."""
+        if self._exception is None:
+            text = "".join(part.text for each in renderables for part in self.console.render(each))
+            self._exception = RuntimeError(f"the screen has failed\n{text}")
+        self.report_crash(self._exception)
+        super().panic()
 
     def _unnotify(self, notification: Notification, refresh: bool = True) -> None:
         """Call the hook. Textual posts no message when a click dismisses a notification."""
@@ -232,6 +242,23 @@ def render_rows(screen: Screen[Any]) -> list[Strip]:
 def set_terminal_size(driver: Driver, size: Size) -> None:
     """Set the size that `App.size` reads from its driver. It has no setter."""
     driver._size = size.width, size.height
+
+
+def configure_terminal_input() -> None:
+    """Adjust Textual's driver for Linux and macOS, which has no settings for this."""
+    if sys.platform == "win32":
+        return
+    from textual.drivers import linux_driver
+
+    names = vars(linux_driver)
+    # Beyond column 95, an X10 mouse report is not valid UTF-8, which would end the input thread.
+    decoder = partial(codecs.getincrementaldecoder("utf-8"), errors="replace")
+    names["getincrementaldecoder"] = lambda _encoding: decoder
+    # With the kitty keyboard protocol, Textual misreads input methods and ctrl keys on non-Latin
+    # layouts, so none of its features is requested. Textual's own variable would also turn off the
+    # parser of ordinary keys with modifiers.
+    if "TEXTUAL_DISABLE_KITTY_KEY" not in os.environ:
+        names.update({name: 0 for name in names if name.startswith("KITTY_")})
 
 
 def create_input_parser() -> XTermParser:

@@ -194,3 +194,27 @@ def test_until_selects_a_part_of_a_course(until: int, part: str) -> None:
     child.expect_exact(part)
     child.send("q")
     assert ended(child)[1] == 0
+
+
+def test_plain_keys_are_requested_and_an_x10_mouse_report_is_ignored() -> None:
+    child = start("paxos")
+    child.expect_exact(" help")
+    assert "\x1b[>25u" not in child.before
+    os.write(child.child_fd, b"\x1b[MC\x8eq\x1b[MC\xe0qx")  # here q is a row, and no key
+    child.expect_exact("was lost")
+    child.send("q")
+    assert ended(child)[1] == 0
+
+
+def test_a_failure_of_the_input_thread_is_an_internal_error(home: Path) -> None:
+    broken = """
+from textual._xterm_parser import XTermParser
+XTermParser.parse_mouse_code = lambda *_: 1 / 0
+"""
+    child = start(before=broken)
+    child.expect_exact(" help")
+    child.send("\x1b[<0;1;1M")
+    printed, status = ended(child)
+    assert status == 3 and "playground --resume" in printed and "Traceback" not in printed
+    [report] = take_reports(home)
+    assert "ZeroDivisionError" in report
