@@ -17,5 +17,5 @@ def data_folder() -> Path:
 
 
 def state_folder() -> Path:
-    """Return the folder of the command history."""
+    """Return the folder of the command history and of the chosen theme."""
     return Path(os.environ.get(DATA_VARIABLE) or user_state_path("playground", appauthor=False))

@@ -26,7 +26,7 @@ from playground.tui.lazy import load
 from playground.tui.recovery import RecoveringApp
 from playground.tui.signals import on_termination
 from playground.tui.textual_internals import apply_ansi_theme
-from playground.tui.themes import themes, wanted
+from playground.tui.themes import remember_theme, themes, wanted
 from playground.tui.typed_ahead import TypedAhead
 from playground.tui.widgets.ascii_filter import AsciiFilter
 
@@ -75,6 +75,9 @@ class BaseApp(TypedAhead, RecoveringApp):
         classes = {f"-theme-{theme}": True, "-dark-mode": dark, "-light-mode": not dark}
         self.update_classes(classes, update=False)
         apply_ansi_theme(self)
+
+    def watch_theme(self, name: str) -> None:
+        remember_theme(name)
 
     def on_mount(self) -> None:
         on_termination(self.exit)  # restores the terminal

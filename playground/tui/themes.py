@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from pathlib import Path
 
 import msgspec
@@ -9,9 +10,13 @@ from textual.color import Color, ColorParseError
 from textual.theme import BUILTIN_THEMES, Theme
 
 from playground.config import Config, ThemeFile, config_error, load_theme_files
+from playground.folders import state_folder
+from playground.text.encodings import try_read_text
 from playground.text.errors import describe_unknown
 
 DEFAULT_THEME = "playground"
+
+CHOICE_FILE = "theme"
 
 THEMES = (
     Theme(
@@ -59,10 +64,17 @@ def themes() -> list[Theme]:
 
 
 def wanted(config: Config, available: list[str]) -> str:
-    """Return the name of the configured theme. Raises BadInput if it does not exist."""
+    """Return the configured theme, or else the last chosen. Raises BadInput for an unknown one."""
     if config.theme and config.theme not in available:
         raise config_error(describe_unknown("theme", config.theme, available), "theme")
-    return config.theme or DEFAULT_THEME
+    name = config.theme or try_read_text(state_folder() / CHOICE_FILE)
+    return name if name in available else DEFAULT_THEME
+
+
+def remember_theme(name: str) -> None:
+    with suppress(OSError):  # the theme then lasts until the app ends
+        state_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
+        (state_folder() / CHOICE_FILE).write_text(name, encoding="utf-8")
 
 
 def _build_theme(path: Path, found: ThemeFile) -> Theme:

@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
+from rich.color import Color, ColorSystem
 
 from docs.generate.reference import CONFIG
 from playground.config import Config, config_path, load, themes_path
@@ -13,7 +14,9 @@ from playground.text.errors import BadInput
 from playground.tui.app import Playground
 from playground.tui.keys.keymap import keymap
 from playground.tui.session.open_session import OpenSession
-from playground.tui.themes import themes, wanted
+from playground.tui.textual_internals import render_rows
+from playground.tui.themes import remember_theme, themes, wanted
+from playground.tui.widgets import contrast
 from tests.tui.driver import DUEL, on_screen, starting
 
 
@@ -87,3 +90,41 @@ def test_the_examples_of_the_reference_are_right() -> None:
     assert keymap(load()) == {"message.drop": "x,delete"}
     theme(own)
     assert themes()[-1].name == "dusk"
+
+
+@on_screen
+async def test_a_chosen_theme_is_remembered_unless_one_is_configured() -> None:
+    async with starting(Playground()) as d:
+        d.app.theme = "playground-light"
+    async with starting(Playground(config=Config(theme="nord"))) as d:
+        assert d.app.theme == "nord"
+    assert Playground().theme == "playground-light"
+    remember_theme("deleted")
+    assert Playground().theme == "playground"
+
+
+def measure_light(colour: Color) -> float:
+    shown = colour.downgrade(ColorSystem.EIGHT_BIT).get_truecolor().normalized
+    red, green, blue = (((part + 0.055) / 1.055) ** 2.4 for part in shown)
+    return 0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05
+
+
+@pytest.mark.parametrize("name", ["playground", "playground-light"])
+@on_screen
+async def test_the_selection_is_readable_with_256_colours(
+    name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    app = Playground(opened=OpenSession.open("paxos"), config=Config(theme=name))
+    monkeypatch.setattr(contrast, "rounds_colours", lambda _: True)
+    async with starting(app) as d:
+        for keys, text in [
+            ("", "1 of 3 in flight"),
+            ("c", "(•)"),
+            ("escape 2", "m1  p1 > a1"),
+            ("m ctrl+e", "lessons  single"),
+        ]:
+            await d.press(*keys.split())
+            x, y = d.find(text)
+            for _, style, _ in render_rows(app.screen)[y].crop(x, x + len(text)):
+                darker, lighter = sorted(map(measure_light, (style.color, style.bgcolor)))
+                assert lighter / darker >= 4.5, text

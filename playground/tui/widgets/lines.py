@@ -48,6 +48,7 @@ from playground.text.styled_text import (
     word_at,
 )
 from playground.tui.widgets.ascii_filter import AsciiFilter
+from playground.tui.widgets.contrast import raise_contrast
 from playground.tui.widgets.scrolling import InstantScrollView
 
 if TYPE_CHECKING:
@@ -410,6 +411,8 @@ class Lines(InstantScrollView):
             for line_filter in self.get_line_filters():  # NO_COLOR, ANSI colours
                 [segment] = line_filter.apply([Segment(" ", look)], self._untagged[1])
                 look = segment.style or look
+            if cursor or fill in ("pick", "target"):
+                look = raise_contrast(look, self.app)
             self._tag_styles[tag, cursor] = look
         return look
 

@@ -15,6 +15,7 @@ from textual.message import Message
 from textual.widget import Widget
 
 from playground.text.styled_text import HUES, make_visible, width
+from playground.tui.widgets.contrast import raise_contrast
 from playground.views.hues import Hues
 
 CHOICE_GAP = "  "
@@ -170,7 +171,7 @@ class Dial(Picks):
         cells = hues.paint(((self.choices[index], "strong"),)) if hues else ()
         hue_classes = [f"lines--{tag}" for _, tag in cells if tag in HUES]
         colour = self.get_component_rich_style(*hue_classes[:1], partial=True)
-        return super()._option_style(index) + colour
+        return raise_contrast(super()._option_style(index) + colour, self.app)
 
     def _option_positions(self, columns: int) -> Iterator[tuple[int, int, int]]:
         """Yield the positions of the selected choice, and of as many others as fit beside it."""
