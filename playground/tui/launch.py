@@ -16,6 +16,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
 from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.keys.keymap import keymap
+from playground.tui.keys.keynames import needs_kitty_protocol
 from playground.tui.lazy import lazy_import
 from playground.tui.session.first_lessons import find_start
 from playground.tui.textual_internals import configure_terminal_input
@@ -100,7 +101,8 @@ def _run_app(app: Playground, notice: str) -> int:
     if notice:
         app.call_later(app.notify, make_visible(notice), markup=False)
     consent.stop_asking()
-    configure_terminal_input()
+    bound = ",".join(keymap(app.config).values()).split(",")
+    configure_terminal_input(kitty_keys=any(map(needs_kitty_protocol, bound)))
     status = app.run()
     if app.opened is not None:
         app.opened.close()

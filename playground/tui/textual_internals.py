@@ -7,7 +7,6 @@ Any release of Textual may change these names, so `pyproject.toml` allows only t
 from __future__ import annotations
 
 import codecs
-import os
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -244,7 +243,7 @@ def set_terminal_size(driver: Driver, size: Size) -> None:
     driver._size = size.width, size.height
 
 
-def configure_terminal_input() -> None:
+def configure_terminal_input(kitty_keys: bool) -> None:
     """Adjust Textual's driver for Linux and macOS, which has no settings for this."""
     if sys.platform == "win32":
         return
@@ -257,7 +256,7 @@ def configure_terminal_input() -> None:
     # With the kitty keyboard protocol, Textual misreads input methods and ctrl keys on non-Latin
     # layouts, so none of its features is requested. Textual's own variable would also turn off the
     # parser of ordinary keys with modifiers.
-    if "TEXTUAL_DISABLE_KITTY_KEY" not in os.environ:
+    if not kitty_keys:
         names.update({name: 0 for name in names if name.startswith("KITTY_")})
 
 

@@ -93,6 +93,9 @@ def list_facts(step: StepRecord, before: State, after: State) -> list[Fact]:
     facts = [fact._replace(nodes=_name_nodes(pids)) for fact, pids in shared.items()]
     facts += _list_sends(step)
     facts.sort(key=lambda fact: fact.rank)
+    decisions = {fact.rest for fact in facts if fact.verb == "decided"}
+    # "decided A and set decision to A" would say the same twice.
+    facts = [fact for fact in facts if fact.verb != "set" or fact.rest[-1:] not in decisions]
     major = [fact for fact in facts if fact.rank < MINOR]
     return major or facts or [*dict.fromkeys(_list_timer_facts(step, before, after))]
 
@@ -130,8 +133,12 @@ def _list_sends(step: StepRecord) -> Iterator[Fact]:
         name, parts = _split_label(first)
         if any(each.message != first for each in group):
             parts = []
+        if len({(each.src, each.dst) for each in group}) < len(group):
+            name = f"{len(group)} {name} messages"
+            parts = []
         words = [name, *(part for part in parts[:1] if part not in known)]
-        spelt = _spell(words, [part for part in parts[1:] if part not in known])
+        news = [part for part in parts[1:] if part not in known and not part.endswith(" none")]
+        spelt = _spell(words, news)
         senders = _name_nodes(each.src for each in group)
         receivers = _name_nodes(each.dst for each in group)
         if receivers == step.src and is_refusal(first):
@@ -200,24 +207,36 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[Fact]:
 
 
 def _describe_row(row: VariableRow) -> Fact:
-    name = row.title
+    name = f'"{row.title}"' if row.title.endswith((" at", " by", " for", " to")) else row.title
     if row.is_empty:
         return Fact(MINOR, "cleared", line(name))
     if tally := _TALLY.fullmatch(row.now):
         return _describe_tally(name, *tally.groups(""))
-    if row.grew and row.listing and row.entry:
-        index, _ = row.entry
-        entry = _spell([make_visible(row.listing.items[index])])
-        if re.fullmatch("[A-Z]{4,}", name):  # a value such as ATTACK, with those who support it
-            return Fact(ROW, "counted", line(*entry, f" for {name}"))
-        return Fact(ROW, "added", line(*entry, f" to {name}"), line(f"an entry to {name}"))
+    if fact := _describe_entry(row, name):
+        return fact
     if width(row.now) > MAX_VALUE_COLUMNS:
         return Fact(ROW, "changed", line(f"its {name}"))
-    if name == "voted for":  # Raft's name for it, which many protocols have taken over
+    if row.title == "voted for":  # Raft's name for it, which many protocols have taken over
         return Fact(ROW, "voted", line("for ", (row.now, "strong")))
     first, *others = row.now.split(SEPARATOR)
-    is_role = name in ("role", "state") and row.now.isalpha()  # as on a card without a status
+    is_role = name in ("role", "state", "phase") and re.fullmatch("[a-z -]+", row.now)
     return Fact(ROLE if is_role else ROW, "set", line(f"{name} to ", *_spell([first], others)))
+
+
+def _describe_entry(row: VariableRow, name: str) -> Fact | None:
+    """Describe the change to a collection by a single entry, if that is possible."""
+    if not (row.listing and row.entry):
+        return None
+    index, _ = row.entry
+    entry = make_visible(row.listing.items[index])
+    pair = re.fullmatch(r"(\w+):(\S+)", entry)
+    if pair and not row.listing.keep_end:  # a log is no map
+        return Fact(ROW, "set", line(f"{name} for {pair[1]} to ", (pair[2], "strong")))
+    if not row.grew:
+        return None
+    if re.fullmatch("[A-Z]{4,}", name):  # a value such as ATTACK, with those who support it
+        return Fact(ROW, "counted", line((entry, "strong"), f" for {name}"))
+    return Fact(ROW, "added", line((entry, "strong"), f" to {name}"), line(f"an entry to {name}"))
 
 
 def _describe_tally(name: str, count: str, needed: str, rest: str) -> Fact:
@@ -252,12 +271,13 @@ def _list_versions(facts: Sequence[Fact], cause: Fact | None) -> Iterator[list[F
     """
     opening = [cause] if cause else []
     facts = facts[:MAX_FACTS]
-    yield [*opening, *facts]
     brief_opening = [*map(_shorten, opening)]
     main = max(sum(1 for fact in facts if fact.rank <= SEND), 1)
     for count in range(len(facts), 0, -1):
+        yield [*opening, *facts[:count]]
         yield [*brief_opening, *facts[:count]]
         if count <= main:
+            yield [*opening, *map(_shorten, facts[:count])]
             yield [*brief_opening, *map(_shorten, facts[:count])]
     for fact in facts[1:]:  # the first is too long even alone
         yield [*brief_opening, _shorten(fact)]
@@ -273,7 +293,7 @@ def _join_facts(facts: Sequence[Fact], would: bool) -> Line:
     """Join facts as in "p1 committed A and B, and sent Ack to c; p2 committed A"."""
     cells: Line = ()
     for nodes, own in groupby(facts, lambda fact: fact.nodes):
-        by_verb = group_by(lambda fact: fact.verb, own).values()
+        by_verb = [[*each] for _, each in groupby(own, lambda fact: fact.verb)]
         clauses = [_write_clause(each, would) for each in by_verb]
         has_inner_list = any(len(each) > 1 for each in by_verb)
         cells += line("; " if cells else "", (nodes, "name"), " would " if would else " ")

@@ -215,30 +215,16 @@ def _is_over(request: ClientRequest, state: State) -> bool:
     )
 
 
-def count_urgent_rows(state: State, most: int) -> int:
-    """Return the fewest rows that list a failed, futile or obstructed request; 0 beyond `most`."""
-    for rows in range(1, most + 1):
-        outcomes = (request_outcome(request, state) for request in _pick_requests(state, rows))
-        if any(each.obstructed or each.fate in ("failed", "futile") for each in outcomes):
-            return rows
-    return 0
-
-
-def _pick_requests(state: State, count: int) -> list[ClientRequest]:
-    """Return up to `count` requests, preferring the newest and the unanswered."""
+def request_lines(
+    state: State, columns: int, rows: int, again_key: str = ""
+) -> list[tuple[Pid, Line]]:
+    """List up to `rows` requests with their nodes, preferring the newest and the unanswered."""
     requests = state.requests
     newest = len(requests) - 1
     best_first = sorted(
         range(len(requests)), key=lambda i: (i == newest, requests[i].pending, i), reverse=True
     )
-    return [requests[index] for index in sorted(best_first[:count])]
-
-
-def request_lines(
-    state: State, columns: int, rows: int, again_key: str = ""
-) -> list[tuple[Pid, Line]]:
-    """List up to `rows` requests with their nodes."""
-    shown = _pick_requests(state, rows)
+    shown = [requests[index] for index in sorted(best_first[:rows])]
     names = [elide(f"{request.pid} {event_text(request.input)}", columns // 2) for request in shown]
     widest = max(map(width, names), default=0)
     lines = []

@@ -202,7 +202,7 @@ class Reader(Role):
 
 
 def _version(pair: Pair) -> str:
-    return f"{'none' if pair[1] is None else describe(pair[1])} · t {pair[0]}"
+    return f"{'none' if pair[1] is None else describe(pair[1])} t{pair[0]}"
 
 
 label_as(Store, "{v} · t {t}")

@@ -308,9 +308,9 @@ class BasicServer(Role):
             leads=leads,
             log=as_log(self.log.values(), _entry_label),
             commit=f"{self.commit_index} of {self.last_log_index()}",
-            leader=f"{votes} votes" if self.state.endswith("candidate") else self.leader,
             voted_for=self.voted_for,
-            matched=as_pairs(self.match_index if leads else {}),
+            leader=f"{votes} votes" if self.state.endswith("candidate") else self.leader,
+            match_index=as_pairs(self.match_index if leads else {}),
         )
 
 

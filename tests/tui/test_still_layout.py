@@ -75,6 +75,17 @@ async def test_enter_moves_no_row_and_cuts_no_sentence_on_80x24(name):
 
 
 @on_screen
+async def test_a_lesson_on_80x24_shows_what_it_talks_about():
+    async with playing("kafka_lost_record", (80, 24), until=4) as d:
+        assert "is violated" in d.text()
+        assert "b1 down" in d.pane("picture") and "b2 leads" in d.pane("picture")
+    async with playing("px_happy", (80, 24)) as d:
+        await d.press(*["space"] * 5)
+        assert "✓ the second acceptor stores A" in d.text()
+        assert d.pane("stage").count("accepted  -") == 3
+
+
+@on_screen
 async def test_panes_never_overlap_or_leave_the_screen_and_each_key_shows_its_pane():
     async with playing(until=3) as d:
         await d.press("space")  # a question or a narration below the stage

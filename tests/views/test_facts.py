@@ -19,8 +19,9 @@ def preview(session, columns=78):
 @pytest.mark.parametrize(
     ("columns", "rest"),
     [
-        (99, " (1,p1) from p1, sent Promise (accepted none) to p1 and set promised to (1,p1)."),
-        (76, " from p1 and sent Promise (accepted none) to p1."),
+        (99, " (1,p1) from p1, sent Promise to p1 and set promised to (1,p1)."),
+        (76, " from p1, sent Promise to p1 and set promised to (1,p1)."),
+        (60, " (1,p1) from p1 and sent Promise to p1."),
         (56, " from p1 and sent Promise to p1."),
         (40, " (1,p1) from p1."),
     ],

@@ -34,7 +34,7 @@ def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[U
     if len(fitting) == len(offered):
         return fitting
     shortened = [replace(a, label=SHORT_LABELS.get(a.id, a.label)) for a in offered]
-    return max(fitting, _fit(shortened, columns), key=len)
+    return max(fitting, _fit(shortened, columns + 1), key=len)  # with the left margin
 
 
 def _fit(actions: Sequence[UserAction], columns: int) -> list[UserAction]:

@@ -45,6 +45,12 @@ def format_key(key: str) -> str:
     return KEY_LABELS.get(key) or CHARACTERS.get(key, key)
 
 
+def needs_kitty_protocol(key: str) -> bool:
+    """Check for a key that an ordinary terminal cannot tell from another, such as ctrl+enter."""
+    ordinary = r"ctrl\+[a-gj-ln-z]|alt\+.|shift\+tab|.*(left|right|up|down|home|end|f\d+)"
+    return "+" in key and not re.fullmatch(ordinary, key)
+
+
 def parse_key(written: str) -> str | None:
     """Return Textual's name for a key given by name, character or label; None if unknown."""
     if written.startswith("^") and len(written) > 1:

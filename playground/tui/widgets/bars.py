@@ -195,7 +195,9 @@ class KeyBar(Buttons):
         return TYPING_HINTS if self._typing else [(a.key, a.label, a.id) for a in shown]
 
     def draw(self, columns: int) -> Sequence[Line]:
-        return [self.row([*map(_draw_hint, self.list_hints(columns))], "  ")]
+        hints = [*map(_draw_hint, self.list_hints(columns))]
+        row = self.row(hints, "  ")
+        return [row if line_width(row) <= columns else self.row(hints, "  ", indent=0)]
 
 
 def _draw_hint(hint: Hint) -> tuple[Sequence[Cell], str]:

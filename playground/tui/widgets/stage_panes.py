@@ -40,12 +40,13 @@ from playground.tui.widgets.stage_plan import (
     Plan,
     count_band_rows,
     count_low_band_rows,
+    fit_lesson_stage,
     fix_stage_rows,
     plan_band,
     plan_picture_first,
 )
 from playground.views.hues import Hues
-from playground.views.requests import count_urgent_rows, request_lines
+from playground.views.requests import request_lines, request_outcome
 from playground.views.selection import Selection
 from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.layout import count_history_rows, count_present_rows
@@ -193,7 +194,9 @@ class StagePanes:
             return plan_picture_first(
                 area, least, listed, min(picture_rows, MAX_GIVEN_PICTURE_ROWS)
             )
-        if stage.look.selecting or not stage.look.history:
+        if not (requests or stage.look.history):  # as while a script is followed
+            stage_rows = fit_lesson_stage(area.height, limit - band, least, picture_rows)
+        elif stage.look.selecting:
             stage_rows = fix_stage_rows(area.height, limit, band, picture_rows)
         else:  # there is no preview to keep in place, so the picture takes what it needs
             stage_rows = area.height - (picture_rows if band else 0)
@@ -206,8 +209,13 @@ class StagePanes:
         state = self.selection.state
         self.requests.titled = self.stage.look.history
         listed = len(state.requests) if requests else 0
-        urgent = count_urgent_rows(state, min(listed, MIN_REQUEST_ROWS))
-        return plan_band(area, stage_rows, listed, picture, urgent)
+        has_room = area.height - stage_rows >= MIN_PICTURE_ROWS
+        is_urgent = False
+        if listed:
+            newest = request_outcome(state.requests[-1], state)
+            # What obstructs a request is also in the verdicts, which may have shortened the band.
+            is_urgent = newest.fate in ("failed", "futile") or (newest.obstructed and has_room)
+        return plan_band(area, stage_rows, listed, picture, is_urgent)
 
     def _count_low_band_rows(self, columns: int, limit: int) -> int:
         """Return the rows below a stage without a history."""

@@ -87,13 +87,25 @@ def fix_stage_rows(rows: int, limit: int, band: int, picture_rows: int) -> int:
     return max(stage, rows - band)  # rows beyond the limit go to the stage, not to the band
 
 
+def fit_lesson_stage(rows: int, usual: int, least: int, picture_rows: int) -> int:
+    """Return the height of a low stage in a lesson, whose narration may refer to any node's row.
+
+    The stage lends the picture the rows that it can spare. If too little of the picture would be
+    left even so, the stage takes all.
+    """
+    shown = min(picture_rows, rows - least)
+    if shown >= min(picture_rows, MIN_PICTURE_ROWS):
+        return min(usual, rows - shown)
+    return usual if rows - usual > MIN_BAND_ROWS else rows
+
+
 def plan_band(
-    area: Region, stage_rows: int, requests: int, picture: tuple[int, int], urgent: int
+    area: Region, stage_rows: int, requests: int, picture: tuple[int, int], is_urgent: bool
 ) -> Plan:
     """Place the stage above a band that has the picture and the requests.
 
     On a narrow screen the requests get the last rows, as far as the picture leaves them. The cards
-    show them too, so only the `urgent` rows, which say what is wrong, come before the picture.
+    show them too, so the newest takes a row from the picture only if it `is_urgent`.
     """
     picture_columns, picture_rows = picture
     plan: Plan = {}
@@ -107,7 +119,7 @@ def plan_band(
         split = min(split, area.width - REQUEST_COLUMNS)
         plan["picture"], plan["requests"] = rest.split_vertical(split)
     else:
-        rows = min(max(rest.height - picture_rows, urgent), requests)
+        rows = min(max(rest.height - picture_rows, 1 if is_urgent else 0), requests)
         kept = max(rest.height - rows, min(picture_rows, TINY_PICTURE_ROWS))
         plan["picture"], plan["requests"] = rest.split_horizontal(kept)
     return drop_empty(plan)

@@ -23,7 +23,17 @@ from typing import NamedTuple
 from playground.core import Fire
 from playground.protocol.labels import MAX_ITEMS, SEPARATOR
 from playground.text.elision import elide, elide_line, elide_or_clip
-from playground.text.styled_text import Line, clip, dim, justify, line, line_width, pad, width
+from playground.text.styled_text import (
+    Line,
+    clip,
+    clip_line,
+    dim,
+    justify,
+    line,
+    line_width,
+    pad,
+    width,
+)
 from playground.views.node_rows import NO_VALUE, VariableRow, fit_value
 from playground.views.node_view import NodeView
 from playground.views.partitions import node_list
@@ -283,7 +293,7 @@ def _count_fitting_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int
     """Return how many fields fit beside the rows that a card keeps for its other entries."""
     view = draft.view
     ranked = [*ranks, RESULT]
-    if draft.status and _is_important(view, view.status):
+    if any(entry.rank == RESULT for entry in draft.status) and _is_important(view, view.status):
         ranked.append(RESULT)
     elif view.has_timers:
         ranked.append(TIMER)
@@ -331,7 +341,8 @@ def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list
     roomy = (index for index, entry in enumerate(entries) if line_width(entry.cells) <= room)
     at = max(roomy, default=len(entries) - 1)
     entry = entries[at]
-    cells = justify(elide_line(entry.cells, room), mark, columns)
+    shorten = clip_line if entry.timer else elide_line  # a timer's name is one long word
+    cells = justify(shorten(entry.cells, room), mark, columns)
     marked = entry._replace(cells=cells)
     return [*entries[:at], marked, *entries[at + 1 :]]
 

@@ -237,7 +237,7 @@ class InboxLayout:
         """Show the best entry that has no room among the fields below the header."""
         # A label must stand on all equal cards or on none, so it never takes this place.
         if card.hidden_extras and card.hidden_extras[0].rank < OTHER:
-            place = Place(-self._header_width, 1, self._header_width - 1)
+            place = Place(-self._header_width, 1, self._header_width - 2)
             entry = self._tables[view.pid].fit_extra(view, card.hidden_extras.pop(0), place.columns)
             card.shown.append((place, entry))
 

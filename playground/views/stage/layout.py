@@ -1,7 +1,7 @@
 """Chooses the stage's layout for a screen, measures it and draws it.
 
 The layout and the places of the cards depend on the screen, the nodes and the partition. A change
-in the number of messages never moves or shortens a card.
+in the number of messages never moves a card. It shortens one only while a question takes rows.
 
 The first of these arrangements that fits is taken:
 
@@ -59,7 +59,6 @@ NAMES_ROW = 1
 GAP_ROW = 1
 """Without a history, the row between the cards and the wires, if the messages can spare it."""
 
-
 CARD_SHARE_WITH_HISTORY = Fraction(1, 2)
 """The cards' greatest share of a stage with a history."""
 
@@ -77,7 +76,6 @@ FLIGHT_ROWS = 4
 
 MIN_PAST_ROWS = 3
 """The rows of the past that remain however many messages are in flight."""
-
 
 MIN_LIFELINE_ROWS = MIN_PAST_ROWS + NAMES_ROW + 2
 """The fewest rows below the cards: the past, the now line and two rows of messages."""
@@ -150,14 +148,20 @@ class StageLayout:
 
     @property
     def least_rows(self) -> int:
-        """The height that the stage asks for. It does not depend on the messages."""
+        """The height that the stage needs now. The cards were chosen to leave at least this."""
         if self._cards_above_past:
             return TOP_ROW + self._cards_above_past.rows + MIN_LIFELINE_ROWS
         if self._has_history:
             return self._count_crowd_rows() + NAMES_ROW + MIN_PAST_ROWS
         if self._cards is None or len(self._decks) < len(self._scene.views):
             return self._count_crowd_rows()
-        return TOP_ROW + self._cards.rows + (0 if self._scene.look.detailed else WIRE_ROWS)
+        return TOP_ROW + self._cards.rows + self._count_wire_rows(rows_each=2)
+
+    def _count_wire_rows(self, rows_each: int) -> int:
+        """Return how many of the rows that the cards leave to the messages are in use."""
+        if self._scene.look.detailed:
+            return 0
+        return min(max(rows_each * len(self._scene.traffic.sends), 1), WIRE_ROWS)
 
     def _count_crowd_rows(self) -> int:
         """Return the height of the nodes if they are too many for a card each."""
@@ -188,8 +192,9 @@ class StageLayout:
             inbox_rows = self._inbox_rows if self.least_rows <= rows else 1
             return InboxLayout(scene, self._decks, inbox_rows, surface).draw(rows)
         drawing = StageDrawing(surface)
-        most = _limit_card_rows(scene.look._replace(history=False), rows)
-        places = self._cards._replace(rows=max(min(self._cards.rows, most), 1))
+        room = rows - TOP_ROW
+        beside_wires = max(room - self._count_wire_rows(rows_each=1), MIN_CARD_ROWS)
+        places = self._cards._replace(rows=max(min(self._cards.rows, beside_wires, room), 1))
         cards = CardRow(scene, self._decks, places, drawing)
         cards.draw(rows)
         if below := range(cards.top, rows):

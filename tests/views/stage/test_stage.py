@@ -156,7 +156,7 @@ def test_the_sentence_names_changes_refusals_violations_and_obstacles():
         key = session.state.flight(name).key
         return plain_text(describe_effect(session, session.state, key, 120))
 
-    assert say("m4") == "a1 would send Promise (accepted none) to p2 and set promised to (1,p2)."
+    assert say("m4") == "a1 would send Promise to p2 and set promised to (1,p2)."
     session.say("deliver m4")
     assert say("m1").startswith("a1 would refuse with PrepareRefused")
     session.say("crash a2")
@@ -188,7 +188,7 @@ def test_wide_and_combining_characters_keep_the_columns_straight():
 @pytest.mark.parametrize("picture", [(0, 0), (40, 5), (100, 30)])
 def test_the_panes_never_overlap_and_the_picture_is_whole_if_it_can_be(rows, columns, picture):
     whole = Region(0, 3, columns, rows)
-    plan = plan_band(whole, 13, 4, picture, urgent=0)
+    plan = plan_band(whole, 13, 4, picture, is_urgent=False)
     assert all(whole.contains_region(region) for region in plan.values())
     assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
     assert plan["stage"].height == min(13, rows)
