@@ -92,12 +92,19 @@ def list_facts(step: StepRecord, before: State, after: State) -> list[Fact]:
     shared = list_nodes_by_fact(found)
     facts = [fact._replace(nodes=_name_nodes(pids)) for fact, pids in shared.items()]
     facts += _list_sends(step)
+    if step.told:
+        facts = [_rank_beside_outputs(fact, facts) for fact in facts]
     facts.sort(key=lambda fact: fact.rank)
-    decisions = {fact.rest for fact in facts if fact.verb == "decided"}
-    # "decided A and set decision to A" would say the same twice.
-    facts = [fact for fact in facts if fact.verb != "set" or fact.rest[-1:] not in decisions]
     major = [fact for fact in facts if fact.rank < MINOR]
     return major or facts or [*dict.fromkeys(_list_timer_facts(step, before, after))]
+
+
+def _rank_beside_outputs(fact: Fact, facts: Sequence[Fact]) -> Fact:
+    """Rank a row lower that repeats an output: after "decided A", a phase or the value A."""
+    if fact.verb != "set":
+        return fact
+    is_decision = any(each.verb == "decided" and each.rest == fact.rest[-1:] for each in facts)
+    return fact._replace(rank=MINOR if is_decision else max(fact.rank, ROW))
 
 
 def _name_nodes(pids: Iterable[Pid]) -> str:

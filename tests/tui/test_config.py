@@ -19,7 +19,7 @@ from playground.tui.keys.actions import (
     REMAPPED_KEYS,
 )
 from playground.tui.keys.keymap import NAVIGATION_KEYS, keymap
-from playground.tui.keys.keynames import format_key, parse_key
+from playground.tui.keys.keynames import format_key, needs_kitty_protocol, parse_key
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.scrolling import InstantScrollView
 from tests.tui.driver import DUEL, on_screen, starting
@@ -220,3 +220,8 @@ def test_a_key_that_was_free_in_an_earlier_version_may_be_chosen(name: str, key:
 def test_an_action_of_courses_may_not_take_the_key_of_another() -> None:
     with pytest.raises(BadInput, match=r"m is already bound to session\.menu"):
         keymap(Config(keys={"script.go_on": "m"}))
+
+
+def test_only_an_unusual_binding_turns_the_kitty_protocol_on():
+    keys = ["x", "ctrl+r", "alt+x", "shift+left", "ctrl+enter", "ctrl+shift+a", "ctrl+i"]
+    assert [*filter(needs_kitty_protocol, keys)] == ["ctrl+enter", "ctrl+shift+a", "ctrl+i"]

@@ -152,7 +152,7 @@ def test_free_play_classifies_only_a_detector_that_runs_by_itself(name):
     assert opened.is_about_detectors == name.startswith("detectors/")
 
 
-@pytest.mark.parametrize(("name", "key"), [("paxos", "c crash"), ("om", "C traitor")])
+@pytest.mark.parametrize(("name", "key"), [("paxos", "c crash"), ("om", "c crash  C traitor")])
 @on_screen
 async def test_free_play_offers_undo_and_the_fault_of_its_model(name: str, key: str) -> None:
     async with playing(name, (80, 24)) as d:

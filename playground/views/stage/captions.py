@@ -86,7 +86,8 @@ def describe_step(step: StepRecord, before: State, after: State, columns: int) -
         cells = line(*opening, ": " if outcome else "", *outcome)
     elif cause := _find_cause(step):
         facts = list_facts(step, before, after)
-        if describe_no_change(step):
+        is_idle_timer = isinstance(step.done, Fire) and not (facts or step.changes or step.note)
+        if is_idle_timer or describe_no_change(step):
             facts = [Fact(OUTPUT, "changed", line("nothing"), nodes=cause.nodes)]
         cells = fit_facts(facts, room, cause) or line(
             (cause.nodes, "name"), f" {cause.verb} ", *cause.brief
