@@ -38,6 +38,9 @@ INLINE_ITEMS = 7
 MAX_DEPTH = 3
 """Values nested deeper than this are only counted or named."""
 
+INITIAL_BALLOTS = ((0, ""), (0, "none"))
+"""The usual first ballot or timestamp, which no node has chosen. A card shows it as no value."""
+
 _PHRASE_SEPARATOR = ", "
 """The separator of entries that contain spaces themselves."""
 
@@ -265,7 +268,7 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
         return value
     if not _is_collection(value) or _is_certificate(value):
         return None
-    if value == (0, ""):  # the usual first timestamp or ballot, which no node has chosen
+    if value in INITIAL_BALLOTS:
         return Listing(("0", "none"), total=2, separator=",", brackets="()")
     keep_end = _resembles_log(value)
     shown = _select_entries(value, keep_end)  # of a map, its keys

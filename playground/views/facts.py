@@ -252,6 +252,8 @@ def _describe_tally(name: str, count: str, needed: str, rest: str) -> Fact:
     amount = (f"{count} of {needed}" if needed else count, "strong")
     if rest.endswith("s"):
         return Fact(rank, "has", line(amount, rest))
+    if rest.strip().isalpha():  # a phase, as in "1/2 stored"
+        rest = f" ({rest.strip()})"
     if name.endswith("s"):
         return Fact(rank, "has", line(amount, f" {name}{rest}"))
     if name == "quorum":

@@ -450,9 +450,9 @@ class Node(_dynamo_messages.BaseNode):
         task = min(self.tasks.values(), key=self.is_done, default=None)
         quorum = ""
         if task is not None and isinstance(task.request, GetKey):
-            quorum = tally(task.answers, self.R)
+            quorum = f"{tally(task.answers, self.R)} read"
         elif task is not None:
-            quorum = tally({task.places[pid] for pid in task.answers}, self.W)
+            quorum = f"{tally({task.places[pid] for pid in task.answers}, self.W)} stored"
         hints = (
             f"{as_pairs(kept, _values, '=')} for {pid}" for pid, kept in self.hints.items() if kept
         )

@@ -334,7 +334,7 @@ class Replica(Orderer):
             log=as_log(m.body for m in self.chain),
             highQC=_qc_label(self.prepared),
             locked=_qc_label(self.lock),
-            votes=phase and f"{tally(phases.count(phase), self.quorum())} to {phase}",
+            votes=phase and f"{tally(phases.count(phase), self.quorum())} {phase}",
         )
         return pane.only("log", "highQC", "locked", "votes", "waiting")
 

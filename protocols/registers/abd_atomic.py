@@ -196,13 +196,13 @@ class Reader(Role):
         return Pane(
             phase=self.phase,
             replies=tally(self.answers, needed),
-            newest=_version(self.newest) if self.newest != (0, None) else "",
+            newest=_version(self.newest),
             acks=tally(self.acks, needed),
         )
 
 
 def _version(pair: Pair) -> str:
-    return f"{'none' if pair[1] is None else describe(pair[1])} t{pair[0]}"
+    return f"{'none' if pair[1] is None else describe(pair[1])} · t {pair[0]}"
 
 
 label_as(Store, "{v} · t {t}")

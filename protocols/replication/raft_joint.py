@@ -198,7 +198,7 @@ class Server(Careful):
         return pane.plus(
             config=frozenset(groups[0]),
             new=frozenset(groups[1]) if self.is_joint() else None,
-            leader=f"{votes} votes" if self.state.endswith("candidate") else self.leader,
+            leader=votes if self.state.endswith("candidate") else self.leader,
         ).only("log", "config", "new", "commit", "leader")
 
 

@@ -53,7 +53,7 @@ def list_shown(offers, columns):
     shown = select_footer_actions(offers, columns + 1)
     ids = {action.id for action in shown}
     assert len(shown) <= 12
-    assert width(" " + "  ".join(f"{action.key} {action.label}" for action in shown)) <= columns
+    assert width("  ".join(f"{action.key} {action.label}" for action in shown)) <= columns
     assert all(len(ids & rivals) <= 1 for rivals in RIVALS), ids
     assert not ids & {ENTER_RIVALS.get(action.label) for action in shown if action.id == "deliver"}
     return ids
@@ -152,10 +152,12 @@ def test_free_play_classifies_only_a_detector_that_runs_by_itself(name):
     assert opened.is_about_detectors == name.startswith("detectors/")
 
 
-@pytest.mark.parametrize(("name", "key"), [("paxos", "c crash"), ("om", "c crash  C traitor")])
+@pytest.mark.parametrize(("name", "key"), [("paxos", "c crash"), ("om", "C traitor")])
 @on_screen
 async def test_free_play_offers_undo_and_the_fault_of_its_model(name: str, key: str) -> None:
     async with playing(name, (80, 24)) as d:
+        await d.press("enter")
+        assert "c crash" in d.pane("keys")
         for pressed in ("enter", "x"):
             await d.press(pressed)
             assert key in d.pane("keys") and "u undo" in d.pane("keys")

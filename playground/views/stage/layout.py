@@ -198,9 +198,9 @@ class StageLayout:
         cards = CardRow(scene, self._decks, places, drawing)
         cards.draw(rows)
         if below := range(cards.top, rows):
-            wires = Wires(scene, cards, drawing)
-            is_full = wires.count_rows(len(below)) == len(below)
-            wires.draw(below if is_full else below[GAP_ROW:] or below, roomy=True)
+            if len(below) > 2 * len(scene.traffic.sends):  # a wire may take two rows
+                below = below[GAP_ROW:] or below
+            Wires(scene, cards, drawing).draw(below, roomy=True)
         return drawing
 
     def _draw_cards_above_past(self, places: CardPlaces, surface: Surface) -> StageDrawing:

@@ -93,8 +93,9 @@ class PeerTable:
         if rows > 1:  # the fields come first, since there is room below the header for an extra
             extras = table[len(view.rows) :]
             table[len(view.rows) :] = [each._replace(rank=OTHER) for each in extras]
-            for index in range(len(view.rows) - rows):  # another field follows in its line
-                table[index] = table[index]._replace(usual=table[index].least)
+            for index, row in enumerate(view.rows[:-rows]):  # another field follows in its line
+                least = min(table[index].least, width(f"{row.title} abc…"))
+                table[index] = table[index]._replace(least=least, usual=least)
         places = _place_columns(tuple(table), columns, rows)
         card = LineCard([], [], [])
         for index, row in enumerate(view.rows):
