@@ -256,6 +256,8 @@ def _describe_tally(name: str, count: str, needed: str, rest: str) -> Fact:
         rest = f" ({rest.strip()})"
     if name.endswith("s"):
         return Fact(rank, "has", line(amount, f" {name}{rest}"))
+    if name == "leader":  # a candidate's card counts its votes there
+        return Fact(rank, "has", line(amount, " votes"))
     if name == "quorum":
         return Fact(rank, "has", line(amount, f" nodes in its quorum{rest}"))
     return Fact(rank, "set", line(f"{name} to ", amount, rest))

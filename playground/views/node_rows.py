@@ -11,6 +11,7 @@ from playground.core import World
 from playground.protocol import Pid, Role, Signed
 from playground.protocol.display import OnDisk, Pane, declared_pane
 from playground.protocol.labels import (
+    INITIAL_BALLOTS,
     MAX_ITEMS,
     SEPARATOR,
     Listing,
@@ -157,10 +158,7 @@ def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | 
 def _headline_row(name: str, value: Any) -> VariableRow:
     stable = isinstance(value, OnDisk)
     value = value.value if stable else value
-    if value in (
-        (0, ""),
-        (0, "none"),
-    ):  # the usual first ballot or timestamp, which no node has chosen
+    if value in INITIAL_BALLOTS:
         value = None
     listing = listing_of(value)
     shown = label_text(value or NO_VALUE) if isinstance(value, str) else describe(listing or value)

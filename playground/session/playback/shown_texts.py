@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from playground.protocol.labels import MAX_ITEMS, describe, label_text, listing_of
+from playground.protocol.labels import INITIAL_BALLOTS, MAX_ITEMS, describe, label_text, listing_of
 from playground.text.ascii import spell_in_ascii, to_ascii
 from playground.text.signatures import format_compact, format_labelled
 from playground.text.styled_text import make_visible
@@ -21,6 +21,8 @@ _FILLER = re.compile(r"[\s,·]+")
 
 def show_row(row: Any) -> str:
     """Return the text of a row of a card."""
+    if row in INITIAL_BALLOTS:
+        return "-"
     return label_text(row or "-") if isinstance(row, str) else describe(row)
 
 

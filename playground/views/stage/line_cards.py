@@ -89,14 +89,8 @@ class PeerTable:
 
     def draw(self, view: NodeView, columns: int, rows: int) -> LineCard:
         """Arrange the entries of one of the peers in `rows` lines."""
-        table = [*self._columns]
-        if rows > 1:  # the fields come first, since there is room below the header for an extra
-            extras = table[len(view.rows) :]
-            table[len(view.rows) :] = [each._replace(rank=OTHER) for each in extras]
-            for index, row in enumerate(view.rows[:-rows]):  # another field follows in its line
-                least = min(table[index].least, width(f"{row.title} abc…"))
-                table[index] = table[index]._replace(least=least, usual=least)
-        places = _place_columns(tuple(table), columns, rows)
+        table = self._columns if rows == 1 else tuple(self._favour_fields(view, rows))
+        places = _place_columns(table, columns, rows)
         card = LineCard([], [], [])
         for index, row in enumerate(view.rows):
             if place := places.get(index):
@@ -112,6 +106,18 @@ class PeerTable:
             else:
                 card.hidden_extras.append(entry)
         return card
+
+    def _favour_fields(self, view: NodeView, rows: int) -> Iterator[Column]:
+        """Yield the columns for a card of several lines, which has an extra below its header.
+
+        The fields come first, and a long value is shortened rather than a field hidden.
+        """
+        for index, row in enumerate(view.rows):
+            column = self._columns[index]
+            least = min(column.least, width(f"{row.title} abc…"))
+            is_last_in_line = index + rows >= len(view.rows)
+            yield column._replace(least=least, usual=column.usual if is_last_in_line else least)
+        yield from (each._replace(rank=OTHER) for each in self._columns[len(view.rows) :])
 
     def fit_extra(self, view: NodeView, entry: Entry, columns: int) -> Entry:
         """Return an entry that is no field, drawn again if it is wider than `columns`."""

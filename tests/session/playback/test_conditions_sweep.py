@@ -16,6 +16,7 @@ from playground.text.errors import BadInput
 from playground.text.node_names import name_text
 from playground.values import text
 from playground.views.node_view import node_view
+from tests.helpers import played
 from tests.readability import random_run
 from tests.sweeps import sweep
 
@@ -61,3 +62,14 @@ def test_every_shown_value_equals_its_field(name: str) -> None:
     for field, value in list_shown_comparisons(session):
         if field in known:
             assert read(start, f"{field} == {value}").holds(session.state), (field, value)
+
+
+@pytest.mark.parametrize("value", ["-", "(0,none)"])
+@pytest.mark.parametrize("field", ["p1.ballot", "a1.promised"])
+def test_an_initial_ballot_can_be_written_as_a_dash_or_in_full(field, value):
+    session = played("paxos")
+    condition = read(session, f"{field} == {value}")
+    assert condition.holds(session.state)
+    session.say("ask p1 Propose value=A")
+    session.say("deliver m1")
+    assert not condition.holds(session.state)
