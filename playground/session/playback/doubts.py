@@ -16,6 +16,7 @@ from string import digits
 from types import FunctionType
 from typing import Any, NamedTuple
 
+from playground.catalog.role_code import find_mentions, list_strings
 from playground.core import Ask
 from playground.protocol import Pid
 from playground.protocol.roles import kinds
@@ -27,7 +28,6 @@ from playground.protocol.typed_values import (
     select_member,
     strip_type,
 )
-from playground.session.playback.role_code import find_mentions, list_strings
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.value_types import list_alternatives, types_in

@@ -12,6 +12,7 @@ from operator import ge, gt, le, lt
 from types import NoneType
 from typing import Any
 
+from playground.catalog.role_code import list_quoted_words
 from playground.protocol import Instant, Map, Output, Pid, Role, System
 from playground.protocol.execution import layer_at, reset_all
 from playground.protocol.given import ShortForm
@@ -32,7 +33,6 @@ from playground.session.playback.doubts import (
 )
 from playground.session.playback.fields import Field, find_field, names_field, normalise
 from playground.session.playback.predicates import Condition, join, negate
-from playground.session.playback.role_code import list_quoted_words
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown, nearest_name

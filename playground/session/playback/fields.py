@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Literal, NamedTuple
 
+from playground.catalog.role_code import is_vector
 from playground.protocol import Instant, Map, Output, Pid
 from playground.protocol.display import OnDisk, pane_of
 from playground.protocol.events import Path, dotted
@@ -21,7 +22,6 @@ from playground.protocol.logs import Slot
 from playground.protocol.roles import Role, stack
 from playground.protocol.typed_values import arguments_of, class_of, fields_of, strip_marks
 from playground.session.playback.doubts import NO_NAMES, check_node_names
-from playground.session.playback.role_code import is_vector
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown

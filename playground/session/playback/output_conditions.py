@@ -17,6 +17,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
+from playground.catalog.role_code import find_mentions
 from playground.protocol import Decision, Output, Pid, System
 from playground.protocol.events import Emit
 from playground.protocol.labels import describe
@@ -27,7 +28,6 @@ from playground.session.playback.comparisons import ANY_WORD, list_meanings
 from playground.session.playback.doubts import Doubt, Vocabulary, list_nodes
 from playground.session.playback.fields import normalise
 from playground.session.playback.predicates import Condition, negate
-from playground.session.playback.role_code import find_mentions
 from playground.session.playback.shown_texts import is_among
 from playground.session.session import Session
 from playground.session.state import State
