@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from playground.catalog.arguments import as_notation
 from playground.catalog.modules import report_errors
+from playground.catalog.own_names import read_names
 from playground.protocol import Nodes, Role
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.execution import with_fields
@@ -28,8 +29,18 @@ if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile
 
 
+def has_names(protocol: ProtocolFile, setup: Mapping[str, Any]) -> bool:
+    """Check whether a set-up names the nodes. A protocol's own parameter `names` does not."""
+    return "names" in setup and "names" not in protocol.parameters
+
+
 def flatten_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a set-up with one dotted name for each stated variable, which TOML nests by node."""
+    """Return a set-up with one dotted name for each stated variable, which TOML nests by node.
+
+    The nodes' names become one text, which forms, links and commands can hold as it is.
+    """
+    if has_names(protocol, setup):
+        setup = {**setup, "names": " ".join(read_names(setup["names"]))}
     flat: dict[str, Any] = {}
     for name, value in setup.items():
         entries = {name: value}

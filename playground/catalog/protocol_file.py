@@ -31,7 +31,7 @@ from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
 from playground.catalog.bugs import Bug
 from playground.catalog.changes import SEPARATOR, Change, find_changes, find_unchanged, runs_change
-from playground.catalog.given_settings import give_states, split_setup
+from playground.catalog.given_settings import give_states, has_names, split_setup
 from playground.catalog.importing import import_program, import_protocol
 from playground.catalog.masks import Mask, find_mask, find_unused
 from playground.catalog.mistakes import warn_of_foreign_strategies, warn_of_mistakes
@@ -41,6 +41,13 @@ from playground.catalog.modules import (
     list_classes,
     locate_global,
     report_errors,
+)
+from playground.catalog.own_names import (
+    pair_names,
+    rename,
+    rename_ask,
+    rename_setup,
+    rename_showpiece,
 )
 from playground.catalog.packages import SIBLING_ENDINGS
 from playground.catalog.program_names import is_program
@@ -90,6 +97,7 @@ class ProtocolFile:
     module: ModuleType
     below: tuple[type[Role], ...] = ()  # the roles of layers from other protocols
     is_changed: bool = False  # the nodes run a change, which has other promises
+    names: Map[Pid, Pid] = Map()  # the new name of each node, if the setting `names` gives one
 
     @property
     def place(self) -> str:
@@ -198,7 +206,8 @@ class ProtocolFile:
     @cached_property
     def showpieces(self) -> dict[str, Showpiece]:
         """The protocol's notable situations, by name."""
-        return {x.name: x for x in vars(self.module).values() if isinstance(x, Showpiece)}
+        found = (x for x in vars(self.module).values() if isinstance(x, Showpiece))
+        return {x.name: rename_showpiece(x, self.names) if self.names else x for x in found}
 
     @cached_property
     def measures(self) -> dict[str, Measure]:
@@ -209,6 +218,8 @@ class ProtocolFile:
     def given_states(self) -> GivenStates | None:
         """The rules by which a set-up may state the nodes' variables, if the protocol has any."""
         found = [x for x in vars(self.module).values() if isinstance(x, GivenStates)]
+        if found and self.names and found[-1].under_names:
+            return found[-1].under_names(self.names)
         return found[-1] if found else None
 
     @cached_property
@@ -371,11 +382,13 @@ class ProtocolFile:
         return dict(inspect.signature(self.module.setup).parameters)
 
     def convert(self, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the arguments of setup() in its types, without `bug` and given states. Raises
-        BadInput.
+        """Return the arguments of setup() in its types, without `bug`, `names` and given states.
+        Raises BadInput.
         """
         settings, _ = split_setup(self, arguments)
         given = {name: value for name, value in settings.items() if name != "bug"}
+        if has_names(self, given):
+            del given["names"]
         with report_errors(self.module, "setup"):
             hints = parameters_of(self.module.setup)
         for name, argument in given.items():
@@ -389,6 +402,24 @@ class ProtocolFile:
 
     def setup(self, arguments: Mapping[str, Any] = Map()) -> Nodes:
         """Create the nodes. String arguments are parsed as notation; `bug` selects a bug."""
+        nodes = self._create_nodes(arguments)
+        names: Map[Pid, Pid] = Map()
+        if has_names(self, arguments):
+            names = pair_names(nodes, arguments["names"], self._list_code())
+            nodes = rename_setup(nodes, names)
+        named = self if names == self.names else replace(self, names=names)
+        return give_states(named, nodes, arguments)
+
+    def _list_code(self) -> list[Any]:
+        """Return the functions and strategies that see the nodes under their new names."""
+        declared = vars(self.module)
+        checks = [x.check for x in (*self.properties, *self.showpieces.values())]
+        views = [*(x.read for x in self.measures.values()), *(x.draw for x in self.pictures)]
+        strategies = list_classes(self._import_sibling("_traitor"), Role)
+        return [declared.get("model"), declared.get("forgeries"), *checks, *views, *strategies]
+
+    def _create_nodes(self, arguments: Mapping[str, Any]) -> Nodes:
+        """Return the new nodes under the protocol's own names."""
         given = with_layers(self.module.setup, self.convert(arguments), self._make_below)
         with report_errors(self.module, "setup"):
             try:
@@ -403,9 +434,7 @@ class ProtocolFile:
             if not isinstance(node.pid, str):
                 problem = f'setup() names a node {node.pid!r}; a name is a string, such as "p1"'
                 raise self.locate_problem("setup", problem)
-        if arguments.get("bug"):
-            nodes = self._with_bug(nodes, arguments)
-        return give_states(self, nodes, arguments)
+        return self._with_bug(nodes, arguments) if arguments.get("bug") else nodes
 
     def setup_to_start(self, arguments: Mapping[str, Any]) -> Nodes:
         """Create the nodes of a session. `ProgramFile` overrides this to start processes too."""
@@ -451,12 +480,14 @@ class ProtocolFile:
             return ProtocolFile(*import_program(str(layers), folder))
         return load_python_protocol(str(layers), folder, again=False)
 
-    def over(self, nodes: Nodes) -> ProtocolFile:
-        """Return this protocol as these nodes run it: with their layers, and any change."""
+    def over(self, nodes: Nodes, setup: Mapping[str, Any] = Map()) -> ProtocolFile:
+        """Return this protocol as a set-up's nodes run it: with their layers, names and changes."""
         parts = {find_unchanged(type(part)): None for node in nodes for part in kinds(node)}
         own = {*self.roles} - {*self.below}
         below = tuple(role for role in parts if role not in own)
-        return replace(self, below=below, is_changed=runs_change(nodes))
+        former = self._create_nodes(setup) if has_names(self, setup) else ()
+        names = Map((old.pid, new.pid) for old, new in zip(former, nodes, strict=False))
+        return replace(self, below=below, is_changed=runs_change(nodes), names=names)
 
     def _with_bug(self, nodes: Nodes, arguments: Mapping[str, Any]) -> Nodes:
         """Return the nodes with the bug or changes that `bug` selects. Raises BadInput."""
@@ -512,12 +543,15 @@ class ProtocolFile:
     def _list_requests(
         self, name: str, function: Callable[[Nodes], Sequence[Ask]], nodes: Nodes
     ) -> list[Ask]:
+        if self.names:  # the function knows the nodes by the protocol's own names
+            former = {new: old for old, new in self.names.items()}
+            nodes = [rename(node, Role, former) for node in nodes]
         with report_errors(self.module, name):
             asks = supervise(self.module, function, nodes)
         if not _is_workload(asks):
             like = 'a list of nodes with inputs, such as [("p1", Begin())]'
             raise self.locate_problem(name, f"{name}() returned {asks!r}, not {like}")
-        return list(asks)
+        return [rename_ask(ask, self.names) for ask in asks] if self.names else list(asks)
 
     def source(self, role: type[Role], event: type[Event]) -> str:
         """Return the source of the role's handler for `event`, or "" if it has none."""

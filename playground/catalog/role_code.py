@@ -1,7 +1,8 @@
 """What the code of roles reveals where the types of their fields say too little.
 
 A field of type `str` does not list its values, and a map from nodes to numbers may or may not be a
-vector clock. Conditions need both facts, also for a user's protocol, which declares neither.
+vector clock. Conditions need both facts, also for a user's protocol, which declares neither. The
+setting `names` needs to know which nodes the code refers to.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ class Mentions(NamedTuple):
 @lru_cache(maxsize=256)
 def find_mentions(owner: type | FunctionType) -> Mentions:
     """Return what a function or the methods of a role name, with the functions that they call."""
-    functions = [owner] if isinstance(owner, FunctionType) else [*_list_methods(owner)]
+    functions = [owner] if isinstance(owner, FunctionType) else [*list_methods(owner)]
     named = [] if isinstance(owner, FunctionType) else [*_list_attributes(owner)]
     for function in functions:  # the list grows during the loop
         values = [*_list_named(function.__code__, function.__globals__)]
@@ -91,7 +92,7 @@ def is_vector(role: Role, name: str) -> bool:
 @lru_cache(maxsize=256)
 def _read_methods(role: type) -> str:
     sources = []
-    for method in _list_methods(role):
+    for method in list_methods(role):
         with suppress(OSError):  # as for a class that was typed into a console
             sources.append(getsource(method))
     return "\n".join(sources)
@@ -104,7 +105,7 @@ def _list_attributes(role: type) -> Iterator[Any]:
             yield from (held for name, held in vars(base).items() if not name.startswith("__"))
 
 
-def _list_methods(role: type) -> Iterator[FunctionType]:
+def list_methods(role: type) -> Iterator[FunctionType]:
     for held in _list_attributes(role):
         method = held.fget if isinstance(held, property) else getattr(held, "__func__", held)
         if isinstance(method, FunctionType):

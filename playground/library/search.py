@@ -240,12 +240,13 @@ def _search_world(world: World, request: _Request) -> Result:
 def _run_plain(protocol: ProtocolFile, request: _Request) -> Result:
     """Run one search, with the guards that `check_protocol` puts around those of a session."""
     nodes = protocol.setup(request.setup)
-    audit = _begin_audit(protocol, request) if is_audited(protocol.over(nodes)) else None
+    running = protocol.over(nodes, request.setup)
+    audit = _begin_audit(protocol, request) if is_audited(running) else None
     result = _search_nodes(protocol, nodes, request)
     if audit is None:
         return result
     is_clean = result.violation is None and result.stopped != "interrupt"
-    asks = _choose_inputs(request.asks, protocol, nodes, result.start)
+    asks = _choose_inputs(request.asks, running, nodes, result.start)
     remarks = audit.conclude(result.checked if is_clean else (), result.dispatches, asks)
     return add_remarks(result, remarks)
 
@@ -258,8 +259,9 @@ def _begin_audit(protocol: ProtocolFile, request: _Request) -> Audit | None:
 
 
 def _search_nodes(protocol: ProtocolFile, nodes: Nodes, request: _Request) -> Result:
+    running = protocol.over(nodes, request.setup)
     if request.selected is None:
-        checked = protocol.over(nodes).properties
+        checked = running.properties
         liveness = False  # whether to search the goals for dead ends and livelocks
     else:
         checked = request.selected
@@ -267,13 +269,13 @@ def _search_nodes(protocol: ProtocolFile, nodes: Nodes, request: _Request) -> Re
         # selection has a property that the protocol does not define. A mix of its own goals and
         # safety properties is treated like the default selection, which is such a mix too.
         has_only_goals = all(p.kind == "eventually" for p in checked)
-        own = (*protocol.properties, *protocol.over(nodes).properties)
+        own = (*protocol.properties, *running.properties)
         has_foreign_property = any(p not in own for p in checked)
         liveness = has_only_goals or has_foreign_property
     observers = (observer for p in checked for observer in p.sees)
     world = begin(nodes, protocol.model(nodes), observers)
-    world = add_past(world, nodes, read_given(protocol, nodes, request.setup))
-    faults = _add_inputs(request.faults, _choose_inputs(request.asks, protocol, nodes, world))
+    world = add_past(world, nodes, read_given(running, nodes, request.setup))
+    faults = _add_inputs(request.faults, _choose_inputs(request.asks, running, nodes, world))
     forging = None  # a session from which forgeries are derived, if they have to be
     if faults.forgeries != 0 and not faults.forgeable:  # the caller has not said what to forge
         forging = Session(protocol, request.setup)
@@ -303,7 +305,7 @@ def _add_doubt(result: Result, change: ChangeCheck | None) -> Result:
 def _choose_inputs(asks: Inputs, protocol: ProtocolFile, nodes: Nodes, world: World) -> list[Ask]:
     if asks is None:
         return [start_client(*ask) for ask in protocol.workload(nodes)]
-    return read_inputs(asks, protocol.over(nodes), world)
+    return read_inputs(asks, protocol, world)
 
 
 def _add_inputs(faults: Faults | None, inputs: Sequence[Ask]) -> Faults:

@@ -6,7 +6,7 @@ examine. So a protocol takes given states only if it declares a `GivenStates`, w
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from playground.protocol.events import Event, Pid
@@ -65,6 +65,7 @@ class GivenStates(Record):
     short_forms  the variables that have a notation of their own
     is_exact     returns whether, for these nodes, every unreachable state is refused
     alternatives returns those with which a question is asked again, to see if its answer changes
+    under_names  returns the declaration for renamed nodes, given the new name of each
 
     `complete` and `past` raise Unreachable for a state that contradicts itself, and ValueError for
     one that can't be given.
@@ -76,3 +77,4 @@ class GivenStates(Record):
     short_forms: Map[str, ShortForm] = Map()
     is_exact: Callable[[Nodes], bool] | None = None
     alternatives: Callable[[Nodes, Stated], Iterable[Alternative]] | None = None
+    under_names: Callable[[Mapping[Pid, Pid]], GivenStates] | None = None

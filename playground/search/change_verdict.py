@@ -129,6 +129,8 @@ def _list_sizes(session: Session) -> dict[str, int]:
     """Return the settings that add nodes if they are raised, with their present values."""
     protocol = session.protocol
     settings, _ = split_setup(protocol, session.setup)
+    if protocol.names:  # they fit only the present size
+        del settings["names"]
     defaults = {name: each.default for name, each in protocol.parameters.items()}
     sizes = {}
     for name, value in (defaults | protocol.convert(settings)).items():

@@ -77,8 +77,8 @@ class Session:
         """`waived` names the properties whose violation raises no alarm, unless there is a bug."""
         self.setup = flatten_setup(protocol, setup)
         self.nodes = protocol.setup_to_start(setup)
-        self.protocol = protocol.over(self.nodes)  # it also knows the roles of the nodes' layers
-        self.given = read_given(protocol, self.nodes, setup)
+        self.protocol = protocol.over(self.nodes, setup)  # it also knows the layers and names
+        self.given = read_given(self.protocol, self.nodes, setup)
         self.bug = protocol.find_bug(setup)
         self.mask = protocol.find_mask(setup)  # why the set-up hides a bug or a change, if it does
         self.properties: tuple[Property, ...] = self.protocol.properties

@@ -43,7 +43,16 @@ from collections.abc import Iterable
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
-from playground.protocol import eventually, outputs, pids, showpiece, stable, traces, upon
+from playground.protocol import (
+    eventually,
+    from_setup,
+    outputs,
+    pids,
+    showpiece,
+    stable,
+    traces,
+    upon,
+)
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Table, grid, picture
@@ -91,7 +100,7 @@ class Client(Role):
     """A mobile client that uses one server at a time."""
 
     session: bool
-    home: Pid = stable("s1")
+    home: Pid = from_setup(stable, default="s1")
     number: int = stable(0)
     seen: Known = stable(Map())  # bookings seen at any server
     shown: Known = stable(Map())  # version vector in the latest reply

@@ -46,7 +46,7 @@ Aliases  causal consistency, causal memory, COPS
 
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, monotone, pids
-from playground.protocol import registers, showpiece, stable, upon
+from playground.protocol import from_setup, registers, showpiece, stable, upon
 from playground.protocol import Clash as Clash  # importable in earlier releases
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as
@@ -89,7 +89,7 @@ class Resync(Timer):
 class Client(Role):
     """A mobile client, which sends its causal history (a vector clock) with every request."""
 
-    home: Pid = stable("p1")
+    home: Pid = from_setup(stable, default="p1")
     seen: VectorTime = stable(Map())
     number: int = stable(0)
     pending: Request | None = None

@@ -93,6 +93,7 @@ class BaseReplica(Role):
     views: Map[Pid, View] = Map()  # the last view that each replica asked for
     failed: int = 0  # views since a timed request was executed: the timeout doubles with each
     _arrivals: tuple[Digest, ...] = field(default=(), kw_only=True)  # `waiting`, oldest first
+    _favourite: Pid = field(default_factory=lambda: "c2", kw_only=True)  # if it turns censor
     __hidden__ = frozenset({"_arrivals"})
     __pane__ = show_replica
 

@@ -113,7 +113,8 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    return [(p.pid, "c", Answer(3, y)) for p in nodes if isinstance(p, Replica) for y in (9, 10)]
+    c = next(node.pid for node in nodes if isinstance(node, Client))
+    return [(p.pid, c, Answer(3, y)) for p in nodes if isinstance(p, Replica) for y in (9, 10)]
 
 
 questions = inputs(Compute)

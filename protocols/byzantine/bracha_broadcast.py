@@ -228,7 +228,8 @@ def integrity(system: System) -> Verdict:
 def validity(system: System) -> Verdict:
     """If the sender is honest, every honest node delivers."""
     loyal = honest(system)
-    return "s" not in loyal or set(delivered_by(system, loyal)) == loyal
+    sender = system.all(Process)[0].processes[0]
+    return sender not in loyal or set(delivered_by(system, loyal)) == loyal
 
 
 @eventually("BB.L2", sees=[deliveries], lasting=False, label="Totality")

@@ -33,10 +33,10 @@ class Revisionist(Replica):
 
 
 class Selfish(Replica):
-    """A censoring primary: it orders only the requests of client c2."""
+    """A censoring primary: it orders only the requests of the second client, c2."""
 
     def send_pre_prepares(self) -> None:
         everybody = self.waiting
-        self.waiting = Map((d, m) for d, m in everybody.items() if m.by == "c2")
+        self.waiting = Map((d, m) for d, m in everybody.items() if m.by == self._favourite)
         super().send_pre_prepares()
         self.waiting = everybody

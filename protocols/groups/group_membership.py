@@ -460,5 +460,8 @@ def removed_for_cause(system: System) -> Verdict:
 
 @showpiece(("p2", Accuse("p1")))
 def two_leaders(system: System) -> Verdict:
-    """p1 is still running, but p2 suspects it and leads a change to a view that excludes p1."""
-    return any(member.target and "p1" not in member.target for member in system.up(Member))
+    """The first member is still running, but another suspects it, and leads a change to a view
+    that excludes it.
+    """
+    first = system.all(Member)[0].pid
+    return any(member.target and first not in member.target for member in system.up(Member))

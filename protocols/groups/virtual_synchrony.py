@@ -291,4 +291,5 @@ def kept_while_lacking(system: System) -> Verdict:
 @showpiece(("p1", Broadcast("a")))
 def one_has_it(system: System) -> Verdict:
     """Of the two receivers, one has delivered the message and the other has not."""
-    return len({process.have for process in system.up(Process) if process.pid != "p1"}) > 1
+    sender = system.all(Process)[0].pid
+    return len({process.have for process in system.up(Process) if process.pid != sender}) > 1

@@ -95,4 +95,4 @@ decided = consensus.termination(Judge, Voter).unless("crash")
 def taken_along(system: System) -> Verdict:
     """The judge has decided, and crashed before any voter received the result."""
     told = {pid for pid, _ in system.seen(consensus.decisions)}
-    return told == {"judge"} and not system.up(Judge)
+    return told == {judge.pid for judge in system.all(Judge)} and not system.up(Judge)

@@ -237,8 +237,8 @@ spread = spread.unless("crash", "traitor")
 
 @measure(sees=[fines])
 def payoff_of_p1(system: System) -> int:
-    """The payoff of p1."""
-    return payoffs(system)["p1"]
+    """The payoff of the first actor, p1."""
+    return payoffs(system)[system.all(Role)[0].pid]
 
 
 @measure(sees=[fines])

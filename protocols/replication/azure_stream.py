@@ -400,4 +400,6 @@ def overlapping_requests(nodes: Nodes) -> list[Ask]:
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     """An attacker may confirm a block in a secondary's name, or report an empty replica."""
-    return [("en3", "en1", Stored(1, 1)), ("en3", "sm", Length(1, 0))]
+    manager = next(node for node in nodes if isinstance(node, StreamManager))
+    primary, *_, last = manager.extents[0].nodes
+    return [(last, primary, Stored(1, 1)), (last, manager.pid, Length(1, 0))]

@@ -324,7 +324,8 @@ def workload(nodes: Nodes) -> list[Ask]:
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     """An attacker may tell each broker, in the controller's name, that it leads alone."""
     brokers = [node.pid for node in nodes if isinstance(node, Broker)]
-    return [("ctl", pid, LeaderAndIsr(9, pid, frozenset({pid}))) for pid in brokers]
+    controller = next(node.pid for node in nodes if isinstance(node, Controller))
+    return [(controller, pid, LeaderAndIsr(9, pid, frozenset({pid}))) for pid in brokers]
 
 
 commits = outputs(Committed)

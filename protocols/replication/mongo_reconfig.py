@@ -336,7 +336,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     """An attacker may tell p1, in another server's name, that its no-op is replicated."""
     others = [node for node in nodes[1:] if isinstance(node, Server)]
-    return [(server.pid, "p1", Position(1, server.config, 1)) for server in others]
+    return [(server.pid, nodes[0].pid, Position(1, server.config, 1)) for server in others]
 
 
 elections = outputs(Elected)

@@ -434,9 +434,9 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     """Return the messages that an attacker may forge for a command that no client submitted: a
     proposal in p1's first ballot, or a decision.
     """
-    others = [node.pid for node in nodes][1:]
-    strange: tuple[Message, ...] = (Impose((1, "p1"), 1, "Z"), Decide(1, "Z"))
-    return [("p1", pid, message) for pid in others for message in strange]
+    first, *others = [node.pid for node in nodes]
+    strange: tuple[Message, ...] = (Impose((1, first), 1, "Z"), Decide(1, "Z"))
+    return [(first, pid, message) for pid in others for message in strange]
 
 
 votes = ever(Server, "votes")

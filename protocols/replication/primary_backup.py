@@ -50,7 +50,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, Role, System, Timer, Verdict, always, layer, logs
-from playground.protocol import ranked, stable, upon
+from playground.protocol import from_setup, ranked, stable, upon
 from playground.protocol.detector import PUNCTUAL, Accuse, Suspect
 from playground.protocol.display import Pane, as_list, as_log, as_pairs, expiry_label, label_as
 from playground.protocol.model import TRUST, Assumption
@@ -84,7 +84,7 @@ class Replica(Role):
     epoch: Epoch = stable(0)  # increases with each new primary
     log: Log = stable(Map())
     done: Slot = 0  # the last committed slot
-    primary: Pid = "p1"
+    primary: Pid = from_setup(default="p1")
     dead: frozenset[Pid] = frozenset()
     acked: Map[Pid, Slot] = Map()  # the last slot that each backup acknowledged
 

@@ -119,8 +119,8 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     """Return the messages that an attacker may forge: AppendEntries from p1 in term 1, with a
     command that no client submitted.
     """
-    others = [node.pid for node in nodes][1:]
-    return [("p1", pid, AppendEntries(1, 0, 0, ((1, "Z"),), 1)) for pid in others]
+    first, *others = [node.pid for node in nodes]
+    return [(first, pid, AppendEntries(1, 0, 0, ((1, "Z"),), 1)) for pid in others]
 
 
 terms = ever(BasicServer, "state", "term", "voted_for")

@@ -219,7 +219,7 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     client submitted.
     """
     snapshot = Snapshot(1, 1, "Z", frozenset(node.pid for node in nodes))
-    return [("p1", node.pid, InstallSnapshot(1, snapshot)) for node in nodes[1:]]
+    return [(nodes[0].pid, node.pid, InstallSnapshot(1, snapshot)) for node in nodes[1:]]
 
 
 restores = outputs(Restored)

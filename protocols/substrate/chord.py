@@ -100,6 +100,7 @@ class Node(Role):
     next_finger: int = 0
     dead: frozenset[Pid] = frozenset()
     pending: frozenset[Id] = frozenset()  # the keys of unanswered lookups
+    _why_named = "a name holds its node's identifier, which ring and joining set"
 
     def successor(self) -> Pid | None:
         """Return the first entry of the successor list that is not known to have failed."""

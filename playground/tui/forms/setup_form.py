@@ -12,7 +12,7 @@ from typing import Any
 from playground.catalog.arguments import as_notation, convert_argument
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.changes import Change
-from playground.catalog.given_settings import spell_given, split_setup
+from playground.catalog.given_settings import has_names, spell_given, split_setup
 from playground.catalog.idle_members import list_members
 from playground.catalog.modules import report_errors
 from playground.catalog.settings import create_nodes, parse_settings
@@ -45,7 +45,7 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
     if protocol.bugs:
         defaults["bug"] = NO_BUG
         fields.append(_make_bug_field(protocol, current, shown))
-    for name in given_state:
+    for name in ["names", *given_state] if has_names(protocol, current) else given_state:
         defaults[name] = ""
         fields.append(text_field(name, name, shown[name], "given; clear it to leave it out"))
     if not fields:
