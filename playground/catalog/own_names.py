@@ -16,6 +16,7 @@ from types import FunctionType
 from typing import Any
 
 from playground.catalog.role_code import find_mentions, list_methods, list_strings
+from playground.nouns import format_count
 from playground.protocol import Ask, Map, Nodes, Pid, Role
 from playground.protocol.execution import reset_fields, with_fields
 from playground.protocol.fields import GIVEN
@@ -31,6 +32,7 @@ from playground.protocol.typed_values import (
 )
 from playground.text.english import join_words
 from playground.text.errors import BadInput
+from playground.text.quotes import straighten_quotes
 from playground.text.spellings import EMPTY_WORDS, split_values, strip_brackets
 from playground.text.value_types import types_in
 from playground.values import fixed, parts_of, replace
@@ -48,7 +50,8 @@ def read_names(typed: Any) -> list[Pid]:
     if isinstance(typed, list | tuple):
         words = [str(each) for each in typed]
     elif type(typed) in (str, int):
-        words = [word.strip("\"'“”") for word in split_values(strip_brackets(str(typed).strip()))]
+        listed = split_values(strip_brackets(straighten_quotes(str(typed)).strip()))
+        words = [re.sub(r"""^(["'])(.*)\1$""", r"\2", word) for word in listed]
     else:
         raise _refuse(f"list them in the order of the nodes, as in {_EXAMPLE}")
     for word in words:
@@ -71,9 +74,8 @@ def pair_names(nodes: Nodes, typed: Any, code: Iterable[Any]) -> Map[Pid, Pid]:
     old = [node.pid for node in nodes]
     new = read_names(typed)
     if len(new) != len(old):
-        raise _refuse(
-            f"this set-up needs {len(old)}, for {', '.join(old)} in this order, and not {len(new)}"
-        )
+        counts = f"{len(new)} given, but this set-up has {format_count(len(old), 'node')}"
+        raise _refuse(f"{counts}; name {', '.join(old)} in this order, or change its size")
     names = Map(zip(old, new, strict=True))
     _refuse_mentions({pid for pid in old if names[pid] != pid}, nodes, code)
     return names

@@ -393,7 +393,8 @@ class ProtocolFile:
             hints = parameters_of(self.module.setup)
         for name, argument in given.items():
             if name not in self.parameters:
-                known = [*self.parameters, "bug"] if self.bugs else [*self.parameters]
+                shared = ["names", "bug"] if self.bugs else ["names"]
+                known = dict.fromkeys([*self.parameters, *shared])
                 unknown = describe_unknown(f"setup argument of {self.name}", name, known)
                 raise BadInput(unknown, keys=("setup", name))
             if hints.get(name) is not Layers:

@@ -52,6 +52,8 @@ there, whether it comes from its fields, or from a template or function of the p
 _DIGEST = re.compile(r"\bh[0-9a-f]{7}\b")
 """What `digest` returns."""
 
+_QUOTED_NAME = re.compile(r'(?<![^:,])"(\w+(?:-\w+)*)"(?![^:,])')
+
 _IS_IN_DIGEST = ContextVar("is_in_digest", default=False)
 """Whether the value of a digest is being described. A label's own function resets the depth."""
 
@@ -282,8 +284,13 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
             whole = _Pairs(value, lambda key: f"{_describe(key, 1)}:{_describe(value[key], 1)}")
     if all(map(_is_scalar, (*shown, *map_values))):  # only a flat collection gets brackets
         brackets = "()" if isinstance(value, tuple | list) else "{}"
-        return Listing(tuple(items), len(value), keep_end, ",", brackets, whole)
+        return Listing(tuple(map(_unquote, items)), len(value), keep_end, ",", brackets, whole)
     return replace(_make_listing(items, len(value), keep_end), whole=whole)
+
+
+def _unquote(entries: str) -> str:
+    """Remove the quotes that the notation puts around names such as 0, us-east or Zoë."""
+    return _QUOTED_NAME.sub(r"\1", entries)
 
 
 def _resembles_log(collection: Any) -> bool:
@@ -381,7 +388,7 @@ def _describe_signed(value: Any, depth: int) -> str:
     while isinstance(value, Signed):
         signers.insert(0, text(value.by))
         value = value.body
-    return f"{_describe(value, depth + 1)} by {','.join(signers)}"
+    return f"{_describe(value, depth + 1)} by {_unquote(','.join(signers))}"
 
 
 def _describe_certificate(proofs: Collection[Signed], depth: int) -> str:
@@ -389,7 +396,7 @@ def _describe_certificate(proofs: Collection[Signed], depth: int) -> str:
     if len(bodies) > 1:
         return f"{len(proofs)} signatures"
     signers = naturally(text(proof.by) for proof in proofs)
-    return f"{_describe(bodies.pop(), depth + 1)} by {','.join(signers)}"
+    return f"{_describe(bodies.pop(), depth + 1)} by {_unquote(','.join(signers))}"
 
 
 def _is_certificate(value: Any) -> bool:

@@ -43,16 +43,8 @@ from collections.abc import Iterable
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
-from playground.protocol import (
-    eventually,
-    from_setup,
-    outputs,
-    pids,
-    showpiece,
-    stable,
-    traces,
-    upon,
-)
+from playground.protocol import eventually, from_setup, outputs, pids, showpiece, stable, traces
+from playground.protocol import upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Table, grid, picture

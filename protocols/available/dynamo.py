@@ -240,9 +240,8 @@ class Node(_dynamo_messages.BaseNode):
     def owners(self, key: Key) -> tuple[Pid, ...]:
         """Return the ring, starting at the key's position. The first N nodes own the key."""
         if self._placement == "ring":
-            start = sum(locate(pid) < locate(key) for pid in self.ring)
-        else:
-            start = place(key) % len(self.ring)
+            return tuple(sorted(self.ring, key=lambda pid: (locate(pid) - locate(key)) % 360))
+        start = place(key) % len(self.ring)
         return self.ring[start:] + self.ring[:start]
 
     @upon(PutKey)

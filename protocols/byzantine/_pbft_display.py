@@ -89,7 +89,10 @@ def _numbers(certificates: Iterable[Signed]) -> Listing:
     return as_log(f"#{n}" for n in sorted({signed.body.n for signed in certificates}))
 
 
+_CALLS = "|".join(call for kind in services.OBJECTS.values() for call in kind.calls)
+
 label_strings(r"\w+(_.+)?\.[cr]\d+\.\d+", digest_label)
+label_strings(rf"({_CALLS})(_.+)?\.[\w-]+\.\d+", digest_label)  # for clients with other names
 label_as(Operation, lambda op: _operation_label(services.call_label(op.f, op.value), str(op.t)))
 label_as(PrePrepare, _describe_phase)
 label_as(Prepare, _describe_phase)

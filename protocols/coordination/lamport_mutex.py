@@ -173,7 +173,7 @@ def in_causal_order(before: Process, after: Process) -> Verdict:
 
 @showpiece(("p1", Enter()), ("p2", Enter()))
 def tie(system: System) -> Verdict:
-    """Two requests have the same timestamp. The lower process id breaks the tie, and enters first."""
+    """Two requests have the same timestamp. The process with the lower id enters first."""
     one, two, *_ = system.up(Process)
     is_tie = one.requests == two.requests == Map({one.pid: 1, two.pid: 1})
     return is_tie and "inside" in (one.phase, two.phase)

@@ -14,7 +14,7 @@ from playground.protocol import Clash, Message, Property, System, Verdict, alway
 from playground.protocol import registers
 from playground.protocol.display import describe
 from playground.protocol.steps import NodeStep, StepCheck, keeps_design, list_messages
-from protocols.replication._megastore_messages import NO_ENTRY, NONE, Highest, Invalidate
+from protocols.replication._megastore_messages import LOWEST, NO_ENTRY, Highest, Invalidate
 from protocols.replication._megastore_messages import Invalidated, LockLost, Position, Status
 from protocols.replication._megastore_messages import Validate
 
@@ -43,8 +43,8 @@ def require_kept_promises(role: type[Replica]) -> Property:
 
 
 def _find_broken_promise(old: Replica, new: Replica, position: Position) -> str:
-    promised = old.promised.get(position, NONE)
-    if new.promised.get(position, NONE) < promised:
+    promised = old.promised.get(position, LOWEST)
+    if new.promised.get(position, LOWEST) < promised:
         return f"forgets its promise to {describe(promised)}"
     last, latest = old.accepted.get(position), new.accepted.get(position)
     if latest is None or latest == last:
@@ -77,8 +77,8 @@ def require_true_counts(role: type[Replica]) -> Property:
 
 def _is_miscounted(proposer: Replica, voter: Replica) -> bool:
     at = proposer.position
-    accepted, _ = voter.accepted.get(at, (NONE, NO_ENTRY))
-    reached = accepted if voter.pid in proposer.accepts else voter.promised.get(at, NONE)
+    accepted, _ = voter.accepted.get(at, (LOWEST, NO_ENTRY))
+    reached = accepted if voter.pid in proposer.accepts else voter.promised.get(at, LOWEST)
     return reached < proposer.n and at not in voter.log
 
 
@@ -94,7 +94,7 @@ def require_prepared_ballots(role: type[Replica]) -> Property:
             return True
         for replica in replicas:
             for at, (n, _) in replica.accepted.items():
-                bound = [r for r in replicas if at in r.log or r.promised.get(at, NONE) >= n]
+                bound = [r for r in replicas if at in r.log or r.promised.get(at, LOWEST) >= n]
                 if n[0] > 0 and len(bound) < majority(replicas):
                     accepted = f"{replica.pid} has accepted {describe(n)} at #{at}"
                     return Clash(f"{accepted}, which no majority has promised")

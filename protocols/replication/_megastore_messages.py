@@ -8,7 +8,8 @@ from playground.protocol.registers import Value
 
 Round = Annotated[int, ranked]
 Ballot = tuple[Round, Pid]  # the proposal number; totally ordered and unique to one proposer
-NONE: Ballot = (0, "none")  # below all ballots
+NONE: Ballot = (0, "none")  # what a replica holds while it proposes nothing
+LOWEST: Ballot = (0, "")  # below all ballots, also proposal zero of a leader with any name
 
 Position = int  # in the log, from 1
 Epoch = Annotated[int, ranked]

@@ -67,6 +67,7 @@ from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import told_if_listed
 from protocols.replication import _megastore_lemmas as _lemmas
 from protocols.replication._megastore_messages import *  # noqa: F403  # users import them from here
+from protocols.replication._megastore_messages import LOWEST
 from protocols.replication._megastore_messages import NO_ENTRY, NONE, Ballot, Entry, Epoch, Position
 from protocols.replication._megastore_messages import Proposal, Round, Query, Status, FindPosition
 from protocols.replication._megastore_messages import Highest, Validate, Prepare, Promise, Accept
@@ -98,7 +99,7 @@ class Acceptor(Role):
         """Send the consensus value if it is known. Otherwise promise to refuse lower proposals."""
         if position in self.log:
             self.send(Apply(position, self.log[position]), to=src)
-        elif n >= self.promised.get(position, NONE):
+        elif n >= self.promised.get(position, LOWEST):
             self.promised |= {position: n}
             self.send(Promise(position, n, self.accepted.get(position)), to=src)
         else:
@@ -109,7 +110,7 @@ class Acceptor(Role):
         """Accept unless a higher number was promised, or another value has this one. So the leader
         grants proposal zero to the first writer only (4.4.2).
         """
-        promised = self.promised.get(position, NONE)
+        promised = self.promised.get(position, LOWEST)
         last, held = self.accepted.get(position, (NONE, entry))
         if n < promised or (n == last and entry != held):
             self.send(Refused(position, n, promised), to=src)

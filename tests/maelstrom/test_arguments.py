@@ -13,6 +13,7 @@ from playground.session.journal.journal import Journal, resume
 from playground.session.playback.save import save_in_slices
 from playground.session.session import Session
 from playground.testing import load
+from playground.text.errors import BadInput
 from tests.cli.running import Cli
 from tests.maelstrom.programs import echo_program, violations
 
@@ -55,3 +56,9 @@ def test_consent_shows_and_covers_the_arguments() -> None:
 def test_a_path_may_contain_the_separator(arguments: tuple[str, ...]) -> None:
     path = str(echo_program(name="week 1 -- echo.py"))
     assert split_name(program_name("echo", path, arguments)) == ("echo", path, arguments)
+
+
+def test_the_nodes_of_a_program_cannot_be_renamed() -> None:
+    name = program_name("echo", echo_program(), ())
+    with pytest.raises(BadInput, match="these nodes can't be renamed"):
+        Session(load(name), {"nodes": 1, "names": "A B"})

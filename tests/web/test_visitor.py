@@ -326,3 +326,11 @@ def test_every_released_link_to_the_semester_opens_its_lesson(
             script = first.session.playback if first.session else first.screen.args[0]
             assert script.file.path.stem == name and not first.problem
             assert part == name or script.numbering.number(script.done) == int(start)
+
+
+def test_a_link_keeps_the_names_of_the_nodes(browser: Browser) -> None:
+    opened = browser.open("?open=paxos&set=names%3DAlice+Bob+0+1+2").session
+    opened.session.say("crash 0")
+    again = browser.open(link_to_run(opened, browser.host).suffix()).session
+    assert again.session.world == opened.session.world
+    assert again.session.world.down == {"0"}
