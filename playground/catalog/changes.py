@@ -25,7 +25,7 @@ from types import ModuleType
 from typing import Any, cast
 
 from playground.catalog.unreached import find_unreached_classes
-from playground.protocol import Role
+from playground.protocol import Property, Role
 from playground.protocol.accidents.sources import parse_python
 from playground.protocol.aliases import UNREACHED_NAME
 from playground.protocol.roles import kinds
@@ -192,3 +192,21 @@ def list_applied(role: type[Role]) -> tuple[type[Role], ...]:
 def runs_change(nodes: Iterable[Role]) -> bool:
     """Check whether any node or layer runs a change."""
     return any(list_applied(type(part)) for node in nodes for part in kinds(node))
+
+
+def adapt_to_change(declared: Sequence[Property]) -> tuple[Property, ...]:
+    """Return the properties of a protocol that may have other quorums than majorities. The model
+    still lets a minority stay down, which larger quorums need not survive.
+    """
+    if all(p.instead is None for p in declared):
+        return tuple(declared)
+    names = {p.name for p in declared}
+    adapted: list[Property] = []
+    for p in declared:
+        if p.kind == "eventually":
+            adapted.append(p.unless(*p.excuses, "permanent crash"))
+        else:
+            adapted.append(p if p.instead is None else p.as_lemma())
+        adapted += [each for each in p.instead or () if each.name not in names]
+        names.update(each.name for each in adapted)
+    return tuple(adapted)

@@ -13,8 +13,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields
 from types import FunctionType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
+from playground.catalog.modules import import_sibling, list_classes
 from playground.catalog.role_code import find_mentions, list_methods, list_strings
 from playground.nouns import format_count
 from playground.protocol import Ask, Map, Nodes, Pid, Role
@@ -36,6 +37,9 @@ from playground.text.quotes import straighten_quotes
 from playground.text.spellings import EMPTY_WORDS, split_values, strip_brackets
 from playground.text.value_types import types_in
 from playground.values import fixed, parts_of, replace
+
+if TYPE_CHECKING:
+    from playground.catalog.protocol_file import ProtocolFile
 
 Names = Mapping[Pid, Pid]
 """The new name of each node, by its former name."""
@@ -64,10 +68,8 @@ def read_names(typed: Any) -> list[Pid]:
     return words
 
 
-def pair_names(nodes: Nodes, typed: Any, code: Iterable[Any]) -> Map[Pid, Pid]:
-    """Return the new names of the nodes. `code` has the protocol's functions and further roles
-    that will run under these names. Raises BadInput.
-    """
+def pair_names(protocol: ProtocolFile, nodes: Nodes, typed: Any) -> Map[Pid, Pid]:
+    """Return the new name of each node. Raises BadInput."""
     for node in nodes:
         if reason := getattr(node, "_why_named", ""):
             raise _refuse(f"these nodes can't be renamed, because {reason}")
@@ -77,8 +79,18 @@ def pair_names(nodes: Nodes, typed: Any, code: Iterable[Any]) -> Map[Pid, Pid]:
         counts = f"{len(new)} given, but this set-up has {format_count(len(old), 'node')}"
         raise _refuse(f"{counts}; name {', '.join(old)} in this order, or change its size")
     names = Map(zip(old, new, strict=True))
-    _refuse_mentions({pid for pid in old if names[pid] != pid}, nodes, code)
+    _refuse_mentions({pid for pid in old if names[pid] != pid}, nodes, _list_code(protocol))
     return names
+
+
+def _list_code(protocol: ProtocolFile) -> Iterator[Any]:
+    """Yield the functions and strategies that will see the nodes under their new names."""
+    yield from (vars(protocol.module).get(name) for name in ("model", "forgeries"))
+    yield from (each.check for each in protocol.properties)
+    yield from (each.check for each in protocol.showpieces.values())
+    yield from (each.read for each in protocol.measures.values())
+    yield from (each.draw for each in protocol.pictures)
+    yield from list_classes(import_sibling(protocol.module, "_traitor"), Role)
 
 
 def _refuse_mentions(renamed: set[Pid], nodes: Nodes, code: Iterable[Any]) -> None:

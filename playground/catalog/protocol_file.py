@@ -30,7 +30,14 @@ from typing import Any, TypeVar
 from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
 from playground.catalog.bugs import Bug
-from playground.catalog.changes import SEPARATOR, Change, find_changes, find_unchanged, runs_change
+from playground.catalog.changes import (
+    SEPARATOR,
+    Change,
+    adapt_to_change,
+    find_changes,
+    find_unchanged,
+    runs_change,
+)
 from playground.catalog.given_settings import give_states, has_names, split_setup
 from playground.catalog.importing import import_program, import_protocol
 from playground.catalog.masks import Mask, find_mask, find_unused
@@ -194,7 +201,7 @@ class ProtocolFile:
                 found[name] = replace(earlier, name=name)
             found[later.name] = later
         declared = tuple(found.values())
-        return _adapt_to_change(declared) if self.is_changed else declared
+        return adapt_to_change(declared) if self.is_changed else declared
 
     # Below this method, `property` in the class body no longer means the built-in decorator.
     def property(self, name: str) -> Property:
@@ -406,18 +413,10 @@ class ProtocolFile:
         nodes = self._create_nodes(arguments)
         names: Map[Pid, Pid] = Map()
         if has_names(self, arguments):
-            names = pair_names(nodes, arguments["names"], self._list_code())
+            names = pair_names(self, nodes, arguments["names"])
             nodes = rename_setup(nodes, names)
         named = self if names == self.names else replace(self, names=names)
         return give_states(named, nodes, arguments)
-
-    def _list_code(self) -> list[Any]:
-        """Return the functions and strategies that see the nodes under their new names."""
-        declared = vars(self.module)
-        checks = [x.check for x in (*self.properties, *self.showpieces.values())]
-        views = [*(x.read for x in self.measures.values()), *(x.draw for x in self.pictures)]
-        strategies = list_classes(self._import_sibling("_traitor"), Role)
-        return [declared.get("model"), declared.get("forgeries"), *checks, *views, *strategies]
 
     def _create_nodes(self, arguments: Mapping[str, Any]) -> Nodes:
         """Return the new nodes under the protocol's own names."""
@@ -558,24 +557,6 @@ class ProtocolFile:
         """Return the source of the role's handler for `event`, or "" if it has none."""
         name = role.handlers.get(event)
         return inspect.cleandoc(inspect.getsource(getattr(role, name))) if name else ""
-
-
-def _adapt_to_change(declared: Sequence[Property]) -> tuple[Property, ...]:
-    """Return the properties of a protocol that may have other quorums than majorities. The model
-    still lets a minority stay down, which larger quorums need not survive.
-    """
-    if all(p.instead is None for p in declared):
-        return tuple(declared)
-    names = {p.name for p in declared}
-    adapted: list[Property] = []
-    for p in declared:
-        if p.kind == "eventually":
-            adapted.append(p.unless(*p.excuses, "permanent crash"))
-        else:
-            adapted.append(p if p.instead is None else p.as_lemma())
-        adapted += [each for each in p.instead or () if each.name not in names]
-        names.update(each.name for each in adapted)
-    return tuple(adapted)
 
 
 def load_python_protocol(name: str, folder: Path | None, again: bool) -> ProtocolFile:
