@@ -29,7 +29,7 @@ from playground.protocol import Pid
 from playground.session.branch import ALL_NODES, NO_NODE, Branch
 from playground.session.checkpoint import pack
 from playground.session.schedule import Schedule
-from playground.session.state import State
+from playground.session.state import InFlightMessage, State
 from playground.session.transitions import (
     VERBS,
     CrashInStep,
@@ -254,6 +254,18 @@ class History:
             result = advance(state, self.action(step), unwatched)
             yield step, result
             state = result.state
+
+    def list_sent(self, last: int) -> list[InFlightMessage]:
+        """Return the messages that have been in flight up to step `last`, without duplicates."""
+        sent = self.at(0).in_flight()
+        first_new = len(sent)  # keys are serial numbers
+        for _, result in self.skim(1, last):
+            state = result.state
+            if state.keys < first_new:  # a crash within a step has taken back its last messages
+                sent = [flight for flight in sent if flight.key < state.keys]
+            sent += (state.flights[k] for k in range(first_new, state.keys) if k in state.flights)
+            first_new = state.keys
+        return [flight for flight in sent if not flight.primes]
 
     def _replay_steps(self, step: int, state: State, last: int) -> Iterator[tuple[int, Transition]]:
         """Replay the steps after `step` up to `last`, starting from `state`."""

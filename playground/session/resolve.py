@@ -9,6 +9,7 @@ also selected by the name of that original.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from itertools import permutations, product
 from typing import Any, TypeVar, assert_never
 
@@ -24,11 +25,13 @@ from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
 from playground.protocol.execution import layer_at, place_of
 from playground.protocol.typed_values import fields_of
+from playground.session.selectors import propose_selectors
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text import commands as c
 from playground.text import notation
 from playground.text.errors import BadInput, describe_unknown
+from playground.text.grammar import parse
 from playground.text.node_names import ANY_NODE, link_text
 from playground.text.notation import TypeMismatch
 from playground.text.spellings import read_value
@@ -87,6 +90,11 @@ class Resolver:
         match command:
             case c.MessageCommand(_, which):
                 self._selected_kinds(which)
+            case c.EditCommand(which, fields):
+                if self._selected_kinds(which):
+                    self.event_patterns(Message, which.kind, fields)
+            case c.ReplayCommand(which):
+                self._selected_kinds(which)
             case c.ForgeCommand():
                 self.forge(command)
             case c.AskCommand():
@@ -103,8 +111,8 @@ class Resolver:
                 self._check_nodes(pid)
             case c.CorruptCommand(pid, to=to):
                 self._check_nodes(pid, *to)
-            case c.EditCommand() | c.ReplayCommand() | c.OracleCommand():
-                pass  # these are checked when they run
+            case c.OracleCommand():
+                pass  # it is checked when it runs
             case c.TickCommand() | c.AdvanceCommand():
                 pass
             case _:
@@ -142,27 +150,67 @@ class Resolver:
             raise wrong[0]
         return found
 
-    def flights(self, state: State, selector: c.Selector) -> list[InFlightMessage]:
-        """Return the messages in flight that match a selector, oldest first.
-
-        Without a wildcard, the selector must match one message; identical copies count as one.
-        Raises BadInput if there is no match.
-        """
+    def flights(self, state: State, command: c.SelectingCommand) -> list[InFlightMessage]:
+        """Return the messages in flight that a command selects. Raises BadInput if none."""
+        selector = command.which
         if selector.id:
             flight = state.flight(selector.id)
             if flight is None:
                 raise BadInput(f"{selector.id} is not in flight; {_list_flights(state)}")
             return [flight]
+        if found := self.select(command, state.in_flight()):
+            return found
+        raise BadInput(f"no {selector} is in flight; {_list_flights(state)}")
+
+    def select(
+        self, command: c.SelectingCommand, among: Sequence[InFlightMessage]
+    ) -> list[InFlightMessage]:
+        """Return the messages that a command selects by their kind and link, oldest first.
+
+        Without a wildcard, that is at most one: the oldest of identical copies. Raises BadInput if
+        different messages match.
+        """
+        selector = command.which
+        found = self._list_matches(selector, among)
+        if not found and selector.src != ANY_NODE and selector.dsts == selector.srcs[:1]:
+            raise BadInput(
+                f"{selector} selects nothing, because a node's messages to itself arrive at once; "
+                f"remove the command, or {selector.src} from its list of nodes"
+            )
+        if len(found) > 1 and not selector.wild:
+            by_id = (replace(command, which=c.Selector(id=f.name)) for f in found[:MAX_LISTED])
+            choices = " or ".join(str(self.describe(each, among)) for each in by_id)
+            raise BadInput(f"{selector} matches {len(found)} messages; write {choices}")
+        return found
+
+    def _list_matches(
+        self, selector: c.Selector, among: Sequence[InFlightMessage]
+    ) -> list[InFlightMessage]:
+        """Return the messages that match a selector. Only a wildcard takes later copies too."""
         wanted = self._selected_kinds(selector)
-        found = [f for f in state.in_flight() if self._matches(f.envelope, selector, wanted)]
-        if not found:
-            raise BadInput(f"no {selector} is in flight; {_list_flights(state)}")
-        if (
-            not selector.wild
-            and len({_identify_up_to_copies(f.envelope, wanted) for f in found}) > 1
-        ):
-            raise BadInput(f"{selector} matches {_join_flights(found, ' or ')}; name one by its id")
-        return found if selector.wild else found[:1]
+        found = [each for each in among if self._matches(each.envelope, selector, wanted)]
+        if selector.wild:
+            return found
+        oldest: dict[object, InFlightMessage] = {}
+        for flight in found:
+            oldest.setdefault(_identify_up_to_copies(flight.envelope, wanted), flight)
+        return list(oldest.values())
+
+    def describe(self, command: c.S, among: Sequence[InFlightMessage]) -> c.S:
+        """Replace a command's id by the shortest selector of the same message, if there is one.
+
+        There is none for the later of two identical copies.
+        """
+        flight = next((each for each in among if each.name == command.which.id), None)
+        if flight is None:
+            return command
+        for selector in propose_selectors(flight, among):
+            described = replace(command, which=selector)
+            with suppress(BadInput):  # the notation can't read every kind and value back
+                is_readable = parse(str(described)) == described
+                if is_readable and self._list_matches(selector, among) == [flight]:
+                    return described
+        return command
 
     def means(self, selector: c.Selector, envelope: Envelope) -> bool:
         """Check whether an envelope matches a selector that has no id."""
@@ -181,11 +229,14 @@ class Resolver:
     def parse_path(self, layer: Sequence[str]) -> Path:
         return tuple(notation.parse_value(step, Any, self._protocol.classes) for step in layer)
 
-    def edit(self, state: State, command: c.EditCommand) -> EditInFlight:
-        [flight] = self.flights(state, command.which)
-        message = flight.envelope.message
-        changed = self._parse_fields(type(message), command.fields)
-        return EditInFlight(flight.key, replace(message, **changed))
+    def edit(self, state: State, command: c.EditCommand) -> list[EditInFlight]:
+        edits = []
+        for part in c.split_by_link(command):
+            for flight in self.flights(state, part):
+                message = flight.envelope.message
+                changed = self._parse_fields(type(message), command.fields)
+                edits.append(EditInFlight(flight.key, replace(message, **changed)))
+        return edits
 
     def forge(self, command: c.ForgeCommand) -> list[Forge]:
         """Return one forgery for each link."""
@@ -350,11 +401,8 @@ def _list_flights(state: State) -> str:
     if not (flights := state.in_flight()):
         return "nothing is in flight"
     more = f" and {len(flights) - MAX_LISTED} more" if len(flights) > MAX_LISTED else ""
-    return f"there {'is' if len(flights) == 1 else 'are'} {_join_flights(flights, ', ')}{more}"
-
-
-def _join_flights(flights: Sequence[InFlightMessage], separator: str) -> str:
-    return separator.join(f"{f.name} {f.envelope}" for f in flights[:MAX_LISTED])
+    listed = ", ".join(f"{flight.name} {flight.envelope}" for flight in flights[:MAX_LISTED])
+    return f"there {'is' if len(flights) == 1 else 'are'} {listed}{more}"
 
 
 def _ends_with_layers(path: Path, typed: str) -> bool:

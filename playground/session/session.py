@@ -61,7 +61,7 @@ from playground.session.waiting import NothingToDo, why_idle
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.values import pause_gc, replace
+from playground.values import pause_gc
 
 
 class Session:
@@ -274,8 +274,9 @@ class Session:
 
     def _execute(self, command: c.Command) -> None:
         match command:
-            case c.MessageCommand(verb, which):
-                self._apply_to_messages(verb, which)
+            case c.MessageCommand():
+                for part in c.split_by_link(command):
+                    self._apply_to_messages(part)
             case c.StepCommand():
                 if not self.run(self._reuse_schedule(FairSchedule(self.seed)), 1):
                     raise NothingToDo(why_idle(self.state, self.properties))
@@ -307,11 +308,12 @@ class Session:
             raise BadInput(f"{command} is not supported here")
         match command:
             case c.EditCommand():
-                return [self.resolver.edit(state, command)]
+                return self.resolver.edit(state, command)
             case c.ForgeCommand():
                 return self.resolver.forge(command)
-            case c.ReplayCommand(name, to):
-                return [self._replay(name, to)]
+            case c.ReplayCommand(_, to):
+                parts = c.split_by_link(command)
+                return [self._replay(sent, to) for part in parts for sent in self._find_sent(part)]
             case c.FireCommand():
                 return self.resolver.fire(state, command)
             case c.AskCommand():
@@ -336,14 +338,11 @@ class Session:
                 return self.resolver.clock(command)
         assert_never(command)
 
-    def _apply_to_messages(self, verb: Verb, which: c.Selector) -> None:
+    def _apply_to_messages(self, command: c.MessageCommand) -> None:
         """Apply a verb to the selected messages. A wildcard skips those it does not apply to."""
-        links = [(src, dst) for src in which.srcs for dst in which.dsts]
-        if not which.wild and len(links) > 1:  # as in p1>a1,a2: each link must have a message
-            for src, dst in links:
-                self._apply_to_messages(verb, replace(which, src=src, dsts=(dst,), more_srcs=()))
-            return
-        found = self.resolver.flights(self.state, which)
+        verb = command.verb
+        which = command.which
+        found = self.resolver.flights(self.state, command)
         done = False
         for flight in found:
             why = self._why_inapplicable(verb, flight, which.wild)
@@ -385,11 +384,16 @@ class Session:
         # A crash point is set before the step, which is impossible while the node is down.
         return ran and not isinstance(self.history.action(self.state.step), CrashInStep | Recover)
 
-    def _replay(self, name: str, to: str) -> ReplayMessage:
-        """Find a past message by its id, such as "m7", and return the action that replays it.
+    def _find_sent(self, command: c.ReplayCommand) -> list[InFlightMessage]:
+        """Return the past messages that a command selects. Raises BadInput if there is none."""
+        if command.which.id:
+            return [self._find_sent_by_id(command.which.id)]
+        if found := self.resolver.select(command, self.history.list_sent(self.state.step)):
+            return found
+        raise BadInput(f"no {command.which} has been in flight yet")
 
-        `to` is another receiver, or "". A state's `numbers` counts the ids given out so far.
-        """
+    def _find_sent_by_id(self, name: str) -> InFlightMessage:
+        """Find a past message such as "m7". A state's `numbers` counts the ids given out so far."""
         number = int(name.strip("m'"))
         if not 1 <= number <= self.state.numbers:
             known = f"; choose from m1 to m{self.state.numbers}" if self.state.numbers else ""
@@ -400,10 +404,15 @@ class Session:
         sent = at(step).flight(f"m{number}")
         if sent is None:
             raise BadInput(f"{name} was lost when it was sent, so it can't be replayed")
-        if to in ("", sent.envelope.dst):
-            return ReplayMessage(number, sent.envelope)
+        return sent
+
+    def _replay(self, sent: InFlightMessage, to: str) -> ReplayMessage:
+        """Return the action that replays a message. `to` is another receiver, or ""."""
+        envelope = sent.envelope
+        if to in ("", envelope.dst):
+            return ReplayMessage(sent.number, envelope)
         dst = self.resolver.node(to)
-        return ReplayMessage(number, Envelope(sent.envelope.src, dst, sent.envelope.message), dst)
+        return ReplayMessage(sent.number, Envelope(envelope.src, dst, envelope.message), dst)
 
     def moment(self, where: str) -> tuple[Branch, int]:
         """Resolve "7", "b2.7", "b2" or a bookmark to a branch and step. Raises BadInput."""

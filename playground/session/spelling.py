@@ -50,9 +50,11 @@ def spell(before: State, action: SessionAction) -> str:
             return f"{verb} {before.flights[key].name}" if key in before.flights else verb
         case EditInFlight(key, message):
             flight = before.flights[key]
-            return f"edit {flight.name}{_spell_fields(message, flight.envelope.message)}"
+            # An edit that has changed nothing needs fields too, or it could not be read again.
+            fields = _spell_fields(message, flight.envelope.message) or _spell_fields(message)
+            return f"edit {flight.name}{fields}"
         case ReplayMessage(number, _, other):
-            return str(c.ReplayCommand(f"m{number}", other or ""))
+            return str(c.ReplayCommand(c.Selector(id=f"m{number}"), other or ""))
         case Forge(envelope):
             return spell_forgery(envelope)
         case Fire():

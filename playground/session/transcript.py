@@ -36,7 +36,7 @@ def make_entry(history: History, command: c.Command) -> Entry:
     if isinstance(command, c.MessageCommand | c.EditCommand) and command.which.id:
         flight = history.at(history.step - 1).flight(command.which.id)
         message = flight.envelope if flight else None
-    elif isinstance(command, c.ReplayCommand):
+    elif isinstance(command, c.ReplayCommand) and command.which.id:
         action = history.action(history.step)
         message = action.envelope if isinstance(action, ReplayMessage) else None
     return Entry(command, Position.of(history), message)

@@ -11,10 +11,14 @@ NOTATION_HELP: tuple[tuple[str, str], ...] = (
     ("hold m12", "delay the message: no schedule delivers it until it is released"),
     ("release m12", "release a held message"),
     ("edit m12 n=(9, p2)", "change fields of the message"),
+    (
+        "edit Accept p1>a2 value=X where n=(1, p1)",
+        "the same by kind and link; where is needed only to tell messages apart",
+    ),
     ("forge Accept p1>a2 n=(9, p1) value=X", "inject a message that claims to be from p1"),
     ("forge slots.2.Decide p1>p2 value=X", "forge a message for a specific layer"),
     ("replay m3", "send a past message again"),
-    ("replay m3 to=a2", "send a past message to another node"),
+    ("replay Accept p1>a1 n=(1, p1) to=a2", "send a past message to another node"),
     ("ask p1 Propose value=A", "submit an input to a node"),
     (
         "ask c1 Read then Write value=A",

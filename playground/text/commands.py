@@ -6,12 +6,12 @@ session resolves the messages, timers and fields that it names when it executes 
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import Literal, TypeVar
 
 from playground.protocol import Instant
 from playground.text.node_names import ANY_NODE, groups_text, links_text, name_text
 from playground.text.syntax_trees import Tree
-from playground.values import Record, text
+from playground.values import Record, replace, text
 
 Fields = tuple[tuple[str, Tree], ...]
 
@@ -63,11 +63,14 @@ class MessageCommand(Record):
 
 
 class EditCommand(Record):
+    """Gives messages the new values in `fields`. The fields that select them follow `where`."""
+
     which: Selector
     fields: Fields
 
     def __str__(self) -> str:
-        return f"edit {self.which.id}{_print_fields(self.fields)}"
+        where = f" where{_print_fields(self.which.fields)}" if self.which.fields else ""
+        return f"edit {replace(self.which, fields=())}{_print_fields(self.fields)}{where}"
 
 
 class ForgeCommand(Record):
@@ -94,11 +97,25 @@ class ForgeCommand(Record):
 class ReplayCommand(Record):
     """Sends a past message again, to the node `to`, or to its original receiver if that is ""."""
 
-    id: str
+    which: Selector
     to: str = ""
 
     def __str__(self) -> str:
-        return f"replay {self.id}" + (f" to={name_text(self.to)}" if self.to else "")
+        return f"replay {self.which}" + (f" to={name_text(self.to)}" if self.to else "")
+
+
+SelectingCommand = MessageCommand | EditCommand | ReplayCommand
+S = TypeVar("S", bound=SelectingCommand)
+
+
+def split_by_link(command: S) -> list[S]:
+    """Return a command for each link of a list such as p1>a1,a2, since each must have a message."""
+    which = command.which
+    if which.wild:
+        return [command]
+    links = ((src, dst) for src in which.srcs for dst in which.dsts)
+    selectors = (replace(which, src=src, dsts=(dst,), more_srcs=()) for src, dst in links)
+    return [replace(command, which=selector) for selector in selectors]
 
 
 class FireCommand(Record):
@@ -293,9 +310,7 @@ class BookmarkCommand(Record):
         return f"bookmark {self.name}"
 
 
-NetworkCommand = (
-    MessageCommand | EditCommand | ForgeCommand | ReplayCommand | CutCommand | HealCommand
-)
+NetworkCommand = SelectingCommand | ForgeCommand | CutCommand | HealCommand
 NodeCommand = (
     FireCommand | AskCommand | OracleCommand | CrashCommand | RecoverCommand | CorruptCommand
 )

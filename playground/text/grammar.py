@@ -14,6 +14,7 @@ from playground.text.node_names import ANY_NODE, NAME_PATTERN, parse_name
 from playground.text.numbers import parse_fraction
 from playground.text.quotes import straighten_quotes
 from playground.text.syntax_trees import Reader, Tree, split_at_word
+from playground.values import replace
 
 
 def parse(line: str) -> Command:
@@ -122,11 +123,16 @@ def _message_parser(verb: c.Verb) -> Callable[[str], Command]:
 
 
 def _parse_edit(rest: str) -> Command:
-    match = _ID.match(rest)
-    fields = _parse_fields(rest[match.end() :]) if match else ()
-    if match is None or not fields:
-        raise BadInput("expected a message id and new field values, as in edit m12 n=(9,p2)")
-    return c.EditCommand(Selector(id=match.group()), fields)
+    if match := _ID.match(rest):
+        command = c.EditCommand(Selector(id=match.group()), _parse_fields(rest[match.end() :]))
+    else:
+        change, *conditions = split_at_word(rest, "where")
+        which = _parse_selector(change)
+        selecting = _parse_fields(" ".join(conditions))
+        command = c.EditCommand(replace(which, fields=selecting), which.fields)
+    if not command.fields:
+        raise BadInput("expected new field values, as in edit Accept p1>a2 value=X")
+    return command
 
 
 def _parse_forge(rest: str) -> Command:
@@ -138,10 +144,9 @@ def _parse_forge(rest: str) -> Command:
 
 
 def _parse_replay(rest: str) -> Command:
-    match = re.fullmatch(rf"({_ID.pattern})(?:\s+to\s*=\s*({NAME_PATTERN}))?", rest)
-    if match is None:
-        raise BadInput("expected a message id and an optional receiver, as in replay m3 to=p2")
-    return c.ReplayCommand(match.group(1), parse_name(match.group(2) or ""))
+    if to := re.search(rf"\sto\s*=\s*({NAME_PATTERN})$", rest):
+        return c.ReplayCommand(_parse_selector(rest[: to.start()].strip()), parse_name(to[1]))
+    return c.ReplayCommand(_parse_selector(rest))
 
 
 def _parse_node_event(rest: str, example: str) -> tuple[str, str, Fields]:

@@ -388,7 +388,7 @@ class Forger:
         if isinstance(command, ForgeCommand):
             actions = resolver.forge(command)
         else:
-            actions = [resolver.edit(state, command)]
+            actions = resolver.edit(state, command)
         try:
             state = self._next_round if draft.next_round else state
             first = state.keys  # the key that the next message will get

@@ -22,7 +22,6 @@ from playground.protocol import Instant
 from playground.protocol.events import Send, SetTimer
 from playground.protocol.execution import can_handle
 from playground.search.folding import ScriptLine
-from playground.search.regression.lines import find_route
 from playground.search.regression.script import Line, Script, Subject, refuse_line
 from playground.session.schedule import (
     FairSchedule,
@@ -31,6 +30,7 @@ from playground.session.schedule import (
     enabled_timers,
     why_not_deliverable,
 )
+from playground.session.selectors import find_route
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage
 from playground.session.transitions import MessageAction, SessionAction
@@ -150,10 +150,8 @@ class Follower:
             case c.MessageCommand(verb, which):
                 flight = self._guess_flight(which.id)
                 return self._address(verb, flight) if flight else command
-            case c.EditCommand(which):
+            case c.EditCommand(which) | c.ReplayCommand(which) if which.id:
                 return replace(command, which=c.Selector(id=self._renumber(which.id)))
-            case c.ReplayCommand(name):
-                return replace(command, id=self._renumber(name))
             case c.CrashCommand(pid, int(after)):
                 return c.CrashCommand(pid, self._move_crash_point(after))
             case c.TickCommand():

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from playground.core import Envelope
-from playground.protocol import Pid
 from playground.search.folding import ScriptLine
+from playground.session.selectors import MAX_VALUE_LENGTH, find_route
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import State
@@ -20,9 +20,6 @@ from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.node_names import link_text
 from playground.values import text
-
-MAX_VALUE_LENGTH = 40
-"""The length above which a field is written only if it tells the message from another."""
 
 
 def list_lines(
@@ -58,11 +55,6 @@ def _spell_action(session: Session, before: State, action: SessionAction, only_e
         oldest = next(each for each in siblings if _is_meant(session, line, each.envelope))
         return line if oldest.key == action.key else spell(before, action)
     return line
-
-
-def find_route(envelope: Envelope) -> tuple[str, Pid, Pid]:
-    """Return a message's kind and link. Messages that share them are *siblings*."""
-    return type(envelope.message).__name__, envelope.src, envelope.dst
 
 
 def _describe_message(

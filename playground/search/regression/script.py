@@ -45,12 +45,11 @@ class Line:
     @property
     def is_positional(self) -> bool:
         """Whether the line counts messages, effects or steps, so that an edit may shift it."""
-        match self.command:
-            case c.MessageCommand(_, which):
-                return bool(which.id)
-            case c.CrashCommand(_, after):
-                return after is not None
-        return isinstance(self.command, c.EditCommand | c.ReplayCommand | c.RunCommand)
+        if isinstance(self.command, c.SelectingCommand):
+            return bool(self.command.which.id)
+        if isinstance(self.command, c.CrashCommand):
+            return self.command.after is not None
+        return isinstance(self.command, c.RunCommand)
 
     def has_unknown_kind(self, session: Session) -> bool:
         base: type[Event]

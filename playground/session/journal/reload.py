@@ -23,7 +23,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from functools import cache
 from typing import NamedTuple
 
@@ -308,28 +308,16 @@ class ReloadedSession:
     def _renumber(self, entry: Entry) -> c.Command:
         """Return a command, with the id that its message has in the new session."""
         command, _, message = entry
-        if message is not None and isinstance(command, c.MessageCommand | c.EditCommand):
-            flights = self.session.state.flights.values()
-            candidates = (f for f in flights if f.envelope.dst == message.dst)
-            name = _find_counterpart(command, command.which.id, message, candidates)
-            return replace(command, which=c.Selector(id=name))
-        if message is not None and isinstance(command, c.ReplayCommand):
-            sent = self._sent_messages()
-            # After `replay m3 to=a2`, the recorded receiver is a2 and says nothing about m3.
-            candidates = (f for f in sent if command.to or f.envelope.dst == message.dst)
-            return replace(command, id=_find_counterpart(command, command.id, message, candidates))
-        return command
-
-    def _sent_messages(self) -> Iterator[InFlightMessage]:
-        """Yield every message that has been in flight in the new session, oldest first."""
+        if message is None or not isinstance(command, c.SelectingCommand):
+            return command
         history = self.session.history
-        before = history.at(0)
-        yield from before.flights.values()
-        for _, result in history.skim(1, history.step):
-            flights = result.state.flights
-            # Keys are serial numbers, and `keys` is the next one, so these are the step's messages.
-            yield from (flights[k] for k in range(before.keys, result.state.keys) if k in flights)
-            before = result.state
+        is_replay = isinstance(command, c.ReplayCommand)
+        flights = history.list_sent(history.step) if is_replay else history.state.in_flight()
+        # After `replay m3 to=a2`, the recorded receiver is a2 and says nothing about m3.
+        if not (isinstance(command, c.ReplayCommand) and command.to):
+            flights = [flight for flight in flights if flight.envelope.dst == message.dst]
+        name = _find_counterpart(command, command.which.id, message, flights)
+        return replace(command, which=c.Selector(id=name))
 
 
 def _is_navigation(move: PastMove) -> bool:

@@ -7,6 +7,7 @@ from playground.session.session import Session
 from playground.session.verbs import StepVerb
 from playground.text import commands as c
 from playground.text.grammar import parse
+from playground.values import replace
 
 
 def find_proof_step(session: Session, wanted: str, before: int) -> int | None:
@@ -24,7 +25,17 @@ def _matches_command(session: Session, event: StepRecord, command: c.Command) ->
     A pattern of messages is matched like in a script. Any other command may be an abbreviation: it
     gives the first words of the step's own, as `ask p1 Propose` does of `ask p1 Propose value=A`.
     """
-    if isinstance(command, c.MessageCommand) and not command.which.id:
-        envelope = event.envelope if event.action is StepVerb(command.verb) else None
-        return envelope is not None and session.resolver.means(command.which, envelope)
-    return event.command == str(command) or event.command.startswith(f"{command} ")
+    if not isinstance(command, c.SelectingCommand) or command.which.id:
+        return event.command == str(command) or event.command.startswith(f"{command} ")
+    # A step records its message as it is after an edit or a replay.
+    match command:
+        case c.MessageCommand(word, which):
+            verb = StepVerb(word)
+        case c.EditCommand(which, fields):
+            verb = StepVerb.EDIT
+            which = replace(which, fields=fields)
+        case c.ReplayCommand(which, to):
+            verb = StepVerb.REPLAY
+            which = replace(which, dsts=(to,) if to else which.dsts)
+    envelope = event.envelope if event.action is verb else None
+    return envelope is not None and session.resolver.means(which, envelope)

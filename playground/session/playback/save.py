@@ -29,10 +29,11 @@ from playground.session.playback.portable import relate_protocol, spell_setup, s
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import State
-from playground.session.transitions import MessageAction, SessionAction
+from playground.session.transitions import EditInFlight, MessageAction, ReplayMessage, SessionAction
 from playground.session.verdicts import run_to_end
-from playground.text.commands import Selector
+from playground.text.commands import SelectingCommand
 from playground.text.errors import BadInput
+from playground.text.grammar import parse
 from playground.text.quotes import straighten_quotes
 from playground.text.writing import write_text
 from playground.values import text
@@ -223,15 +224,19 @@ def write(scenario: Scenario, path: Path) -> None:
 
 
 def _spell_action(session: Session, before: State, action: SessionAction) -> str:
-    """Format an action, naming its message by kind and link if unambiguous, or else by id."""
-    if not isinstance(action, MessageAction) or len(before.flights) > MAX_DESCRIBED_MESSAGES:
-        return spell(before, action)
-    flight = before.flights[action.key]
-    src = flight.envelope.src
-    dst = flight.envelope.dst
-    message = flight.envelope.message
-    selector = Selector(kind=type(message).__name__, src=src, dsts=(dst,))
-    with suppress(BadInput):
-        if session.resolver.flights(before, selector)[0].key == action.key:
-            return f"{action.verb} {selector}"
-    return spell(before, action)
+    """Format an action, and name its message so that the line survives an edit of the script."""
+    line = spell(before, action)
+    if isinstance(action, ReplayMessage):
+        among = session.history.list_sent(before.step)
+    elif (
+        isinstance(action, MessageAction | EditInFlight)
+        and len(before.flights) <= MAX_DESCRIBED_MESSAGES
+    ):
+        among = before.in_flight()
+    else:
+        return line
+    with suppress(BadInput):  # an edit may set a value that the notation can't read back
+        command = parse(line)
+        assert isinstance(command, SelectingCommand)
+        line = str(session.resolver.describe(command, among))
+    return line

@@ -6,7 +6,7 @@ from typing import TypeVar
 
 from playground.protocol import Event, Input, Pid
 from playground.session.session import Session
-from playground.text.commands import ReplayCommand
+from playground.text.commands import ReplayCommand, Selector
 from playground.text.errors import BadInput
 from playground.text.node_names import name_text
 from playground.tui.forms.form import (
@@ -80,6 +80,7 @@ def replay_form(session: Session, values: Values) -> Form:
 
     def spell(v: Values) -> str:
         dst = v.get("to", SAME_NODE_LABEL)
-        return str(ReplayCommand(v.get("id", "").strip(), "" if dst == SAME_NODE_LABEL else dst))
+        which = Selector(id=v.get("id", "").strip())
+        return str(ReplayCommand(which, "" if dst == SAME_NODE_LABEL else dst))
 
     return Form("replay a message", (field, to), spell)

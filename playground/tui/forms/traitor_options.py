@@ -25,7 +25,7 @@ from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
-from playground.text.commands import CorruptCommand, ReplayCommand
+from playground.text.commands import CorruptCommand, ReplayCommand, Selector
 from playground.text.notation import to_snake_case
 from playground.text.styled_text import plain_text
 from playground.views.event_text import event_text
@@ -183,7 +183,7 @@ def _find_replays(
             known.add((src, message))
             attack = try_attack(forger, "", Draft.of(Envelope(src, dst, message)))
             if attack.outcome:
-                replay = str(ReplayCommand(flight.name, dst))
+                replay = str(ReplayCommand(Selector(id=flight.name), dst))
                 effect = f"given {event_text(message)}, {_describe_effect(forger, attack)}"
                 yield f"{src}'s {flight.name}", SendOption((replay,), effect)
 
