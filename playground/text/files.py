@@ -25,6 +25,10 @@ FENCE_MESSAGE = (
     "this is not valid TOML: {} is a Markdown code fence; "
     "delete the fences and any text outside them"
 )
+UNTIL_HINT = (
+    'to run on, add "finish" or "run fifo N" to a step\'s do; to open after step N, write '
+    "start = N; to end early, give a step stop = true"
+)
 
 _FENCE = re.compile(r"```|~~~")
 _UNCOMMENTED_FENCE = re.compile(rf"^[^#\n]*?({_FENCE.pattern})", re.MULTILINE)
@@ -113,7 +117,10 @@ def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> B
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
         name = unknown.group(1)
         known = _list_allowed(kind, keys)
-        sentence = f"unknown key {name!r}; {suggest_choice(name, known)}"
+        is_script = name == "until" and not {"do", "start"}.isdisjoint(known)
+        sentence = (
+            f"unknown key {name!r}; {UNTIL_HINT if is_script else suggest_choice(name, known)}"
+        )
         keys = [*keys, name]
     elif missing := re.fullmatch(r"Object missing required field `(.*)`", sentence):
         sentence = f"the key {missing.group(1)!r} is missing"

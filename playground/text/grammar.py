@@ -8,13 +8,14 @@ from typing import cast, get_args
 
 from playground.protocol import Instant
 from playground.text import commands as c
+from playground.text.command_help import SCREEN_HELP
 from playground.text.commands import Command, Fields, Links, Selector
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.node_names import ANY_NODE, NAME_PATTERN, parse_name
 from playground.text.numbers import parse_fraction
 from playground.text.quotes import straighten_quotes
-from playground.text.syntax_trees import Reader, Tree, split_at_word
-from playground.values import replace
+from playground.text.syntax_trees import BareWord, Reader, Tree, split_at_word
+from playground.values import quoted, replace
 
 
 def parse(line: str) -> Command:
@@ -24,9 +25,7 @@ def parse(line: str) -> Command:
         raise BadInput("a command is missing; try deliver, step, ask or finish")
     parser = _PARSERS.get(words[0])
     if parser is None:
-        if meant := _VERB_SYNONYMS.get(words[0].lower()):
-            raise BadInput(f"unknown command {words[0]!r}; did you mean {meant}?")
-        raise BadInput(describe_unknown("command", words[0], _PARSERS))
+        raise BadInput(_describe_unknown_command(words[0]))
     rest = straighten_quotes(words[1].strip()) if len(words) > 1 else ""
     try:
         return parser(rest)
@@ -34,6 +33,19 @@ def parse(line: str) -> Command:
         raise BadInput(f"{error.sentence} (in {line!r})") from None
     except ValueError:  # Python refuses to read thousands of digits
         raise BadInput("a number in the command is too long") from None
+
+
+def _describe_unknown_command(word: str) -> str:
+    if word == "until":
+        return (
+            "until works only on the screen; in a script, write finish, or run fifo N for N events"
+        )
+    for example, _ in SCREEN_HELP:
+        if word == example.split()[0]:
+            return f"{word} works only on the screen, as in :{example}; remove it from a script"
+    if meant := _VERB_SYNONYMS.get(word.lower()):
+        return f"unknown command {word!r}; did you mean {meant}?"
+    return describe_unknown("command", word, _PARSERS)
 
 
 _TIMER = rf"{NAME_PATTERN}(?:\.\([^()\s]*\)\.[\w.]+)?"
@@ -46,20 +58,28 @@ _LINK = re.compile(rf"(\*|{_NAMES})\s*{_ARROW}\s*(\*|{_NAMES})")
 _LAYER = re.compile(r'([\w-]+|"[^"]*"|\w*\([^>]*?\))\.')
 """One step of the path to a layer, with its dot: a word, a string, a tuple or a record."""
 _KIND = re.compile(r"\*|[\w-]+")
+_FIELD = r"([^\W\d]\w*)\s*=\s*"  # the name of a field, up to its value
 
 
 def _parse_fields(rest: str) -> Fields:
     """Parse name=value pairs up to the end of the line."""
     fields: list[tuple[str, Tree]] = []
     while rest := rest.strip():
-        match = re.match(r"([^\W\d]\w*)\s*=\s*", rest)
+        match = re.match(_FIELD, rest)
         if match is None:
             raise BadInput(f"{rest!r} should be fields, as in n=(1,p1) value=A")
         if match.group(1) in (name for name, _ in fields):
             raise BadInput(f"the field {match.group(1)} is given twice")
         reader = Reader(rest, match.end())
-        fields.append((match.group(1), reader.read_tree()))
-        rest = reader.rest()
+        tree = reader.read_tree()
+        fields.append((match.group(1), tree))
+        after = reader.rest()
+        if isinstance(tree, BareWord) and after and not re.match(rf"[\s,]*{_FIELD}", after):
+            written = re.split(rf"[\s,]+{_FIELD}", rest[match.end() :])[0]
+            # Single quotes need no escapes in a scenario's strings.
+            value = quoted(written) if "'" in written else f"'{written}'"
+            raise BadInput(f"text needs quotes, as in {match[1]}={value}, and a tuple brackets")
+        rest = after
     return tuple(fields)
 
 
@@ -73,7 +93,7 @@ _SELECTOR_HINT = (
 _FORGE_HINT = "expected a kind, sender and receiver, as in forge Accept p1>a2 n=(9,p1) value=X"
 
 
-def _parse_kind_and_link(rest: str, wanted: str = _SELECTOR_HINT) -> tuple[str, Links, str]:
+def _parse_kind_and_link(rest: str, wanted: str) -> tuple[str, Links, str]:
     """Parse the start of "Accept p1>a2 n=1". Return the kind, the links and the remaining text."""
     kind = _KIND.match(rest)
     after = rest[kind.end() :].lstrip() if kind else ""
@@ -105,7 +125,10 @@ def _parse_selector(rest: str) -> Selector:
     if match := _KIND_WITH_WILDCARD.match(rest):
         return Selector(kind=match.group(1), fields=_parse_fields(rest[match.end() :]))
     layer, rest = _parse_layer(rest)
-    kind, (srcs, dsts), fields = _parse_kind_and_link(rest)
+    hint = _SELECTOR_HINT
+    if named := re.match(r"(\w[\w-]*)(?:$|\s+(?![\s,>-]))", rest):
+        hint = f"a link is missing; write {named[1]} SENDER>RECEIVER, or {named[1]} * for all"
+    kind, (srcs, dsts), fields = _parse_kind_and_link(rest, hint)
     return Selector("", kind, srcs[0], dsts, _parse_fields(fields), srcs[1:], layer)
 
 
@@ -131,7 +154,7 @@ def _parse_edit(rest: str) -> Command:
         selecting = _parse_fields(" ".join(conditions))
         command = c.EditCommand(replace(which, fields=selecting), which.fields)
     if not command.fields:
-        raise BadInput("expected new field values, as in edit Accept p1>a2 value=X")
+        raise BadInput("expected new values after the message, as in edit Accept p1>a2 value=X")
     return command
 
 

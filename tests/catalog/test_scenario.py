@@ -183,3 +183,9 @@ def test_no_mutation_of_a_shipped_scenario_ends_in_a_traceback(data: st.DataObje
     except BadInput as error:
         said = str(error)
     assert "\n" not in said
+
+
+@pytest.mark.parametrize("rest", ["until = 3", '[[step]]\nuntil = "p1 decided"'])
+def test_the_key_until_names_what_to_write_instead(rest: str) -> None:
+    with pytest.raises(BadInput, match=r"'until'; .*run fifo N.*start = N.*stop = true"):
+        parse(f'title = "T"\nprotocol = "paxos"\n{rest}', Path("x.toml"))

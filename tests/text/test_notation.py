@@ -274,8 +274,15 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("kill p1", "did you mean crash?"),
         ("forge Accept", "sender and receiver, as in forge Accept p1>a2"),
         ("deliver", "expected a message"),
+        ("deliver Request", "write Request SENDER>RECEIVER, or Request * for all"),
+        ("drop Request c1 s", "write Request SENDER>RECEIVER"),
+        ("edit Request value=X", "write Request SENDER>RECEIVER"),
+        ("replay Request to=s", "write Request SENDER>RECEIVER"),
+        ("deliver c1>s", "expected a message"),
+        ("until p1 decided", "in a script, write finish, or run fifo N"),
+        ("why agreement", "only on the screen, as in :why agreement; remove it"),
         ("deliver m1 m2", "unexpected 'm2' after m1"),
-        ("edit m1", "expected new field values"),
+        ("edit m1", "expected new values"),
         ("forge Accept *>a1", "* is not allowed"),
         ("forge Accept p1>a1 n=1 n=2", "the field n is given twice"),
         ("crash a1 after=-1", "crash a1 after=1"),
@@ -285,13 +292,25 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("undo 0", "'0' is not a number of events"),
         ("finish now", "unexpected argument 'now'"),
         ("run fifo " + "9" * 5000, "a number in the command is too long"),
-        ("replay m" + "9" * 5000, "expected a "),
+        ("replay m" + "9" * 5000, "a link is missing"),
     ],
 )
 def test_a_line_that_is_no_command_is_reported_in_a_sentence(line: str, sentence: str) -> None:
     with pytest.raises(BadInput) as error:
         parse(line)
     assert sentence in str(error.value)
+
+
+@pytest.mark.parametrize(
+    "start",
+    ["ask c1 Put", "ask c1 Get then Put", "forge Put c>s", "drop Put c>s", "edit m1", "fire c T"],
+)
+@pytest.mark.parametrize("value", ["hello world", "hello, world", "it's late", "http://a"])
+def test_the_advised_quotes_make_one_value_of_a_text(start: str, value: str) -> None:
+    with pytest.raises(BadInput) as error:
+        parse(f"{start} value={value} key=x")
+    advised = error.value.sentence.partition("as in ")[2].partition(", and")[0]
+    assert parse(f"{start} {advised} key=x") == parse(f'{start} value="{value}" key=x')
 
 
 def test_a_word_joins_only_where_it_stands_in_no_quotes() -> None:
