@@ -48,6 +48,15 @@ name is optional. `make docs` writes this page, and a test compares it with the 
 [Challenges](#challenges) · [Courses](#courses)
 """
 
+SELECTORS = """\
+Wherever a command takes an id such as `m12`, it also takes a kind and link, with fields if several
+messages match. Prefer these in a script, because ids shift when an earlier line changes. Of
+identical messages, the oldest is meant. In `replay`, a final `to=` is always the new receiver.
+
+Text with spaces needs quotes, as in `value='hello world'`. A node's messages to itself arrive at
+once, so no command names them.
+"""
+
 SEARCH_OPTIONS = """\
 To look for a bug, [`--auto`](choosing.md) is enough. The other options ask narrower questions.
 
@@ -161,6 +170,7 @@ def reference() -> str:
         format_table(
             ("Line", "What happens"), ((f"`{line}`", told) for line, told in NOTATION_HELP)
         ),
+        SELECTORS,
         "### On the screen only\n",
         "These commands, and the action names in the tables below, can also be typed after `:`.\n",
         format_table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN_HELP)),

@@ -120,6 +120,13 @@ def assumptions_of(model: Model) -> Assumptions:
     return msgspec.convert({**given, **spans}, Assumptions)
 
 
+def find_overrides(model: Model, default: Model) -> Assumptions:
+    """Return the assumptions in which a model differs from its protocol's."""
+    used = msgspec.structs.asdict(assumptions_of(model))
+    usual = msgspec.structs.asdict(assumptions_of(default))
+    return Assumptions(**{name: value for name, value in used.items() if value != usual[name]})
+
+
 def _to_model_value(name: str, given: Any) -> Any:
     """Convert a value from the file to the type that Model uses."""
     if name in ("links", "gives_up", "provides"):
@@ -287,9 +294,11 @@ def schema() -> dict[str, Any]:
 
 def dump(scenario: Scenario) -> str:
     """Return the scenario as TOML. Every step has a `say` key, ready to be filled in."""
-    import tomli_w  # imported late: only saving needs it
+    from playground.text.toml_layout import format_table  # imported late: only saving needs it
 
     table = msgspec.to_builtins(scenario)
+    if scenario.model == Assumptions():
+        del table["model"]
     if scenario.step:
         table["step"] = [{"say": "", **step} for step in table["step"]]
-    return tomli_w.dumps(table, multiline_strings=True)
+    return format_table(table)

@@ -6,6 +6,8 @@ script has a `summary`. A *fact* is a value or an output on which the explanatio
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from typing import Any
 
 from playground.catalog.scenario import Scenario, ScenarioStep
@@ -14,10 +16,13 @@ from playground.protocol.roles import variables
 from playground.search.counterexample import trace_lines
 from playground.search.folding import Counterexample
 from playground.session.events import StepRecord
-from playground.session.playback.outside import BreachDescriptions
-from playground.session.playback.save import describe_run, expect_status, expect_values
+from playground.session.playback.comparisons import parse_comparison
+from playground.session.playback.expectations import SUMMARY_KEYS
+from playground.session.playback.save import describe_run, expect_verdicts
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
+from playground.text.errors import BadInput
+from playground.values import text
 from playground.why.facts import Fact
 
 ROUTINE_VERBS = frozenset({StepVerb.DELIVER, StepVerb.TICK, StepVerb.ADVANCE})
@@ -87,9 +92,7 @@ def _expect_verdicts(found: Counterexample) -> dict[str, Any]:
     verdicts = {broken.property: "violated" for broken in session.state.broken}
     if found.failed and found.failed.name not in verdicts:
         verdicts[found.failed.name] = session.verdicts()[found.failed.name]
-    # In a table of expectations, a key that is also a node's name would be ambiguous.
-    named = {name: word for name, word in verdicts.items() if name not in session.world.nodes}
-    return {**named, "outside": BreachDescriptions(session)}
+    return expect_verdicts(session, verdicts)
 
 
 def _expect_fact(session: Session, fact: Fact) -> dict[str, str]:
@@ -97,7 +100,7 @@ def _expect_fact(session: Session, fact: Fact) -> dict[str, str]:
     if fact.pid not in session.world.nodes:
         return {}
     if fact.kind == "down":
-        return expect_status(session, fact.pid)
+        return _expect_status(session, fact.pid)
     values: list[tuple[str, Any]]
     if fact.kind == "clock":
         values = [("clock", session.world.local_time(fact.pid))]
@@ -108,3 +111,24 @@ def _expect_fact(session: Session, fact: Fact) -> dict[str, str]:
         values = [(name, value) for name, value, _ in fields if name in fact.fields]
     expected = expect_values(session, fact.pid, values)
     return {what: value for what, value in expected if len(value) <= MAX_VALUE_LENGTH}
+
+
+def _expect_status(session: Session, pid: str) -> dict[str, str]:
+    """Return the expectation that a node is up or down, unless its name is another key."""
+    return {} if pid in SUMMARY_KEYS else {pid: "down" if pid in session.world.down else "up"}
+
+
+def expect_values(
+    session: Session, pid: str, values: Iterable[tuple[str, Any]]
+) -> Iterator[tuple[str, str]]:
+    """Yield an expectation for each of these fields of a node.
+
+    A value that the notation cannot read back, such as an enum in an `int` field, is left out:
+    its expectation would make the saved file fail.
+    """
+    for name, value in values:
+        written = text(value)
+        with suppress(BadInput):
+            comparison = parse_comparison(session, pid, name, written)
+            if comparison.readings and comparison.holds(session.state):
+                yield f"{pid}.{name}", written

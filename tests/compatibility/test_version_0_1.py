@@ -16,7 +16,6 @@ import pytest
 from playground.catalog.scenario import load as load_scenario
 from playground.config import load as load_config
 from playground.session.journal import journal
-from playground.session.playback.save import as_scenario
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.keys.keymap import keymap
 from playground.tui.themes import themes, wanted
@@ -53,7 +52,8 @@ def test_a_journal_is_resumed_where_it_was_left(tmp_path, encoding, newline):
     assert resumed.problem is None and resumed.playback is not None
     assert resumed.playback.done == resumed.playback.total == 5
     saved = load_scenario(HERE / "saved_session.toml").scenario
-    assert as_scenario(resumed.session, saved.title).end == saved.end
+    ending = (compare(resumed.session, 0, what, wanted) for what, wanted in saved.end.items())
+    assert all(each.ok for expectations in ending for each in expectations)
 
 
 def functions(file: str) -> dict[str, Callable[[], None]]:

@@ -27,11 +27,9 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 from typing import NamedTuple
 
-import msgspec
-
 from playground.catalog import catalog, scenario
 from playground.catalog.modules import reload_edited
-from playground.catalog.scenario import Assumptions, assumptions_of
+from playground.catalog.scenario import find_overrides
 from playground.core import Envelope
 from playground.session.branch import Branch
 from playground.session.journal.last_session import JOIN_PREFIX, SCRIPT_PREFIX
@@ -150,7 +148,7 @@ def reload(
 def _reload(
     old: Session, script: Playback | None, moves: Sequence[PastMove]
 ) -> Slices[ReloadedSession]:
-    overrides = _overrides(old)
+    overrides = find_overrides(old.world.rules.model, old.protocol.model(old.nodes))
     with reload_edited(old.protocol.module):
         if script is not None:
             playback = Playback(scenario.load(script.file.path))
@@ -162,13 +160,6 @@ def _reload(
         replay.session.protocol.whole()  # report errors in the files of bugs and traitors now
         yield from replay.run(moves)
     return replay
-
-
-def _overrides(session: Session) -> Assumptions:
-    """Return the assumptions that a session overrides, as a comparison's lane may."""
-    models = session.world.rules.model, session.protocol.model(session.nodes)
-    used, default = (msgspec.structs.asdict(assumptions_of(model)) for model in models)
-    return Assumptions(**{name: value for name, value in used.items() if value != default[name]})
 
 
 class ReloadedSession:

@@ -2,7 +2,8 @@
 
 Each step of the run becomes one line of the notation. The lines are grouped into the steps of the
 saved script: one for each executed step of the original script, which keeps its narration, and one
-for each command of the user. The scenario ends by expecting the present verdicts and fields.
+for each of the user's inputs, timers or faults with the deliveries that follow it. The scenario
+ends by expecting the known verdicts.
 
 `executed` lists the script steps that were played, each with the range of the session steps that it
 took. Session step n is `lines[n - 1]`.
@@ -12,39 +13,41 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Generator, Iterable, Iterator, Sequence
+from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import suppress
-from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
 import msgspec
 
-from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
-from playground.protocol.roles import variables
-from playground.session.playback.comparisons import parse_comparison
-from playground.session.playback.expectations import SUMMARY_KEYS
+from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump, find_overrides
 from playground.session.playback.outside import BreachDescriptions
 from playground.session.playback.portable import relate_protocol, spell_setup, strip_folders
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import State
-from playground.session.transitions import EditInFlight, MessageAction, ReplayMessage, SessionAction
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    ReplayMessage,
+    SessionAction,
+    is_choice,
+)
 from playground.session.verdicts import run_to_end
 from playground.text.commands import SelectingCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.quotes import straighten_quotes
 from playground.text.writing import write_text
-from playground.values import text
 
 MAX_DESCRIBED_MESSAGES = 500
 """The number of messages in flight above which a saved script names them only by id. Checking
 that a kind and link are unambiguous takes a look at each.
 """
 
-MAX_SEPARATE_STEPS = 1000
-"""The most consecutive commands that are saved as a step each. Earlier ones share one step."""
+FULL_STEP_LINES = 6
+"""The length from which a step ends with its kind of message. It suits one press of `space`."""
 
 _DEVICE = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)|.*:", re.IGNORECASE)
 """Names that Windows opens as a device, or as a hidden stream of another file."""
@@ -81,16 +84,20 @@ def _build_scenario(
     lesson: str,
     executed: Sequence[tuple[range, ScenarioStep]],
 ) -> Scenario:
-    world = session.world
     verdicts = session.verdicts().items()
+    known = {name: word for name, word in verdicts if word != "open"}
+    steps = _merge_steps(session, lines, executed)
+    scenario = describe_run(session, title, lesson, steps, expect_verdicts(session, known))
+    default = session.protocol.model(session.nodes)
+    scenario.model = find_overrides(session.world.rules.model, default)
+    return scenario
+
+
+def expect_verdicts(session: Session, verdicts: Mapping[str, str]) -> dict[str, Any]:
+    """Return the expectation of these verdicts, and of the assumptions that the run has broken."""
     # A property with a node's name is left out, since that key expects the node to be up or down.
-    end: dict[str, Any] = {name: word for name, word in verdicts if name not in world.nodes}
-    end["outside"] = BreachDescriptions(session)
-    for pid in world.rules.pids:
-        fields = ((name, value) for name, value, _ in variables(world.nodes[pid]))
-        end |= expect_values(session, pid, fields)
-        end |= expect_status(session, pid)
-    return describe_run(session, title, lesson, _merge_steps(lines, executed, session.ends()), end)
+    named = {name: word for name, word in verdicts.items() if name not in session.world.nodes}
+    return {**named, "outside": BreachDescriptions(session)}
 
 
 def describe_run(
@@ -110,36 +117,15 @@ def describe_run(
     )
 
 
-def expect_status(session: Session, pid: str) -> dict[str, str]:
-    """Return the expectation that a node is up or down, unless its name is another key."""
-    return {} if pid in SUMMARY_KEYS else {pid: "down" if pid in session.world.down else "up"}
-
-
-def expect_values(
-    session: Session, pid: str, values: Iterable[tuple[str, Any]]
-) -> Iterator[tuple[str, str]]:
-    """Yield an expectation for each of these fields of a node.
-
-    A value that the notation cannot read back, such as an enum in an `int` field, is left out:
-    its expectation would make the saved file fail.
-    """
-    for name, value in values:
-        written = text(value)
-        with suppress(BadInput):
-            comparison = parse_comparison(session, pid, name, written)
-            if comparison.readings and comparison.holds(session.state):
-                yield f"{pid}.{name}", written
-
-
 def _merge_steps(
-    lines: Sequence[str], executed: Sequence[tuple[range, ScenarioStep]], ends: Sequence[int]
+    session: Session, lines: Sequence[str], executed: Sequence[tuple[range, ScenarioStep]]
 ) -> list[ScenarioStep]:
-    """Interleave the executed script steps with the user's own commands, which end at `ends`."""
+    """Interleave the executed script steps with the user's own commands."""
     steps: list[ScenarioStep] = []
     here = 0
     for taken, step in _drop_undone(executed, len(lines)):
         first, last = taken.start - 1, taken.stop - 1  # steps count from 1, and lines from 0
-        steps += _user_steps(lines, here, first, ends)
+        steps += _group_commands(session, lines, here, first)
         kept = ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, summary=step.summary)
         kept.figure = step.figure
         kept.fields = step.fields
@@ -148,7 +134,7 @@ def _merge_steps(
         kept.continues = step.continues and first == here and bool(steps)
         steps.append(kept)
         here = last
-    return [*steps, *_user_steps(lines, here, len(lines), ends)] or [ScenarioStep()]
+    return [*steps, *_group_commands(session, lines, here, len(lines))] or [ScenarioStep()]
 
 
 def _drop_undone(
@@ -165,14 +151,28 @@ def _drop_undone(
     return kept[::-1]
 
 
-def _user_steps(
-    lines: Sequence[str], first: int, last: int, ends: Sequence[int]
+def _group_commands(
+    session: Session, lines: Sequence[str], first: int, last: int
 ) -> Iterator[ScenarioStep]:
-    """Yield one step for each user command between two session steps."""
+    """Yield the user's commands between two session steps, in groups. No command is divided."""
+    for end in session.ends():
+        if not first < end < last:
+            continue
+        following = session.history.action(end + 1)
+        if isinstance(following, CrashInStep):  # it belongs to the event that it interrupts
+            continue
+        is_new_cause = _is_routine(session.history.action(end)) and not _is_routine(following)
+        is_new_kind = lines[end - 1].split()[1:2] != lines[end].split()[1:2]
+        if is_new_cause or (is_new_kind and end - first >= FULL_STEP_LINES):
+            yield ScenarioStep(do=list(lines[first:end]))
+            first = end
     if first < last:
-        between = [end for end in ends if first < end < last][-MAX_SEPARATE_STEPS:]
-        for begin, end in pairwise([first, *between, last]):
-            yield ScenarioStep(do=list(lines[begin:end]))
+        yield ScenarioStep(do=list(lines[first:last]))
+
+
+def _is_routine(action: SessionAction) -> bool:
+    """Check whether an action only settles a message or a choice that an earlier one has caused."""
+    return isinstance(action, MessageAction | EditInFlight) or is_choice(action)
 
 
 def script_lines(session: Session, steps: range | None = None) -> list[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
@@ -204,12 +205,12 @@ def make_filter_row() -> Widget:
 def _extract_commands(pasted: str) -> list[str]:
     """Extract commands from pasted text, which may come from a log or a scenario file."""
     lines = (line.strip().removeprefix(":").removeprefix("> ") for line in pasted.splitlines())
-    return [_unquote(line) for line in lines if line]
+    return [command for line in lines if line for command in _unquote(line)]
 
 
-def _unquote(line: str) -> str:
-    """Unquote a command from a scenario file, whose string syntax matches JSON's."""
-    if line.startswith('"'):
+def _unquote(line: str) -> list[str]:
+    """Unquote the commands in a line of a scenario's `do`, whose strings are written as in JSON."""
+    if listed := re.fullmatch(r'(?:do\s*=\s*\[)?(".*")[,\]]*', line):
         with suppress(ValueError):
-            return str(json.loads(line.rstrip(",")))
-    return line
+            return [str(command) for command in json.loads(f"[{listed[1]}]")]
+    return [line]

@@ -1,9 +1,10 @@
-"""Saves the session as a scenario, and asks before it replaces one."""
+"""Saves the session as a scenario, without replacing a file that a person has written."""
 
 from __future__ import annotations
 
 import os
 import re
+from contextlib import suppress
 from itertools import chain, count
 from pathlib import Path
 
@@ -58,22 +59,22 @@ class SaveGestures(GesturePart):
         return next(name for name in names if not os.path.lexists(name))
 
     def _needs_consent(self, path: Path) -> bool:
-        """Check whether saving would overwrite a scenario, so that the user must confirm it.
+        """Check whether the user must confirm that a file is replaced.
 
-        Raises BadInput if the existing file is a challenge or is not a scenario.
+        Raises BadInput if it may hold the only copy of an author's work. A saved run has no
+        comments, and few of a lesson's keys.
         """
         if not has_content(path):
             return False
         source = try_read_text(path)
         if self._saved.get(path) == source:
             return False
-        try:
+        is_copy = host.current.files() is not None  # a visitor has uploaded or downloaded each file
+        with suppress(BadInput):
             existing = scenario.parse(source, path).scenario
-        except BadInput:
-            raise BadInput(f"{path} exists and is not a scenario; choose another name") from None
-        if existing.challenge is not None:
-            raise BadInput(f"{path} is a challenge; choose another name")
-        return True
+            if existing.challenge is None and (existing.solves or is_copy):
+                return True
+        raise BadInput(f"{path} exists and may hold your edits; choose another name")
 
     def _overwrite_warning(self, _: Form, values: dict[str, str]) -> list[Line]:
         try:

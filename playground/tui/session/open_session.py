@@ -400,11 +400,12 @@ class OpenSession:
         return LongTask(f"save {path.name}", self.session.state.step, self._save_in_slices(path))
 
     def _save_in_slices(self, path: Path) -> Generator[int, None, Path]:
-        lesson = self.playback.scenario.lesson if self.playback else self.session.protocol.title
+        lesson = self.playback.scenario.lesson if self.playback else ""
         if self.playback and self.playback.scenario.asks_if_possible and not self.solvers_allowed:
             lesson = ""  # it would tell the answer when the attempt is opened again
         script = self.playback.executed if self.playback else []
-        title = self.title.removesuffix(CONTINUED_SUFFIX) + CONTINUED_SUFFIX
+        suffix = CONTINUED_SUFFIX if self.playback else ""
+        title = self.title.removesuffix(suffix) + suffix
         solves = self.playback.file.solves if self.playback else ""
         yield from save.save_in_slices(
             self.session, path, title, lesson, script, solves, self.claims_impossible

@@ -20,7 +20,7 @@ from playground.catalog.arguments import as_notation
 from playground.catalog.course import CoursePlace
 from playground.catalog.given_settings import spell_given, split_setup
 from playground.catalog.part_names import name_place
-from playground.catalog.scenario import assumptions_of
+from playground.catalog.scenario import find_overrides
 from playground.catalog.settings import format_settings
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -116,9 +116,8 @@ def _link_to_protocol(session: Session) -> Link:
 
 def _spell_model(session: Session) -> tuple[str, ...]:
     """Return NAME=JSON for each assumption in which a session differs from its protocol."""
-    usual = msgspec.to_builtins(assumptions_of(session.protocol.model(session.nodes)))
-    actual = msgspec.to_builtins(assumptions_of(session.world.rules.model))
-    return tuple(f"{key}={json.dumps(v)}" for key, v in actual.items() if v != usual.get(key))
+    overrides = find_overrides(session.world.rules.model, session.protocol.model(session.nodes))
+    return tuple(f"{key}={json.dumps(v)}" for key, v in msgspec.to_builtins(overrides).items())
 
 
 def _spell_setup(session: Session) -> tuple[str, ...]:

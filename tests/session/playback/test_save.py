@@ -9,11 +9,14 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.catalog import load as load_protocol
-from playground.catalog.scenario import dump, load, parse
+from playground.catalog.scenario import Assumptions, dump, load, parse
 from playground.cli.scaffold import echo
+from playground.search.saved_scenario import expect_values
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario, write
 from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.text.errors import BadInput
 from tests.helpers import playback
 
 
@@ -54,11 +57,58 @@ def test_what_was_done_besides_the_script_comes_where_it_was_done() -> None:
     assert [line.split()[0] for line in steps[5].do] == ["forge", "forge"]
 
 
-def test_each_command_is_a_step_of_what_was_saved() -> None:
+ASK = "ask p1 Propose value=A"
+
+
+@pytest.mark.parametrize(
+    ("lines", "sizes"),
+    [
+        ([ASK, "step", "drop m2", "crash a3", "fire p1 Retry", "step"], [3, 3]),
+        ([ASK, *["step"] * 11], [7, 5]),
+        ([ASK, "run fifo 11"], [12]),
+        ([ASK, "step", "crash a1 after=1", "step"], [4]),
+    ],
+)
+def test_a_step_ends_before_a_new_cause_or_when_it_is_full(lines, sizes) -> None:
     one = duel(0)
-    for line in ("ask p1 Propose value=A", "deliver Prepare p1>*", "run fifo 2"):
+    for line in lines:
         one.session.say(line)
-    assert [len(step.do) for step in again(one).scenario.step] == [1, 3, 2]
+    assert [len(step.do) for step in again(one).scenario.step] == sizes
+
+
+def test_a_saved_run_has_only_the_changed_assumptions_and_the_known_verdicts() -> None:
+    one = playback('title = "T"\nprotocol = "paxos"\nmodel = { auth = "mac" }')
+    one.session.say(ASK)
+    saved = again(one).scenario
+    assert saved.model == Assumptions(auth="mac")
+    assert saved.end.pop("outside") == []
+    assert set(saved.end.values()) == {"holds"}
+
+
+@pytest.mark.parametrize("name", ["paxos", "raft", "pbft", "dynamo"])
+def test_a_run_of_26_commands_is_saved_in_50_lines(name) -> None:
+    session = Session(load_protocol(name))
+    for line in workload(session):
+        session.say(line)
+    while session.state.step < 26:
+        try:
+            session.say("step")
+        except BadInput:  # the workload is done
+            session.say(workload(session)[0])
+    source = dump(as_scenario(session, "Saved"))
+    assert len(source.splitlines()) <= 50
+    assert "[model]" not in source
+
+
+def test_a_saved_run_still_plays_after_a_line_is_inserted() -> None:
+    session = Session(load_protocol("raft"))
+    for line in (*["fire p1 ElectionTimeout"] * 2, "deliver m3", "edit m4 term=9", "replay m1"):
+        session.say(line)
+    saved = as_scenario(session, "Saved")
+    saved.step[0].do.insert(0, "fire p3 ElectionTimeout")
+    edited = Playback(parse(dump(saved), Path("saved.toml")))
+    list(edited.play())
+    assert edited.session.world.nodes["p2"] == session.world.nodes["p2"]
 
 
 def test_undone_steps_are_not_narrated() -> None:
@@ -129,7 +179,7 @@ def test_what_a_traitor_remembers_is_saved_and_played_again(tmp_path: Path) -> N
     session.say("corrupt s counting")
     write(as_scenario(session, "Saved"), tmp_path / "saved.toml")
     again = Playback(load(tmp_path / "saved.toml"))
-    assert [*again.play()] and "s.lies" in again.scenario.end
+    assert [*again.play()] and again.session.world.nodes["s"].lies == 0
     assert [e for e in again.end() if not e.ok] == []
 
 
@@ -196,7 +246,9 @@ def test_subclasses_of_builtin_types_are_saved_and_replayed(tmp_path, kind, valu
     session = Session(load_protocol(str(source)))
     if written:
         session.say(f"ask s Put value={written}")
-    write(as_scenario(session, "Saved"), tmp_path / "saved.toml")
+    saved = as_scenario(session, "Saved")
+    saved.end |= expect_values(session, "s", [("value", session.world.nodes["s"].value)])
+    write(saved, tmp_path / "saved.toml")
     replay = Playback(load(tmp_path / "saved.toml"))
     list(replay.play())
     assert replay.scenario.end.get("s.value") == written
