@@ -9,8 +9,8 @@ from time import process_time
 
 from benchmarks.measure import Figure, start_session
 from playground.catalog import comparisons, course, courses, scenario, scenarios
-from playground.search.counterexample import trace_lines
 from playground.session.playback.playback import Playback
+from playground.session.playback.save import script_lines
 from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck
 from playground.teaching.slides.slide import Slide, Text
@@ -24,7 +24,7 @@ def _time_raft(steps: int) -> float:
     session = start_session("raft")
     session.say(f"run random {steps}")
     script = [
-        scenario.ScenarioStep(do=[each]) for each in trace_lines(session, range(1, steps + 1))
+        scenario.ScenarioStep(do=[each]) for each in script_lines(session, range(1, steps + 1))
     ]
     source = scenario.dump(scenario.Scenario("Raft", "raft", step=script))
     began, deck = process_time(), Deck()

@@ -18,7 +18,6 @@ from playground.core import (
 )
 from playground.core import step as core_step
 from playground.protocol import Pid
-from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.spelling import spell, spell_event
 from playground.session.state import InFlightMessage
@@ -54,11 +53,6 @@ def list_actions(session: Session, steps: range) -> tuple[Action, ...]:
         elif result.action is not None:
             actions.append(result.action)
     return tuple(actions)
-
-
-def trace_lines(session: Session, steps: range) -> list[str]:
-    """Return these steps as lines of the notation."""
-    return script_lines(session, steps)
 
 
 def narrate_steps(session: Session, steps: range) -> list[str]:

@@ -28,7 +28,7 @@ from playground.model_checker.valency import Valence, find_valence
 from playground.protocol import Property
 from playground.protocol.observations import NodeStep
 from playground.search.cluster import connect_cluster, search_on
-from playground.search.counterexample import narrate_steps, replay_actions, trace_lines
+from playground.search.counterexample import narrate_steps, replay_actions
 from playground.search.failing_run import FailingRun
 from playground.search.lemmas import is_only_lemma
 from playground.search.options import SearchOptions
@@ -40,6 +40,7 @@ from playground.search.traitors import (
     select_forgeries,
     traitor_sets,
 )
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, is_guaranteed
 from playground.text.errors import BadInput
@@ -299,7 +300,7 @@ def build_outcome(session: Session, options: SearchOptions, found: Finding) -> S
         session,
         result,
         actions,
-        tuple(trace_lines(session, steps)),
+        tuple(script_lines(session, steps)),
         tuple(narrate_steps(session, steps)),
         tuple(breaches),
         blamed[0] if blamed else Blame.of(False, breaches),

@@ -35,9 +35,10 @@ from playground.model_checker.timekeeping import is_overdue, run_until_deadline,
 from playground.model_checker.traces.replay import Actions
 from playground.model_checker.traces.simplify import make_crashes_plain
 from playground.protocol import Property
-from playground.search.counterexample import list_actions, replay_actions, trace_lines
+from playground.search.counterexample import list_actions, replay_actions
 from playground.search.straighten import MIN_FOLDED_STEPS, pad, straighten
 from playground.session.events import StepRecord
+from playground.session.playback.save import script_lines
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.state import State
@@ -351,7 +352,7 @@ class _Run:
         """Return the script in which these steps, and all eventful ones, have their own line."""
         session = self.session
         lines = list[ScriptLine]()
-        commands = dict(zip(self._body, trace_lines(session, self._body), strict=True))
+        commands = dict(zip(self._body, script_lines(session, self._body), strict=True))
         records = list(session.past(self._body))
         uneventful = {
             step.n

@@ -11,7 +11,7 @@ from playground.model_checker.valency import Valence
 from playground.protocol import Property
 from playground.protocol.showpieces import Showpiece
 from playground.search import sentences
-from playground.search.counterexample import narrate_steps, trace_lines
+from playground.search.counterexample import narrate_steps
 from playground.search.failing_run import FailingRun
 from playground.search.folding import HURRIED, Counterexample
 from playground.search.option_table import BUDGETS, SCREEN_OPTIONS
@@ -23,6 +23,7 @@ from playground.search.syntax import SCREEN
 from playground.search.verdicts import answer_path, judge_path
 from playground.session.branch import Branch
 from playground.session.given import NO_OLD_MESSAGES
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.english import format_count, format_total, join_words
 from playground.text.errors import BadInput
@@ -69,7 +70,7 @@ class SearchReport:
         return replace(
             self,
             grounds=(*self.grounds, *notes),
-            lines=tuple(trace_lines(found.session, steps)),
+            lines=tuple(script_lines(found.session, steps)),
             sentences=tuple(f"{stale[n]}." if n in stale else narration[n] for n in steps),
             first=found.first,
             why=tuple(explanation.rows(verdict=False)) if explanation else (),

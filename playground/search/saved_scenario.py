@@ -13,12 +13,11 @@ from typing import Any
 from playground.catalog.scenario import Scenario, ScenarioStep
 from playground.protocol import Output
 from playground.protocol.roles import variables
-from playground.search.counterexample import trace_lines
 from playground.search.folding import Counterexample
 from playground.session.events import StepRecord
 from playground.session.playback.comparisons import parse_comparison
 from playground.session.playback.expectations import SUMMARY_KEYS
-from playground.session.playback.save import describe_run, expect_verdicts
+from playground.session.playback.save import describe_run, expect_verdicts, script_lines
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
 from playground.text.errors import BadInput
@@ -34,7 +33,7 @@ MAX_VALUE_LENGTH = 200
 
 def build_scenario(found: Counterexample, title: str, lesson: str) -> Scenario:
     """Return the run from its initial state as a scenario."""
-    before = trace_lines(found.session, range(1, found.first + 1))
+    before = script_lines(found.session, range(1, found.first + 1))
     start = [ScenarioStep(say="The events before the search.", do=before)] if before else []
     script = _narrate_script(found)
     end = _expect_verdicts(found)

@@ -16,6 +16,7 @@ import pytest
 from playground.catalog.scenario import load as load_scenario
 from playground.config import load as load_config
 from playground.session.journal import journal
+from playground.session.playback.expectations import compare
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.keys.keymap import keymap
 from playground.tui.themes import themes, wanted

@@ -89,7 +89,7 @@ async def test_pasted_commands_run_in_order_and_are_undone_together() -> None:
         await d.press("space", "colon")
         there = d.step
         d.app.post_message(
-            Paste('  hold m7\n\n> drop m8\nnonsense\n"ask p1 Propose value=\\"x y\\"",\n')
+            Paste('  hold m7\n\n> drop m8\ndo = ["nonsense", "ask p1 Propose value=\\"x y\\""]\n')
         )
         await d.until(lambda: d.step == there + 3)
         assert d.log()[-3:] == ["hold m7", "drop m8", 'ask p1 Propose value="x y"']

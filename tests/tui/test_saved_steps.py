@@ -1,4 +1,4 @@
-"""A saved scenario has one step for each user command."""
+"""A user's command is undone as a whole, and is not divided in a saved scenario."""
 
 from playground.catalog.scenario import load
 from playground.session.journal import journal
@@ -14,7 +14,7 @@ def run(d, ticks):
 
 
 @on_screen
-async def test_a_run_and_an_action_on_marked_messages_are_one_step_each(home):
+async def test_a_run_and_an_action_on_marked_messages_are_one_command_each(home):
     async with playing() as d:
         await d.command("ask p1 Propose value=A")
         await d.press("A", "d")
@@ -23,9 +23,10 @@ async def test_a_run_and_an_action_on_marked_messages_are_one_step_each(home):
         run(d, 2)
         await d.command("save mine")
         replay = Playback(load(home / "mine.toml"))
-        assert [len(played.taken) for played in replay.play()] == [1, 3, 3, 1, 2]
+        assert [len(played.taken) for played in replay.play()] == [10]
+        assert d.session.ends() == [1, 4, 7, 8, 10]
         assert replay.session.world == d.session.world
-        assert (home / "mine.toml").read_text().count('[[step]]\nsay = ""') == 5
+        assert (home / "mine.toml").read_text().count('[[step]]\nsay = ""') == 1
         assert journal.resume(d.play.opened.journal.path).session.ends() == d.session.ends()
         await d.press("U")
         assert d.step == 8

@@ -26,22 +26,36 @@ async def test_a_challenge_and_foreign_files_are_never_replaced(home):
 
 
 @on_screen
-async def test_a_scenario_is_replaced_only_with_consent(home):
+async def test_a_lesson_is_never_replaced_nor_a_saved_run_that_was_edited(home):
     lesson, original = Path("lesson.toml"), scenarios.find("px_happy").read_text()
     lesson.write_text(original)
-    async with playing("px_duel") as d:
+    async with playing("lesson.toml") as d:
+        assert d.play.gestures.execute("save lesson").endswith("choose another name")
+        await d.command("save mine")
+        saved = Path("mine.toml").read_text()
+        await d.press("space")
+        await d.command("save mine")  # its own file
+        assert d.where == "Play" and Path("mine.toml").read_text() != saved
+        Path("mine.toml").write_text(f"# Figure 1\n{saved}")
+        assert d.play.gestures.execute("save mine").endswith("choose another name")
+    assert lesson.read_text() == original
+
+
+@on_screen
+async def test_a_solution_is_replaced_only_with_consent(home):
+    solution = Path("mine.toml")
+    original = 'title = "T"\nprotocol = "om"\nsolves = "silent_lieutenant"\n'
+    solution.write_text(original)
+    async with playing("silent_lieutenant") as d:
         await d.press("w")
-        await d.type("lesson")
+        await d.type("mine")
         await d.press("enter")
         assert "replace this scenario?" in d.text()
         await d.press("enter")
-        assert lesson.read_text() == original
-        await d.command("save lesson")
+        assert solution.read_text() == original
+        await d.command("save mine")
         await d.press("y")
-        assert (saved := lesson.read_text()) != original
-        await d.press("space")
-        await d.command("save lesson")  # its own file
-        assert d.where == "Play" and lesson.read_text() != saved
+        assert solution.read_text() != original
 
 
 @on_screen

@@ -17,10 +17,12 @@ from playground.catalog import course, courses, modules, scenarios
 from playground.catalog.part_names import RECORD
 from playground.cli.run import run
 from playground.config import Config
-from playground.session.playback.save import as_scenario, script_lines
+from playground.protocol.roles import variables
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui import host as hosts
+from playground.values import text
 from playground.web import links
 from playground.web.shared import collect
 from playground.web.visitor import opening
@@ -75,7 +77,8 @@ def browser(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Browser:
 
 def state(session: Session) -> object:
     """The run, its model and its nodes; comparable even if a protocol file was imported twice."""
-    return as_scenario(session, "").end, script_lines(session), session.world.rules.model
+    nodes = {pid: text(list(variables(node))) for pid, node in session.world.nodes.items()}
+    return nodes, session.verdicts(), script_lines(session), session.world.rules.model
 
 
 async def from_page(d: Driver, kind: str, value: Any) -> None:

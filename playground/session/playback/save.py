@@ -15,6 +15,7 @@ import os
 import re
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import suppress
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -70,23 +71,14 @@ def as_scenario(
     title: str,
     lesson: str = "",
     executed: Sequence[tuple[range, ScenarioStep]] = (),
+    lines: Sequence[str] = (),
 ) -> Scenario:
-    """Return the run so far as a scenario that expects its final state. Executed script steps,
-    given with their session steps, keep their narration.
+    """Return the run so far as a scenario that expects its verdicts. Executed script steps keep
+    their narration. `lines` are the run's `script_lines`, if the caller has them already.
     """
-    return _build_scenario(session, script_lines(session), title, lesson, executed)
-
-
-def _build_scenario(
-    session: Session,
-    lines: Sequence[str],
-    title: str,
-    lesson: str,
-    executed: Sequence[tuple[range, ScenarioStep]],
-) -> Scenario:
     verdicts = session.verdicts().items()
     known = {name: word for name, word in verdicts if word != "open"}
-    steps = _merge_steps(session, lines, executed)
+    steps = _merge_steps(session, lines or script_lines(session), executed)
     scenario = describe_run(session, title, lesson, steps, expect_verdicts(session, known))
     default = session.protocol.model(session.nodes)
     scenario.model = find_overrides(session.world.rules.model, default)
@@ -155,19 +147,20 @@ def _group_commands(
     session: Session, lines: Sequence[str], first: int, last: int
 ) -> Iterator[ScenarioStep]:
     """Yield the user's commands between two session steps, in groups. No command is divided."""
-    for end in session.ends():
-        if not first < end < last:
-            continue
-        following = session.history.action(end + 1)
-        if isinstance(following, CrashInStep):  # it belongs to the event that it interrupts
-            continue
-        is_new_cause = _is_routine(session.history.action(end)) and not _is_routine(following)
-        is_new_kind = lines[end - 1].split()[1:2] != lines[end].split()[1:2]
-        if is_new_cause or (is_new_kind and end - first >= FULL_STEP_LINES):
-            yield ScenarioStep(do=list(lines[first:end]))
-            first = end
-    if first < last:
-        yield ScenarioStep(do=list(lines[first:last]))
+    if first == last:
+        return
+    action = session.history.action
+    ends = {end for end in session.ends() if first < end < last}
+    # A crash within an event stays with that event.
+    ends -= {end for end in ends if isinstance(action(end + 1), CrashInStep)}
+    causes = [end for end in ends if _is_routine(action(end)) and not _is_routine(action(end + 1))]
+    for begin, stop in pairwise([first, *sorted(causes), last]):
+        for end in range(begin + 1, stop - FULL_STEP_LINES // 2 + 1):  # leave half a step over
+            is_new_kind = lines[end - 1].split()[1:2] != lines[end].split()[1:2]
+            if end in ends and is_new_kind and end - begin >= FULL_STEP_LINES:
+                yield ScenarioStep(do=list(lines[begin:end]))
+                begin = end
+        yield ScenarioStep(do=list(lines[begin:stop]))
 
 
 def _is_routine(action: SessionAction) -> bool:
@@ -207,10 +200,10 @@ def save_in_slices(
     `solves` names the attempted challenge, and `impossible` is a claim about it. Raises BadInput.
     """
     lines = yield from _spell_history(session)
-    # Compute the verdicts in slices. They are cached for `_build_scenario`.
+    # Compute the verdicts in slices. They are cached for `as_scenario`.
     for _ in session.judging():
         yield len(lines)
-    scenario = _build_scenario(session, lines, title, lesson, executed)
+    scenario = as_scenario(session, title, lesson, executed, lines)
     write(msgspec.structs.replace(scenario, solves=solves, impossible=impossible), path)
 
 

@@ -65,6 +65,7 @@ ASK = "ask p1 Propose value=A"
     [
         ([ASK, "step", "drop m2", "crash a3", "fire p1 Retry", "step"], [3, 3]),
         ([ASK, *["step"] * 11], [7, 5]),
+        ([ASK, *["step"] * 7], [8]),
         ([ASK, "run fifo 11"], [12]),
         ([ASK, "step", "crash a1 after=1", "step"], [4]),
     ],
