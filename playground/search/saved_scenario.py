@@ -99,7 +99,7 @@ def _expect_fact(session: Session, fact: Fact) -> dict[str, str]:
     if fact.pid not in session.world.nodes:
         return {}
     if fact.kind == "down":
-        return _expect_status(session, fact.pid)
+        return expect_status(session, fact.pid)
     values: list[tuple[str, Any]]
     if fact.kind == "clock":
         values = [("clock", session.world.local_time(fact.pid))]
@@ -112,7 +112,7 @@ def _expect_fact(session: Session, fact: Fact) -> dict[str, str]:
     return {what: value for what, value in expected if len(value) <= MAX_VALUE_LENGTH}
 
 
-def _expect_status(session: Session, pid: str) -> dict[str, str]:
+def expect_status(session: Session, pid: str) -> dict[str, str]:
     """Return the expectation that a node is up or down, unless its name is another key."""
     return {} if pid in SUMMARY_KEYS else {pid: "down" if pid in session.world.down else "up"}
 

@@ -180,7 +180,9 @@ class Resolver:
         if len(found) > 1 and not selector.wild:
             by_id = (replace(command, which=c.Selector(id=f.name)) for f in found[:MAX_LISTED])
             choices = " or ".join(str(self.describe(each, among)) for each in by_id)
-            raise BadInput(f"{selector} matches {len(found)} messages; write {choices}")
+            raise BadInput(
+                f"{selector} matches {len(found)} messages; for this link, write {choices}"
+            )
         return found
 
     def _list_matches(

@@ -78,7 +78,8 @@ def _parse_fields(rest: str) -> Fields:
             written = re.split(rf"[\s,]+{_FIELD}", rest[match.end() :])[0]
             # Single quotes need no escapes in a scenario's strings.
             value = quoted(written) if "'" in written else f"'{written}'"
-            raise BadInput(f"text needs quotes, as in {match[1]}={value}, and a tuple brackets")
+            example = f"{match[1]}={value}"
+            raise BadInput(f"text needs quotes, as in {example}, and a tuple needs parentheses")
         rest = after
     return tuple(fields)
 

@@ -12,8 +12,10 @@ import pytest
 from playground.catalog.scenario import load
 from playground.formats.export.mermaid import as_mermaid
 from playground.formats.export.states import as_itf, as_tla
+from playground.protocol.roles import variables
+from playground.search.saved_scenario import expect_status, expect_values
 from playground.session.playback.playback import Playback
-from playground.session.playback.save import save_in_slices, script_lines
+from playground.session.playback.save import as_scenario, script_lines, write
 from playground.session.session import Session
 from playground.text.node_names import name_text
 from playground.tui.forms.suggest import possible_commands
@@ -60,8 +62,11 @@ def test_a_saved_run_plays_again(names: tuple[str, ...], tmp_path: Path) -> None
     run.say(f"recover {name_text(names[-1])}")
     run.say("heal")
     run.say("finish")
-    for _ in save_in_slices(run, tmp_path / "saved.toml", "Saved"):
-        pass
+    saved = as_scenario(run, "Saved")
+    for pid, node in run.world.nodes.items():  # as a counterexample may expect
+        saved.end |= expect_values(run, pid, (each[:2] for each in variables(node)))
+        saved.end |= expect_status(run, pid)
+    write(saved, tmp_path / "saved.toml")
     again = Playback(load(tmp_path / "saved.toml"))
     for _ in again.play():
         pass

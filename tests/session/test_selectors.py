@@ -35,7 +35,7 @@ def forge_accepts(*contents):
 def test_each_advised_line_selects_its_message(line, advised):
     with pytest.raises(BadInput) as error:
         play("raft", *ELECTIONS, line)
-    choices = error.value.sentence.partition("; write ")[2].split(" or ")
+    choices = error.value.sentence.partition(", write ")[2].split(" or ")
     assert choices == [line + advised.format(term) for term in (1, 2)]
     for choice, name in zip(choices, ("m1", "m3"), strict=True):
         assert play("raft", *ELECTIONS, choice).last().command.split()[1] == name

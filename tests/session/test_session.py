@@ -92,7 +92,7 @@ def test_the_label_of_a_paper_is_understood() -> None:
 
 def test_fields_distinguish_messages_of_one_kind() -> None:
     one = played("consensus/paxos", ASK, "forge Prepare p1>a1 n=(7,p1)")
-    with pytest.raises(BadInput, match=r"matches 2 messages; write deliver Prepare p1>a1 n=\(1"):
+    with pytest.raises(BadInput, match=r"2 messages; .* write deliver Prepare p1>a1 n=\(1"):
         one.say("deliver Prepare p1>a1")
     one.say("deliver Prepare p1>a1 n=(7,p1)")
     assert "m4" not in [f.name for f in one.state.in_flight()]

@@ -404,8 +404,7 @@ class OpenSession:
         if self.playback and self.playback.scenario.asks_if_possible and not self.solvers_allowed:
             lesson = ""  # it would tell the answer when the attempt is opened again
         script = self.playback.executed if self.playback else []
-        suffix = CONTINUED_SUFFIX if self.playback else ""
-        title = self.title.removesuffix(suffix) + suffix
+        title = self.title.removesuffix(CONTINUED_SUFFIX) + CONTINUED_SUFFIX
         solves = self.playback.file.solves if self.playback else ""
         yield from save.save_in_slices(
             self.session, path, title, lesson, script, solves, self.claims_impossible
