@@ -258,7 +258,7 @@ class History:
     def list_sent(self, last: int) -> list[InFlightMessage]:
         """Return the messages that have been in flight up to step `last`, without duplicates."""
         sent = self.at(0).in_flight()
-        first_new = len(sent)  # keys are serial numbers
+        first_new = self.at(0).keys  # keys are serial numbers
         for _, result in self.skim(1, last):
             state = result.state
             if state.keys < first_new:  # a crash within a step has taken back its last messages

@@ -244,7 +244,10 @@ class OpenSession:
         if self.playback:
             return self.playback.scenario.title
         name = self.session.protocol.title.partition(":")[0]
-        setup = ", ".join(format_settings(self.session.setup))
+        settings = dict(self.session.setup)
+        if self.session.protocol.names:  # the cards show them
+            del settings["names"]
+        setup = ", ".join(format_settings(settings))
         return f"{name} ({setup})" if setup else name
 
     @property
