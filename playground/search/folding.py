@@ -163,7 +163,7 @@ class Counterexample:
         if step.n in self._causes:
             return f"{self._causes[step.n]}."
         outputs = (f"{pid} outputs {text(output)}." for pid, output in step.told)
-        broken = (f"This violates {name}: {why}." for name, why in step.broken)
+        broken = (f"This violates {each.format_account(each.property)}." for each in step.broken)
         # The input with which `finish` makes a client's last request final is only bookkeeping.
         gives_up = step.broken and step.kind == "GiveUp" and is_program(self.session.protocol.name)
         action = [] if gives_up else [describe_action(step)]

@@ -98,8 +98,7 @@ class StepRecord(Record):
     sent     the messages that were sent
     told     the nodes' outputs: (pid, output)
     outside  the assumptions that the step violated
-    broken   the properties that the step violated: (name, why)
-    alarms   those that are shown as failures: (name on the screen, why)
+    broken   the properties that the step violated
     mishap   why its message was not handled, or that it lost messages or crashed a node midway
     detail   the particulars of the mishap, or other information
     is_inert  it is a delivery that changed no variable or timer, and sent and output nothing
@@ -119,12 +118,16 @@ class StepRecord(Record):
     sent: tuple[InFlightMessage, ...] = ()
     told: tuple[tuple[Pid, ProtocolEvent], ...] = ()
     outside: tuple[str, ...] = ()
-    broken: tuple[tuple[str, str], ...] = ()
-    alarms: tuple[tuple[str, str], ...] = ()
+    broken: tuple[BrokenProperty, ...] = ()
     mishap: Mishap | None = None
     detail: str = ""
     corruption: c.CorruptCommand | None = None
     is_inert: bool = False
+
+    @property
+    def alarms(self) -> list[BrokenProperty]:
+        """The violations that are shown as failures."""
+        return [each for each in self.broken if not each.waived]
 
     @property
     def note(self) -> str:
@@ -193,7 +196,6 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         if isinstance(effect, Emit)
     ]
     command = spelling.spell(before, action)
-    broken = _last_entries(after.broken, after.step)
     mishap, detail = _find_mishap(before, action, result)
     corruption = None
     if isinstance(action, Corrupt):
@@ -207,8 +209,7 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         sent=tuple(new),
         told=tuple(outputs),
         outside=tuple(o.breach.what for o in _last_entries(after.outside, after.step)),
-        broken=tuple((b.property, b.why) for b in broken),
-        alarms=tuple((b.caption, b.why) for b in broken if not b.waived),
+        broken=tuple(_last_entries(after.broken, after.step)),
         mishap=mishap,
         detail=detail,
         corruption=corruption,

@@ -18,6 +18,8 @@ from playground.core.requests import Requests
 from playground.protocol import Output, Pid, Timer
 from playground.protocol.properties import Excuse
 from playground.session.nominal import NominalClock, Reports
+from playground.text.property_names import quote_title
+from playground.text.verdict import Verdict, note_given_up
 from playground.values import Record
 
 Made = Literal["", "copy", "replay", "forged", "edited"]
@@ -81,7 +83,8 @@ class BrokenProperty(Record):
     dispute   the first explanation, then or later, that is about nodes with conflicting decisions
     nodes     the nodes that the dispute names, or else those that `why` does
     results   the outputs that contradict the property, with their nodes
-    waived    the protocol does not promise it, and the lesson is about something else
+    given_up  the model does not promise it
+    waived    it is given up, and the lesson is about something else
     """
 
     step: int
@@ -93,7 +96,15 @@ class BrokenProperty(Record):
     dispute: str = ""
     nodes: frozenset[Pid] = frozenset()
     results: tuple[tuple[Pid, OutputRecord], ...] = ()
+    given_up: bool = False
     waived: bool = False
+
+    def format_account(self, title: str = "") -> str:
+        """Return "Agreement: p1 decided A, but …", with the caption unless a `title` is given."""
+        return f"{title or quote_title(self.caption)}{note_given_up(self.given_up)}: {self.why}"
+
+    def make_verdict(self, title: str, scope: str = "") -> Verdict:
+        return Verdict("violated", (title,), scope, self.why, note_given_up(self.given_up))
 
     def explain(self) -> str:
         """Return the reason at the step of the violation, and any dispute that has followed."""

@@ -456,5 +456,6 @@ def _record_goal(state: State, p: Property, holds: bool) -> State:
 def _record_violation(state: State, p: Property, why: str) -> State:
     if any(b.property == p.name for b in state.broken):
         return state
-    violation = BrokenProperty(state.step, p.name, why, caption(p.name, p.label))
+    given_up = p.name in state.world.rules.model.gives_up
+    violation = BrokenProperty(state.step, p.name, why, caption(p.name, p.label), given_up=given_up)
     return replace(state, broken=(*state.broken, violation))

@@ -49,6 +49,11 @@ _MISSES: dict[Word, str] = {
 """What follows the name of a goal that does not hold."""
 
 
+def note_given_up(is_given_up: bool) -> str:
+    """Return what follows every claim that a property fails, if the model gives it up."""
+    return " (not promised)" if is_given_up else ""
+
+
 def mentions_stuck(narration: str) -> bool:
     """Check whether narration is probably about a goal that is stuck."""
     return not list_words(narration.lower()).isdisjoint({*STUCK, "block", "deadlock"})
@@ -60,12 +65,14 @@ class Verdict(NamedTuple):
     subjects  properties under the names that this reader knows, or a phrase such as a condition
     scope     follows the word, as "at event 7", "until c recovers" or "within bounds" do
     detail    what the reader asks next, such as the values that clash. It never weakens the word.
+    aside     ends the claim; see `note_given_up`
     """
 
     word: Word
     subjects: tuple[str, ...] = ()
     scope: str = ""
     detail: str = ""
+    aside: str = ""
 
     @property
     def sign(self) -> str:
@@ -75,9 +82,9 @@ class Verdict(NamedTuple):
         """Return "blocked until c recovers", for a table whose row already names the subject."""
         return f"{self.word} {self.scope}".rstrip()
 
-    def format_list(self) -> str:
+    def format_list(self, miss: str = "") -> str:
         """Return "Violated: Agreement and Validity", for a summary that goes word by word."""
-        return f"{capitalise(self.format_word())}: {join_words(self.subjects)}"
+        return f"{capitalise(self.format_word())}: {join_words(self.subjects)}{miss}{self.aside}"
 
     def format_claim(self) -> str:
         """Return the verdict without its detail, in one of these forms:
@@ -90,12 +97,12 @@ class Verdict(NamedTuple):
         subject = join_words(self.subjects)
         if self.word == "violated":
             verb = "are" if len(self.subjects) > 1 else "is"
-            return f"{subject} {verb} {self.format_word()}"
+            return f"{subject} {verb} {self.format_word()}{self.aside}"
         if self.word == "not found":
             return f"No {subject or 'violation'} found {self.scope}".rstrip()
         if not subject:
             return capitalise(self.format_word())
-        return self.format_list() + _MISSES.get(self.word, "")
+        return self.format_list(_MISSES.get(self.word, ""))
 
     def format_detail(self) -> str:
         """Return the detail as it follows the claim, or ""."""

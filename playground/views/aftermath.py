@@ -19,7 +19,6 @@ from playground.session.state import InFlightMessage, State
 from playground.session.transitions import CrashInStep
 from playground.session.verbs import StepVerb
 from playground.text.english import format_count
-from playground.text.property_names import quote_title
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.values import naturally
 from playground.views.event_text import event_text
@@ -98,8 +97,8 @@ def _describe_note(event: StepRecord) -> str:
 
 def list_violations(steps: Sequence[DiagramStep]) -> Iterator[Facts]:
     for step in steps:
-        for caption, why in step.event.alarms:
-            text = f"{VIOLATION_MARK} event {step.event.n} violates {quote_title(caption)}: {why}"
+        for alarm in step.event.alarms:
+            text = f"{VIOLATION_MARK} event {step.event.n} violates {alarm.format_account()}"
             yield Facts((), [line((make_visible(text), "bad"))])
 
 

@@ -26,6 +26,7 @@ from playground.session.events import StepRecord
 from playground.session.verbs import INJECTING_VERBS, PARTITION_VERBS, StepVerb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, line_width, width
+from playground.text.verdict import note_given_up
 from playground.views.canvas import MIN_NOTE_COLUMNS, ArrowLabel, Canvas, Lanes
 from playground.views.event_text import event_text, is_refusal
 from playground.views.grouping import list_nodes_by_fact
@@ -132,7 +133,7 @@ def _format_clock(clock: Vector | None) -> str:
 def _list_warnings(event: StepRecord, mark: Cell | None) -> list[Cell]:
     """Return the mark, and the properties and assumptions that a step violates, with separators."""
     cells: list[Cell] = [mark, (" · ", "dim")] if mark else []
-    alarms = [f"✗ {caption}" for caption, _ in event.alarms]
+    alarms = [f"✗ {each.caption}{note_given_up(each.given_up)}" for each in event.alarms]
     alarms += [f"outside the model: {what}" for what in event.outside]
     if alarms:
         cells += [(" · ".join(alarms), "bad"), (" · ", "dim")]

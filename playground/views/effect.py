@@ -16,6 +16,7 @@ from playground.session.transitions import MessageAction, SessionAction, advance
 from playground.text.elision import elide_line
 from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line, line_width, make_visible
+from playground.text.verdict import note_given_up
 from playground.values import Record
 from playground.views.facts import fit_facts, list_facts
 
@@ -103,8 +104,9 @@ def describe_trial(trial: TriedStep, columns: int) -> Line:
 
 def _describe_alarm(trial: TriedStep, step: StepRecord) -> Line:
     if step.alarms:
-        caption, _ = step.alarms[0]
-        return line((f"✗ Violates {make_visible(quote_title(caption))}.", "bad"))
+        first = step.alarms[0]
+        title = make_visible(quote_title(first.caption))
+        return line((f"✗ Violates {title}{note_given_up(first.given_up)}.", "bad"))
     if trial.pid in trial.after.world.down - trial.before.world.down:
         return line(("Then it would crash.", "bad"))
     if trial.caveat:

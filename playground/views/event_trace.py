@@ -47,7 +47,6 @@ from playground.session.transitions import (
 )
 from playground.session.verbs import INJECTING_VERBS, StepVerb, inflect
 from playground.text.delta import change_label
-from playground.text.property_names import quote_title
 from playground.text.styled_text import (
     Cell,
     Line,
@@ -137,8 +136,8 @@ class EventTrace:
         for what in step.outside:
             warning = line((f"{FAULT_MARK} outside the model: {make_visible(what)}", "warn"))
             yield TraceRow(self._format_margin(""), [warning])
-        for caption, why in step.alarms:
-            verdict = f"{VIOLATION_MARK} violates {quote_title(caption)}: {why}"
+        for violation in step.alarms:
+            verdict = f"{VIOLATION_MARK} violates {violation.format_account()}"
             alarm = line((make_visible(verdict), "bad"))
             yield TraceRow(self._format_margin(""), [alarm])
 

@@ -13,7 +13,6 @@ from playground.text.delta import change_label
 from playground.text.layer_names import name_variable
 from playground.text.property_names import name_in_sentence
 from playground.text.styled_text import Line, line, make_visible
-from playground.text.verdict import Verdict
 from playground.views.event_text import event_text
 from playground.views.timers import timer_views
 
@@ -130,8 +129,7 @@ def _list_own_messages(title: str, state: State, other: State) -> Iterator[Line]
 def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
     was, now = ({b.property: b for b in state.broken} for state in (before, after))
     for name in [n for n in now if n not in was]:
-        when = f"at event {now[name].step}"
-        verdict = Verdict("violated", (f"the {titles[name]}",), when, now[name].why)
+        verdict = now[name].make_verdict(f"the {titles[name]}", f"at event {now[name].step}")
         yield line((f"{verdict.sign} {make_visible(verdict.format_line())}", "bad"))
     for name in [n for n in was if n not in now]:
         yield line((f"✓ the {titles[name]} is not violated here", "good"))

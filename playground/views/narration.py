@@ -44,7 +44,7 @@ def narrate(step: StepRecord) -> str:
         sentences += _describe_sends(step.sent)
     sentences += [f"{pid} outputs {_describe_event(output)}." for pid, output in step.told]
     sentences += [f"This is outside the model: {what}." for what in step.outside]
-    sentences += [f"Property {name} is violated: {why}." for name, why in step.broken]
+    sentences += [b.make_verdict(f"Property {b.property}").format_line() + "." for b in step.broken]
     return " ".join(sentences)
 
 

@@ -122,7 +122,7 @@ def _list_violations(session: Session, event: StepRecord) -> tuple[str, ...]:
     """Describe the assumptions and the properties that a step would violate."""
     alarms = [f"outside the model: {what}" for what in event.outside]
     titles = full_titles(session.properties)
-    alarms += [f"would violate {titles.get(name, name)}: {why}" for name, why in event.broken]
+    alarms += [f"would violate {b.format_account(titles[b.property])}" for b in event.broken]
     return tuple(alarms)
 
 

@@ -10,7 +10,7 @@ from playground.session.verdicts import Blame, Status, blame
 from playground.text.english import join_words
 from playground.text.property_names import caption, full_title, quote_title
 from playground.text.styled_text import Cell, Line
-from playground.text.verdict import SIGNS, STUCK, Verdict, Word
+from playground.text.verdict import SIGNS, STUCK, Verdict, Word, note_given_up
 from playground.values import Record, replace
 
 WORD_TAGS: dict[Word, str] = {"holds": "good", "reached": "good", "open": "warn", "unknown": "warn"}
@@ -28,8 +28,9 @@ class PropertyRow(Record):
     scope      what a stuck goal waits for
     is_mild    that is only the end of a fault or a detector's report, and no request waits
     is_news    false for a stuck goal that only restates who is cut off
+    given_up   the model does not promise it
     waived     it is violated, but that is no failure (see `BrokenProperty`)
-    optional   it is a goal that the protocol does not promise, and the lesson is not about it
+    optional   it is a goal that is given up, and the lesson is not about it
     """
 
     name: str
@@ -44,6 +45,7 @@ class PropertyRow(Record):
     scope: str = ""
     is_mild: bool = False
     is_news: bool = True
+    given_up: bool = False
     waived: bool = False
     optional: bool = False
 
@@ -71,6 +73,10 @@ class PropertyRow(Record):
         return "–" if self.waived else SIGNS[self.word]
 
     @property
+    def aside(self) -> str:
+        return note_given_up(self.given_up and self.has_failed)
+
+    @property
     def verdict(self) -> Verdict:
         """The verdict as the screen and slides state it."""
         return self.make_verdict([quote_title(self.caption)])
@@ -81,9 +87,8 @@ class PropertyRow(Record):
             return Verdict("unknown", (f"whether the run will reach {join_words(names)}",))
         if self.word == "violated":
             when = f"at event {self.step}" if self.step else "from the start"
-            return Verdict("violated", tuple(names), when, self.why)
-        detail = "not promised" if self.optional and self.word in STUCK else self.why
-        return Verdict(self.word, tuple(names), self.scope, detail)
+            return Verdict("violated", tuple(names), when, self.why, self.aside)
+        return Verdict(self.word, tuple(names), self.scope, self.why, self.aside)
 
     @property
     def caption(self) -> str:
@@ -103,10 +108,15 @@ def property_rows(session: Session, words: Mapping[str, Status]) -> list[Propert
     found = []
     for prop in session.properties:
         is_goal = prop.kind == "eventually"
-        optional = is_goal and prop.name in session.monitor.waived
-        word = words[prop.name]
         row = PropertyRow(
-            prop.name, prop.ids, is_goal, word, prop.doc, label=prop.label, optional=optional
+            prop.name,
+            prop.ids,
+            is_goal,
+            words[prop.name],
+            prop.doc,
+            label=prop.label,
+            given_up=prop.name in state.world.rules.model.gives_up,
+            optional=is_goal and prop.name in session.monitor.waived,
         )
         if (violation := broken.get(prop.name)) is not None:
             row = replace(
@@ -131,6 +141,12 @@ def group_rows(rows: Iterable[PropertyRow]) -> list[list[PropertyRow]]:
 def merge_verdicts(group: Sequence[PropertyRow]) -> Verdict:
     """Return the one verdict of a group of rows."""
     return group[0].make_verdict([quote_title(row.caption) for row in group])
+
+
+def merge_violations(rows: Iterable[PropertyRow]) -> list[Verdict]:
+    """Return verdicts that only name the violated properties, those that are given up apart."""
+    bare = (replace(row, step=0, why="") for row in rows if row.word == "violated")
+    return [merge_verdicts(group)._replace(scope="") for group in group_rows(bare)]
 
 
 def detector_badges(possible: Sequence[str]) -> Line:

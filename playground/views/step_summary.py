@@ -8,7 +8,6 @@ from playground.core import Crash
 from playground.session.events import StepRecord
 from playground.session.verbs import INJECTING_VERBS
 from playground.text.delta import change_label
-from playground.text.property_names import quote_title
 from playground.views.event_text import event_text
 from playground.views.grouping import group_by_fact
 
@@ -21,7 +20,7 @@ def summarize_step(event: StepRecord) -> str:
     if isinstance(event.done, Crash) and event.done.after is not None:
         parts.append(f"{event.pid} will crash during its next event")
     parts += [f"outside the model: {what}" for what in event.outside]
-    parts += [f"violates {quote_title(name)}: {why}" for name, why in event.alarms]
+    parts += [f"violates {alarm.format_account()}" for alarm in event.alarms]
     return " · ".join(filter(None, parts))
 
 

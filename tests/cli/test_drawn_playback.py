@@ -65,7 +65,7 @@ def check_event(event: StepRecord, drawing: str, printed: str) -> None:
         assert is_drawn(event_text(output), drawing)
     if event.envelope:
         assert is_drawn(event_text(event.envelope.message), drawing)
-    for sentence in (*event.outside, *(why for _, why in event.alarms)):
+    for sentence in (*event.outside, *(each.why for each in event.alarms)):
         assert squeeze(make_visible(sentence)) in squeeze(printed)
     if event.mishap:
         assert is_drawn(event.plain_note, drawing) or squeeze(event.plain_note) in squeeze(printed)

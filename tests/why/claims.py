@@ -48,7 +48,8 @@ class _RunChecker(Checker):
         now = self.session.verdicts()
         yield from (Claim("other failure", now[other] in FAILURES, other) for other in found.others)
         if not self.is_goal:
-            reported = [s.n for s in self.session.past() if name in dict(s.broken)] or [0]
+            broken = (each for step in self.session.past() for each in step.broken)
+            reported = [each.step for each in broken if each.property == name] or [0]
             yield Claim("step", found.step in reported, reported)
             said = [b.why for b in self.session.state.broken if b.property == name]
             yield Claim("message", [found.message] == said)

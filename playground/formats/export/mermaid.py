@@ -61,8 +61,9 @@ def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
         yield f"Note over {over}: {_escape(event.command + note)}"
     for pid, output in event.told:
         yield f"Note over {names[pid]}: {_escape(event_text(output))}"
-    for name, why in event.broken:
-        yield f"Note over {all_nodes}: {_escape(f'{name} is violated: {why}')}"
+    for broken in event.broken:
+        verdict = broken.make_verdict(broken.property)
+        yield f"Note over {all_nodes}: {_escape(verdict.format_line())}"
 
 
 def _choose_arrow(event: StepRecord) -> str | None:

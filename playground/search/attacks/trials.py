@@ -147,9 +147,9 @@ def describe_attack(forger: Forger, attack: Attack, columns: int) -> Line:
         return elide_line(line((make_visible(attack.defence), tag)), columns)
     caption = attack.violates_later
     if attack.waits:
-        caption = caption or next((name for name, _ in trial.step.alarms), "")
+        caption = caption or next((each.caption for each in trial.step.alarms), "")
     if caption:
-        trial = replace(trial, step=replace(trial.step, alarms=()))
+        trial = replace(trial, step=replace(trial.step, broken=()))
     sequel = _describe_violation(caption, columns) if caption else _describe_harmless(attack)
     room = columns - line_width(sequel) - 1
     if sequel and room >= MIN_EFFECT_COLUMNS:

@@ -10,7 +10,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.views.grouping import group_by_fact
-from playground.views.property_rows import WAIVED_VERDICT, PropertyRow, group_rows, merge_verdicts
+from playground.views.property_rows import (
+    WAIVED_VERDICT,
+    PropertyRow,
+    group_rows,
+    merge_verdicts,
+    merge_violations,
+)
 
 
 def describe_differences(row: ComparisonRow) -> list[Line]:
@@ -51,8 +57,8 @@ def _select_goals(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[P
 
 
 def violation_facts(lane: LaneSummary) -> Iterator[Cell]:
-    if lane.violation:
-        yield lane.violation.format_claim(), "bad"
+    for verdict in merge_violations(lane.violations):
+        yield verdict.format_claim(), "bad"
     if lane.waived:
         yield f"{WAIVED_VERDICT}: {', '.join(map(lane.short_title, lane.waived))}", "dim"
 

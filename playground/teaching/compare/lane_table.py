@@ -22,7 +22,7 @@ from playground.teaching.compare.summaries import LaneSummary, summarize
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.text.verdict import Verdict
-from playground.views.property_rows import group_rows, merge_verdicts
+from playground.views.property_rows import group_rows, merge_verdicts, merge_violations
 
 Column = list[Line]
 """A heading, and then a cell for each lane."""
@@ -112,8 +112,8 @@ def name_lane(index: int, name: str, mark: str) -> Line:
 
 def _list_verdicts(lane: LaneSummary, session: Session, form: Form) -> Iterator[Cell]:
     """Yield a lane's verdicts, worst first."""
-    if lane.violation:
-        yield _format_verdict(lane.violation, form), "bad"
+    for verdict in merge_violations(lane.violations):
+        yield _format_verdict(verdict, form), "bad"
     missed = (row for row in lane.goal_rows if row.is_missed)
     for group in group_rows(missed):
         yield _format_verdict(merge_verdicts(group), form), group[0].tag
@@ -126,8 +126,8 @@ def _format_verdict(verdict: Verdict, form: Form) -> str:
     texts = {
         "claim": verdict.format_claim(),
         "first subject": verdict._replace(subjects=verdict.subjects[:1]).format_claim(),
-        "scope": verdict.format_word(),
-        "word": verdict.word,
+        "scope": verdict.format_word() + verdict.aside,
+        "word": verdict.word + verdict.aside,
     }
     return f"{verdict.sign} {texts[form]}"
 

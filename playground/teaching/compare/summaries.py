@@ -19,8 +19,7 @@ from playground.teaching.compare.partition_status import (
     partition_status,
     read_register_events,
 )
-from playground.text.property_names import caption, quote_full_title, quote_title
-from playground.text.verdict import Verdict
+from playground.text.property_names import caption, quote_full_title
 from playground.values import Map, text
 from playground.views.event_text import event_text
 from playground.views.open_question import hide_goals
@@ -76,12 +75,6 @@ class LaneSummary:
     def conceal(self, asking: bool) -> LaneSummary:
         """Return the summary for the screen, which has no goals while `asking` a question."""
         return replace(self, judge=lambda: [*hide_goals(self.rows)]) if asking else self
-
-    @property
-    def violation(self) -> Verdict | None:
-        """The verdict on the `alarms`, first the one that the lane's cards are about."""
-        names = tuple(quote_title(row.caption) for row in self.violations)
-        return Verdict("violated", names) if names else None
 
     def __str__(self) -> str:
         parts = [

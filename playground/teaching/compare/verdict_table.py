@@ -68,4 +68,4 @@ def _availability_cell(service: Service) -> Line:
 def _verdict_cell(row: PropertyRow | None) -> Line:
     if row is None:
         return line(("–", "dim"))
-    return line((f"{row.verdict.sign} {row.word}", row.tag))
+    return line((f"{row.verdict.sign} {row.word}{row.aside}", row.tag))

@@ -1,8 +1,9 @@
 """The verdicts on a slide. Only those that fail are shown: silence means that all is well.
 
 A line with such verdicts is an *alarm*. A safety property fails if it is "violated", and a goal if
-it is *stuck*: "blocked", or in a "livelock". A protocol may not *promise* a property, and then its
-loss is only remarked on. `run.known` are the verdicts that the previous slide has shown already.
+it is *stuck*: "blocked", or in a "livelock". The loss of a property that the protocol gives up is
+only remarked on, unless the lesson may be about it. `run.known` are the verdicts that the previous
+slide has shown already.
 """
 
 from __future__ import annotations
@@ -15,8 +16,8 @@ from playground.teaching.slides.snapshots import Snapshot
 from playground.text.english import join_words
 from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line
-from playground.text.verdict import STUCK, Verdict
-from playground.views.property_rows import PropertyRow, group_rows, merge_verdicts
+from playground.text.verdict import STUCK
+from playground.views.property_rows import PropertyRow, group_rows, merge_verdicts, merge_violations
 from playground.why.summary import name_assumptions
 
 VERDICT_SPACING = 5
@@ -48,7 +49,7 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Line]:
 def has_failed(run: Snapshot) -> bool:
     """Check whether a run's alarms have more than the loss of something that is not promised."""
     has_new_violation = run.violation is not None and run.violation not in run.known
-    return has_new_violation or any(map(_is_promised, _list_failing(run)))
+    return has_new_violation or any(map(_is_at_issue, _list_failing(run)))
 
 
 def _list_failing(run: Snapshot) -> list[PropertyRow]:
@@ -59,10 +60,10 @@ def _name_other_failures(run: Snapshot, explained: PropertyRow | None) -> list[L
     """Name the failures besides the `explained` one, and the assumptions behind new ones."""
     failing = _list_failing(run)
     new = [row for row in failing if row not in run.known]
-    promised = [row for row in failing if _is_promised(row) and row is not explained]
+    at_issue = [row for row in failing if _is_at_issue(row) and row is not explained]
     return [
-        *_name_violated(promised),
-        *_name_stuck(promised),
+        *_name_violated(at_issue),
+        *_name_stuck(at_issue),
         *_name_unpromised(new),
         *_name_broken_assumptions(new, run),
     ]
@@ -76,7 +77,7 @@ def keep_news(run: Snapshot) -> Snapshot:
     """
     waiting = _find_waiting_goals(run)
     beat = run.track.beats[run.beat]
-    rows = [row for row in run.verdicts if _is_promised(row) or beat.mentions(row.caption)]
+    rows = [row for row in run.verdicts if _is_at_issue(row) or beat.mentions(row.caption)]
     return run._replace(verdicts=[row for row in rows if row.name not in waiting])
 
 
@@ -93,13 +94,12 @@ def _find_waiting_goals(run: Snapshot) -> Collection[str]:
     return [row.name for row in blocked if row.is_mild or not has_begun]
 
 
-def _is_promised(row: PropertyRow) -> bool:
+def _is_at_issue(row: PropertyRow) -> bool:
     return not (row.waived or row.optional)
 
 
 def _name_violated(rows: Sequence[PropertyRow]) -> Iterator[Line]:
-    verdict = Verdict("violated", tuple(row.caption for row in rows if row.word == "violated"))
-    if verdict.subjects:
+    for verdict in merge_violations(rows):
         yield line((f"{verdict.sign} {verdict.format_list()}", "bad"))
 
 
@@ -109,7 +109,7 @@ def _name_stuck(rows: Sequence[PropertyRow]) -> Iterator[Line]:
 
 
 def _name_unpromised(rows: Sequence[PropertyRow]) -> Iterator[Line]:
-    if titles := [quote_title(row.caption) for row in rows if not _is_promised(row)]:
+    if titles := [quote_title(row.caption) for row in rows if not _is_at_issue(row)]:
         verb = "do not hold, and are" if len(titles) > 1 else "does not hold, and is"
         yield line((f"{join_words(titles)} {verb} not promised", "dim"))
 
@@ -119,9 +119,9 @@ def _name_broken_assumptions(rows: Sequence[PropertyRow], run: Snapshot) -> Iter
 
     A violation records which breaches are to blame. For a stuck goal, any of them may be.
     """
-    promised = [*filter(_is_promised, rows)]
-    is_stuck = any(row.word in STUCK for row in promised)
-    blamed = {what for row in promised for what in row.blame.left}
+    at_issue = [*filter(_is_at_issue, rows)]
+    is_stuck = any(row.word in STUCK for row in at_issue)
+    blamed = {what for row in at_issue for what in row.blame.left}
     breaches = [each.breach for each in run.state.outside] if run.outside else []
     relevant = (breach for breach in breaches if is_stuck or breach.what in blamed)
     if broken := name_assumptions(breach.assumption for breach in relevant):

@@ -30,7 +30,7 @@ from playground.teaching.slides.slide import (
 )
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
-from playground.teaching.slides.verdicts import VERDICT_SPACING, describe_alarms
+from playground.teaching.slides.verdicts import VERDICT_SPACING, describe_alarms, has_failed
 from playground.text.styled_text import Line, line
 from playground.views.progress import judge_rows
 
@@ -78,7 +78,8 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
         y += measure_height(passed) + SPACING
     if alarms := wrap_alarms(describe_alarms(run, ())):
         tall = measure_height(alarms) + SPACING
-        elements += [Band(y, tall, "alarm"), *place_rows(alarms, MARGIN, y + SPACING // 2)]
+        fill = "alarm" if has_failed(run) else "card"
+        elements += [Band(y, tall, fill), *place_rows(alarms, MARGIN, y + SPACING // 2)]
         y += tall + SPACING
     pictures, y = figures.draw_every_picture(run, y)
     elements += pictures

@@ -39,8 +39,11 @@ def make_why_pages(
 
     A lesson `is_about_cap` if it compares stores in a partition, in the terms of the CAP theorem.
     """
-    is_inconsistent = is_about_cap and explanation.failed.label == CAP_CONSISTENCY
-    heading = "Inconsistent (not linearizable)" if is_inconsistent else ""
+    heading = ""
+    if is_about_cap and explanation.failed.label == CAP_CONSISTENCY:
+        is_given_up = explanation.failed.name in run.state.world.rules.model.gives_up
+        gloss = "linearizability is not promised" if is_given_up else "not linearizable"
+        heading = f"Inconsistent ({gloss})"
     failure = state_failure(explanation, heading)
     chosen = _choose_lines(run, explanation, _paint(run, failure))
     text = [Paragraph(cells) for cells, _ in chosen]

@@ -31,6 +31,7 @@ from playground.teaching.compare.summaries import LaneSummary
 from playground.teaching.lecture.place import Wave
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
+from playground.text.verdict import note_given_up
 from playground.tui.widgets.large import draw_large
 from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import Lines
@@ -164,7 +165,9 @@ class LanePane(Tiles):
         if stale := [f"{each.who} read {each.answer}" for each in clients if each.stale]:
             return ", ".join(stale)
         violation = find_violation(self.panes.selection.state)
-        return f"{violation.caption}: {violation.explain()}" if violation else ""
+        if violation is None:
+            return ""
+        return f"{violation.caption}{note_given_up(violation.given_up)}: {violation.explain()}"
 
     def place_panes(self, columns: int, rows: int, limit: int, pictured: bool) -> None:
         """Fill `rows` rows. The stage is laid out for the usual `limit`, which is more while a
@@ -367,7 +370,7 @@ def _fit_stuck_goal(summary: LaneSummary, columns: int) -> Line:
     row = next((row for row in summary.goal_rows if row.has_failed), None)
     if row is None:
         return ()
-    texts = row.verdict.format_claim(), row.verdict.format_word()
+    texts = row.verdict.format_claim(), row.verdict.format_word() + row.aside
     forms = (_space_out([(f"{row.sign} {text}", row.tag)]) for text in texts)
     return next((form for form in forms if line_width(form) <= columns), ())
 

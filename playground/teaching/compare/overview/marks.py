@@ -17,6 +17,7 @@ from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.text.english import format_count
 from playground.text.styled_text import Line, line
+from playground.text.verdict import note_given_up
 from playground.views.grouping import group_by
 from playground.views.partitions import node_list, partition_of
 from playground.views.property_rows import PropertyRow
@@ -63,9 +64,11 @@ def _name_violations(
     """Yield the violated properties. In a lesson on CAP, a stale read is just "inconsistent"."""
     violated = [row for row in failures if row.word == "violated"]
     if standing.is_about_cap and list_stale_reads(lane, asking):
-        yield line((INCONSISTENT, "bad"))
+        broken = lane.run.state.broken
+        is_given_up = bool(broken) and all(each.given_up for each in broken)
+        yield line((INCONSISTENT, "bad"), (note_given_up(is_given_up), "dim"))
     else:
-        yield from (line((f"✗ {row.caption}", "bad")) for row in violated)
+        yield from (line((f"✗ {row.caption}", "bad"), (row.aside, "dim")) for row in violated)
     if violated and lane.run.state.outside and not asking:
         yield line(("! outside the model", "warn"))
 

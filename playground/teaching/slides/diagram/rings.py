@@ -39,6 +39,6 @@ def _list_blamed(step: Step) -> list[Event]:
     events = [*step.events.values()]
     events = [event for event in events if event.is_visible] or events
     events = [event for event in events if event.outputs and event.mode != "traitor"] or events
-    reasons = [why for _, why in step.record.broken] if step.record else []
+    reasons = [each.why for each in step.record.broken] if step.record else []
     named = list_words(" ".join(reasons))
     return [event for event in events if event.pid in named] or events[:1]
