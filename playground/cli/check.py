@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Annotated, Any, NamedTuple
 
@@ -27,6 +28,7 @@ from playground.consent import NotAllowed
 from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
+from playground.text.shell import quote
 
 Files = Annotated[
     list[str], argument("FILE...", "Names or files (.toml).", names.complete_scenario)
@@ -39,7 +41,8 @@ def command(file: Files, as_json: JSON = False) -> int:
     A course is valid if all its lessons are. No expectation is checked, and a script is played only
     to look for a card's row that `fields` names. If a challenge asks whether its goal is possible,
     a search checks the answer, and it computes a missing par. Markdown that will not be drawn gets
-    a warning. Exits with 0 if all files are valid, and with 2 otherwise.
+    a warning. Exits with 0 if all files are valid, and with 2 otherwise. To test that a script runs
+    to its end, use `play`.
     """
     checker = _Checker()
     printed = set[str]()
@@ -54,6 +57,8 @@ def command(file: Files, as_json: JSON = False) -> int:
         raise PartialResult(sentence, _report(results)) from None
     if as_json:
         print_json(_report(results))
+    elif commands := [*_spell_test_commands(results)]:
+        print_text(f"Not tested by playing. For that, run: {' and '.join(commands)}")
     return EXIT_BAD_INPUT if any(result.errors for result in results) else EXIT_OK
 
 
@@ -70,6 +75,7 @@ class _Checked(NamedTuple):
     mask: Mask = Mask()
     lessons: tuple[_Checked, ...] | None = None  # of a course
     undrawn: tuple[BadInput, ...] = ()  # warnings of Markdown that will not be drawn
+    is_index: bool = False
 
     @property
     def errors(self) -> list[BadInput]:
@@ -134,6 +140,7 @@ class _Checker:
             names_checked=names_checked,
             lessons=tuple(lessons.values()),
             undrawn=tuple(check_course(file)),
+            is_index=file.is_index,
         )
         try:
             course.load(file.path)
@@ -182,6 +189,23 @@ def _print_result(result: _Checked, printed: set[str]) -> None:
         print_error(f"{result.file}: errors in {broken} of {format_count(len(lessons), 'lesson')}")
     if not result.errors:
         print_text(f"{result.file}: {_describe_success(result)}")
+
+
+def _spell_test_commands(results: list[_Checked]) -> Iterator[str]:
+    """Yield the commands that play the valid files. Several of a kind get one, without names."""
+    by_command: dict[str, list[_Checked]] = {"play": [], "course --text": []}
+    for result in results:
+        if result.errors:
+            continue
+        if result.lessons is None:
+            by_command["play"].append(result)
+        elif result.is_index:  # `course` only lists its lessons
+            by_command["play"] += result.lessons
+        elif result.lessons:
+            by_command["course --text"].append(result)
+    for words, files in by_command.items():
+        if files:
+            yield f"playground {words} {quote(files[0].file) if len(files) == 1 else 'FILE'}"
 
 
 def _describe_success(result: _Checked) -> str:

@@ -103,6 +103,7 @@ def test_an_index_of_ones_own_is_checked_and_printed_with_its_commands(
     assert run(["check", "week.toml"]) == run(["course", "week.toml"]) == 0
     assert [" ".join(row.split()) for row in capfd.readouterr().out.splitlines() if row] == [
         "week.toml: fine",
+        "Not tested by playing. For that, run: playground play FILE",
         "Week 3",
         "The slide titles are from Agreement, by A. Lecturer.",
         "Agenda",

@@ -154,7 +154,11 @@ def test_check_looks_at_every_file_and_fails_if_one_is_wrong(cli: Cli, tmp_path:
     path.write_text("title = 3\n")
     ran = cli("check", "px_happy", path, "px_duel")
     assert ran.status == 2
-    assert ran.out == "px_happy: fine\npx_duel: fine\n"
+    assert ran.out.splitlines() == [
+        "px_happy: fine",
+        "px_duel: fine",
+        "Not tested by playing. For that, run: playground play FILE",
+    ]
     assert len(ran.err.splitlines()) == 1
 
 
@@ -162,7 +166,7 @@ def test_check_validates_comparisons_too(cli: Cli, tmp_path: Path) -> None:
     path = tmp_path / "sides.toml"
     source = comparisons.find("coordinator_dies").read_text(encoding="utf-8")
     path.write_text(source.replace("crash $leader", "crsh $leader"), encoding="utf-8")
-    assert cli("check", "cap_tour").out == "cap_tour: fine\n"
+    assert cli("check", "cap_tour").out.startswith("cap_tour: fine\n")
     assert "did you mean crash?" in refused(cli("check", path))
 
 
@@ -185,7 +189,7 @@ def test_check_knows_comparisons_by_name_and_by_their_lanes(cli: Cli, tmp_path: 
     path = tmp_path / "mine.toml"
     path.write_text('title = "x"\n[[lane]]\nname = "a"\nprotocol = "paxos"\n[[step]]\n')
     ran = cli("check", "cap_tour", path)
-    assert ran.status == 2 and ran.out == "cap_tour: fine\n"
+    assert ran.status == 2 and ran.out.startswith("cap_tour: fine\n")
     assert "mine.toml:2:1: lane" in ran.err
     assert "mine.toml:2:1: lane" in refused(cli("play", path))
     assert "is a comparison" in refused(cli("why", path))
