@@ -24,7 +24,9 @@ def describe_expectation(e: Expectation) -> str:
     if e.what == "refused" and e.ok:
         return f"As expected, {e.expected} is refused: {e.reason}."
     text = _describe_expected(e)
-    return f"As expected, {text}." if e.ok else f"Expected: {text}; found: {e.word or e.got}."
+    if e.ok:
+        return f"As expected, {text}."
+    return f"Expected: {text}; found: {e.word or e.got}{e.remedy}."
 
 
 def print_expectation(out: StyledPrinter, e: Expectation, verbose: bool, lane: str = "") -> None:

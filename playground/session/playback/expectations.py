@@ -69,7 +69,8 @@ class Expectation(Record):
 
     An outdated expectation passes with a `warning`, and `expected` is then its corrected value.
     For a line that is refused, `reason` is `got` without a leading "refused: ". For a
-    property, `word` is its verdict as a person is told it.
+    property, `word` is its verdict as a person is told it. `remedy` is for a violation that no
+    expectation mentions.
     """
 
     step: int
@@ -81,11 +82,15 @@ class Expectation(Record):
     label: str = ""
     reason: str = ""
     word: Status | None = None
+    remedy: str = ""
 
     @property
     def subject(self) -> str:
         """The key for display, preceded by the label if it names a property."""
         return full_title(self.what, self.label)
+
+    def describe_failure(self) -> str:
+        return f"expected {self.subject} = {self.expected}, but got {self.got}{self.remedy}"
 
 
 def flatten(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
@@ -155,15 +160,22 @@ def compare(session: Session, step: int, what: str, expected: Any) -> list[Expec
     return [Expectation(step, what, expected, got, ok, label=p.label, word=word)]
 
 
-def unexpected_bugs(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[Expectation]:
-    """Return a failed expectation for each bug in a run that expects no violation at all."""
+def unexpected_bugs(
+    session: Session, tables: Iterable[Mapping[str, Any]], where: str
+) -> list[Expectation]:
+    """Return a failed expectation for each bug in a run that expects no violation at all.
+
+    `where` names the place of the script's final expectations.
+    """
     if list_expected_violations(session.properties, tables):
         return []
     labels = {p.name: p.label for p in session.properties}
-    return [
-        Expectation(0, bug.property, "holds", "violated", False, label=labels[bug.property])
-        for bug in bugs(session.state, session.properties)
-    ]
+    found = []
+    for name in (bug.property for bug in bugs(session.state, session.properties)):
+        remedy = f'; if that is intended, write {name} = "violated" {where}'
+        unmet = Expectation(0, name, "holds", "violated", False, label=labels[name], remedy=remedy)
+        found.append(unmet)
+    return found
 
 
 def further_violations(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[str]:

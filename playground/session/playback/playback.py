@@ -384,7 +384,7 @@ class Playback:
 
     def surprises(self) -> list[Expectation]:
         """Return the bugs of a scenario that expects no violation."""
-        return unexpected_bugs(self.session, self._tables)
+        return unexpected_bugs(self.session, self._tables, "under [end]")
 
     def warnings(self) -> list[str]:
         """Describe outdated expectations, and the bugs other than the expected violations."""

@@ -238,7 +238,8 @@ class SideBySide:
         return [each for lane in self.lanes for each in self._find_surprises(lane)]
 
     def _find_surprises(self, lane: Lane) -> list[tuple[str, Expectation]]:
-        bugs = expectations.unexpected_bugs(self.sessions[lane.name], self.list_expectations(lane))
+        tables = self.list_expectations(lane)
+        bugs = expectations.unexpected_bugs(self.sessions[lane.name], tables, "under [lane.end]")
         return [(lane.name, bug) for bug in bugs]
 
     def warnings(self) -> list[str]:

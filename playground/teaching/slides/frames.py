@@ -349,6 +349,4 @@ def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:
 
 
 def describe_unmet(expectations: Iterable[Expectation]) -> list[str]:
-    return [
-        f"expected {e.subject} = {e.expected}, but got {e.got}" for e in expectations if not e.ok
-    ]
+    return [each.describe_failure() for each in expectations if not each.ok]

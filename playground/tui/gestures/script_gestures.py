@@ -159,7 +159,7 @@ class ScriptGestures(GesturePart):
         self._show_step(start, played.number)
         if self.opened.left is None:  # else the expectations are about another run
             for e in unmet:
-                self.play.notice(f"expected {e.subject} = {e.expected}, but got {e.got}")
+                self.play.notice(e.describe_failure())
 
     def _show_step(self, start: _Start, done: int) -> None:
         """Show the events of the script's steps up to position `done`, wave by wave."""

@@ -374,7 +374,7 @@ class Compare(QuizScreen, BorrowingScreen):
         """Warn about each final expectation that a lane does not meet."""
         for name, e in self.side_by_side.end():
             if not e.ok:
-                self.warn(f"{name}: expected {e.subject} = {e.expected}, but got {e.got}")
+                self.warn(f"{name}: {e.describe_failure()}")
 
     def execute(self, typed: str) -> str | None:
         if typed.strip() == "undo":
