@@ -26,6 +26,7 @@ from playground.protocol.labels import Listing as Listing
 from playground.protocol.labels import as_list as as_list
 from playground.protocol.labels import as_log as as_log
 from playground.protocol.labels import as_pairs as as_pairs
+from playground.protocol.labels import as_set as as_set
 from playground.protocol.labels import describe as describe
 from playground.protocol.labels import label_as as label_as
 from playground.protocol.labels import label_strings as label_strings

@@ -239,6 +239,12 @@ def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Lis
     )
 
 
+def as_set(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
+    """List entries whose order means nothing, though a reader might think so: "{A B C +6}"."""
+    listing = as_list(entries, show)
+    return replace(listing, brackets="{}") if listing.total else listing
+
+
 def as_pairs(
     entries: Mapping[Any, T], show: Callable[[T], str] | None = None, sign: str = ":"
 ) -> Listing:

@@ -65,6 +65,16 @@ def _values(versions: frozenset[Version]) -> str:
     return describe(shown(versions))
 
 
+def _clocks(versions: frozenset[Version]) -> list[str]:
+    """Show a version with its clock. A card has room only for the clocks of siblings, so those
+    stand alone, in the order of `_values`.
+    """
+    ordered = sorted(versions, key=lambda version: str(version.value))
+    if len(ordered) == 1:
+        return [describe(ordered[0])]
+    return [describe(version.clock) for version in ordered]
+
+
 def _operation(request: PutKey | GetKey) -> str:
     if isinstance(request, GetKey):
         return f"get {request.key}"

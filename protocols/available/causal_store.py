@@ -49,7 +49,7 @@ from playground.protocol import Verdict, always, at_most_one_per, eventually, mo
 from playground.protocol import from_setup, registers, showpiece, stable, upon
 from playground.protocol import Clash as Clash  # importable in earlier releases
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as
+from playground.protocol.display import Pane, as_list, as_pairs, as_set, describe, label_as
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
 from playground.protocol.replies import no_reply
 
@@ -290,7 +290,7 @@ class Replica(Role):
         return Pane(
             store=as_pairs(self.store, lambda entry: describe(entry[0]), "="),
             vt=self.vt,
-            held=as_list(self.held, lambda update: f"{update.key}={describe(update.value)}"),
+            held=as_set(self.held, lambda update: f"{update.key}={describe(update.value)}"),
             waiting=as_list(self.waiting),
         )
 

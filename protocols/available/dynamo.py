@@ -79,7 +79,7 @@ from protocols.available._dynamo_messages import ALL, Clock, Op, Part, Version, 
 from protocols.available._dynamo_messages import Answer, Replicate, Stored, Fetch, Fetched, Repair
 from protocols.available._dynamo_messages import Compare, Exchange, HandOff, Taken, Again, Failover
 from protocols.available._dynamo_messages import Return, AntiEntropy, locate, place, shown
-from protocols.available._dynamo_messages import _operation, _values
+from protocols.available._dynamo_messages import _clocks, _operation, _values
 
 # A protocol's properties and pictures are the globals of its file. Users also import their helpers.
 from protocols.available._dynamo_properties import *  # noqa: F403
@@ -452,12 +452,14 @@ class Node(_dynamo_messages.BaseNode):
             quorum = f"{tally(task.answers, self.R)} read"
         elif task is not None:
             quorum = f"{tally({task.places[pid] for pid in task.answers}, self.W)} stored"
+        clocks = (each for versions in self.store.values() for each in _clocks(versions))
         hints = (
             f"{as_pairs(kept, _values, '=')} for {pid}" for pid, kept in self.hints.items() if kept
         )
         return Pane(
             "coordinator" if task and not self.is_done(task) else "",
             store=as_pairs(self.store, _values, "="),
+            clocks=OnDisk(as_list(clocks), "store"),
             hints=as_list(hints),
             request=task and _operation(task.request),
             quorum=quorum,

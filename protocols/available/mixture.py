@@ -38,7 +38,8 @@ from playground.protocol import Ask, Clash, Decision, Input, Instant, Layers, Ma
 from playground.protocol import Nodes, Pid, Record, Role, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, eventually, layer, stable, trace, upon
 from playground.protocol.detector import Appoint
-from playground.protocol.display import Pane, as_list, label_as, layer_pane
+from playground.protocol.display import Pane, as_set, label_as, layer_pane
+from playground.protocol.display import as_list as as_list  # importable in earlier releases
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import answers
@@ -181,7 +182,7 @@ class Server(Role):
             balance=self.balance(),
             deposits=sum(self.deposits.values()),
             withdrawn=self.paid_out,
-            pending=as_list(withdrawal.amount for withdrawal in self.waiting),
+            pending=as_set(withdrawal.amount for withdrawal in self.waiting),
         )
 
 

@@ -22,7 +22,8 @@ from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, V
 from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol import eventually as eventually  # importable in earlier releases
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
-from playground.protocol.display import Pane, as_log, label_as
+from playground.protocol.display import Pane, as_set, label_as
+from playground.protocol.display import as_log as as_log  # importable in earlier releases
 
 
 # fmt: off
@@ -51,7 +52,7 @@ class Process(Role):
             self.output(Delivered(m, src))
 
     def __pane__(self) -> Pane:
-        return Pane(sent=self.seq, delivered=as_log(f"{pid}.{seq}" for pid, seq in self.delivered))
+        return Pane(sent=self.seq, delivered=as_set(f"{pid}.{seq}" for pid, seq in self.delivered))
 
 
 label_as(Msg, "{m} · seq {seq}")

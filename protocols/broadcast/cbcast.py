@@ -34,7 +34,8 @@ from playground.protocol import broadcast, pids, showpiece, upon
 from playground.protocol import eventually as eventually  # importable in earlier releases
 from playground.protocol.demos import Demo
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
-from playground.protocol.display import Pane, as_list, label_as
+from playground.protocol.display import Pane, as_set, label_as
+from playground.protocol.display import as_list as as_list  # importable in earlier releases
 
 # Importable in earlier releases.
 from protocols.broadcast import best_effort_broadcast as best_effort_broadcast
@@ -86,7 +87,7 @@ class Process(Role):
     def __pane__(self) -> Pane:
         return Pane(
             vt=self.vt,
-            held=as_list(cb.m for cb in self.held),
+            held=as_set(cb.m for cb in self.held),
         )
 
 

@@ -27,7 +27,8 @@ Aliases  RB, RBcast, reliable multicast, R-multicast, eager reliable broadcast
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, broadcast, pids, sent, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
-from playground.protocol.display import Pane, as_log, label_as
+from playground.protocol.display import Pane, as_set, label_as
+from playground.protocol.display import as_log as as_log  # importable in earlier releases
 
 
 # fmt: off
@@ -63,7 +64,7 @@ class Process(Role):
         self.send(message, to=set(self.all) - {self.pid})
 
     def __pane__(self) -> Pane:
-        return Pane(sent=self.seq, seen=as_log(f"{pid}.{seq}" for pid, seq in self.seen))
+        return Pane(sent=self.seq, seen=as_set(f"{pid}.{seq}" for pid, seq in self.seen))
 
 
 class Careful(Process):

@@ -25,7 +25,8 @@ Aliases  URB, uniform broadcast, majority-ack broadcast
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, broadcast, majority, outputs, pids, sent, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
-from playground.protocol.display import Pane, as_list, as_log, describe, label_as, tally
+from playground.protocol.display import Pane, as_list, as_set, describe, label_as, tally
+from playground.protocol.display import as_log as as_log  # importable in earlier releases
 
 
 # fmt: off
@@ -67,7 +68,7 @@ class Process(Role):
         pending = [rb for rb in self.have if rb not in self.delivered]
         return Pane(
             relays=as_list(f"{describe(rb.m)} {tally(self.have[rb], needed)}" for rb in pending),
-            delivered=as_log(rb.m for rb in self.delivered),
+            delivered=as_set(rb.m for rb in self.delivered),
         )
 
 

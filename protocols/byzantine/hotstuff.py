@@ -47,7 +47,8 @@ from typing import Literal
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, Signed, System, Timer, Verdict, always, at_most_one_per, ever
 from playground.protocol import initially, name_fields, outputs, pids, upon
-from playground.protocol.display import Pane, as_list, as_log, describe, label_as, tally
+from playground.protocol.display import Pane, as_log, as_set, describe, label_as, tally
+from playground.protocol.display import as_list as as_list  # importable in earlier releases
 from playground.protocol.logs import by_slot
 from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import OBJECTS, Kind, Value, applied
@@ -192,7 +193,7 @@ class Orderer(Role):
         return Pane(
             f"{'leader' if leads else 'replica'} · view {self.v}",
             leads=leads,
-            waiting=as_list(m.body for m in self.waiting.values()),
+            waiting=as_set(m.body for m in self.waiting.values()),
         )
 
 

@@ -47,7 +47,8 @@ from playground.protocol import ranked, stable, upon
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Appoint
-from playground.protocol.display import Pane, as_list, expiry_label, label_as, layer_pane, phrase
+from playground.protocol.display import Pane, as_list, as_set, expiry_label, label_as, layer_pane
+from playground.protocol.display import phrase
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.model import TRUST
 from playground.protocol.offers import keeps_handlers, offer
@@ -235,7 +236,7 @@ class Server(Role):
             holder=self.holder and _session(self.holder),
             token=self.token,
             sessions=as_list(self.open, _session),
-            pending=as_list({request.session[0] for request in self.waiting}),
+            pending=as_set({request.session[0] for request in self.waiting}),
         )
 
 

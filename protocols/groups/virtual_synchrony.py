@@ -47,7 +47,10 @@ from itertools import pairwise, permutations
 from playground.protocol import Ask, Clash, Layers, Map, Message, Model, Nodes, Pid, System, Timer
 from playground.protocol import Verdict, always, broadcast, groups, pids, sent, showpiece, upon
 from playground.protocol.broadcast import CRASH_STOP, Broadcast, Delivered, Payload
-from playground.protocol.display import Pane, as_list, as_log, label_as
+from playground.protocol.display import Pane, as_set, label_as
+
+# Importable in earlier releases.
+from playground.protocol.display import as_list as as_list, as_log as as_log
 from playground.protocol.groups import Vid
 from playground.protocol.steps import seen_if_listed
 from protocols.groups import group_membership as membership
@@ -172,8 +175,8 @@ class Process(Member):
         causal = sorted(self.have, key=lambda mc: (mc.vid, sum(mc.after.values()), mc.sender))
         pane = super().__pane__()
         pane = pane.plus(
-            delivered=as_log(mc.m for mc in causal),
-            held=as_list([*self.waiting, *(mc.m for mc in self.early)]),
+            delivered=as_set(mc.m for mc in causal),
+            held=as_set([*self.waiting, *(mc.m for mc in self.early)]),
         )
         return pane.only("view", "delivered", "held", "suspects", "change")
 

@@ -37,7 +37,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import between, outputs, showpiece, stable, trace, traces, upon
-from playground.protocol.display import Pane, as_log, as_pairs, describe, label_as
+from playground.protocol.display import Pane, as_log, as_pairs, as_set, describe, label_as
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
 from playground.protocol.replies import answers
 from playground.protocol.steps import is_listed
@@ -144,8 +144,8 @@ class Bank(Role):
         return Pane(
             balance=self.balance,
             ledger=as_log(self.ledger, lambda debit: f"{debit[0]}:{debit[1]}"),
-            unpaid=as_log(self.unpaid),
-            refused=as_log(self.refused),
+            unpaid=as_set(self.unpaid),
+            refused=as_set(self.refused),
         )
 
 

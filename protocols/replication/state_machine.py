@@ -42,7 +42,8 @@ from playground.protocol import Ask, Instant, Layers, Map, Message, Model, Nodes
 from playground.protocol import Timer, Verdict, always, at_most_one_per, initially, layer, pids
 from playground.protocol import logs, outputs, services, stable, upon
 from playground.protocol.detector import Appoint
-from playground.protocol.display import Pane, as_list, as_pairs, label_as, layer_pane
+from playground.protocol.display import Pane, as_pairs, as_set, label_as, layer_pane
+from playground.protocol.display import as_list as as_list  # importable in earlier releases
 from playground.protocol.logs import Command, Committed, Confirm, Confirmed, Slot, Submit
 from playground.protocol.pictures import Drawing, picture
 from playground.protocol.roles import stack
@@ -144,7 +145,7 @@ class Replica(Role):
             state=self.state,
             log=order.rows.get("log", order.rows.get("history")),
             applied=self.slot,
-            pending=as_list(self.waiting, lambda m: services.call_label(m.f, m.value)),
+            pending=as_set(self.waiting, lambda m: services.call_label(m.f, m.value)),
             answered=as_pairs(self.last, lambda reply: str(reply.number)),
         )
 

@@ -27,10 +27,18 @@ def show_row(row: Any) -> str:
 
 
 def list_row_texts(row: Any) -> list[str]:
-    """Return the texts that name a row of a card: as it is shown, in full, and its main part."""
+    """Return the texts that name a row of a card: as it is shown, in full, and its main part.
+
+    The row of `as_set` may go without its braces, which earlier versions did not show.
+    """
     shown = show_row(row)
     listing = listing_of(row)
-    return [shown, listing.shortened(MAX_ITEMS) if listing else _REMARK.sub("", shown)]
+    if listing is None:
+        return [shown, _REMARK.sub("", shown)]
+    texts = [shown, listing.shortened(MAX_ITEMS)]
+    if listing is row and listing.brackets:
+        texts += [each[1:-1] for each in texts]
+    return texts
 
 
 def list_value_texts(value: Any) -> list[str]:
