@@ -99,10 +99,10 @@ class Numbering:
         number = self.number(done)
         return f"{number}{ascii_lowercase[done - self._starts[number - 1] - 1]}"
 
-    def place(self, done: int, separator: str = " of ") -> str:
+    def place(self, done: int) -> str:
         """Return a position such as "5b of 6". The tail is counted only from within it."""
         total = self.number(self.last) if done <= self.last else self.steps
-        return f"{self.label(done)}{separator}{total}"
+        return f"{self.label(done)} of {total}"
 
 
 def check_parts(parts: Sequence[StepPart], place: Callable[..., Place]) -> None:

@@ -66,7 +66,7 @@ def test_notes_are_only_in_a_file_of_their_own_which_goes_with_them(
     files = read_folder(out)
     assert [name for name, text in files.items() if "Private" in text] == ["speaker-notes.txt"]
     [slide] = [name for name in files if name.endswith(".svg") and "Two." in files[name]]
-    assert f"Slide {int(slide[6:9])}: T · 2 of 2\n  Private.\n" in files["speaker-notes.txt"]
+    assert f"Slide {int(slide[6:9])}: T · step 2 of 2\n  Private.\n" in files["speaker-notes.txt"]
     assert "speaker-notes.txt" in ran.out
     assert "notes.txt" not in export(cli, tmp_path / "x.toml", out, "--until", "1").out
     assert "speaker-notes.txt" not in read_folder(out)

@@ -86,7 +86,7 @@ def test_only_expected_or_promised_properties_raise_an_alarm(name: str) -> None:
 @on_screen
 async def test_a_goal_that_is_given_up_is_not_drawn_as_a_failure() -> None:
     async with playing("gossip_rumor", until=99) as d:
-        await d.until(lambda: "; not promised" in d.text())
+        await d.until(lambda: "(not promised)" in d.text())
         assert all(row.tag != "bad" for row in d.play.verdicts.list_rows())
 
 

@@ -56,30 +56,29 @@ MAX_CHOICES_PER_ROW = 8
 SPACES_BETWEEN_CHOICES = 6
 
 
-def compose(page: Page) -> Slide:
-    """Return the slide of a page."""
+def compose(page: Page, number: int = 1) -> Slide:
+    """Return the slide of the page with this number in its deck."""
     if page.kind == "figure":
         body = [*page.figure.elements, *_draw_below_figure(page)]
     elif page.kind == "text":
         body = [*draw_blocks(page), *page.figure.elements]
     else:
         return Slide(page.title, [*_draw_title(page)])
-    name = f"{page.title} ({page.place})" if page.place else page.title
-    return Slide(name, [*draw_heading(page.title, page.corner), *body], page.figure)
+    name = f"{page.title} ({page.position})" if page.position else page.title
+    return Slide(name, [*draw_heading(page, number), *body], page.figure)
 
 
-def draw_heading(title: str, place: str) -> Iterator[Element]:
-    """Yield a slide's title, and at the right its position."""
-    right = line((place, "dim"))
+def draw_heading(page: Page, number: int) -> Iterator[Element]:
+    """Yield a slide's title, and at the right its place and number."""
+    right = line((f"{page.place} · {number}" if page.place else str(number), "dim"))
     x = WIDTH - MARGIN - round(measure(right, MIN_SIZE))
-    cells = line((" ".join(title.split()), "title"))
+    cells = line((" ".join(page.title.split()), "title"))
     room = x - MARGIN - 2 * HEADING_SIZES[0]
     size = next((each for each in HEADING_SIZES if measure(cells, each) <= room), MIN_SIZE)
     yield Band(0, RULE_HEIGHT, "rule")
     for row in abridge(cells, size, 1, room):
         yield Text(MARGIN, HEADING_BASELINE, size, row.cells)
-    if place:
-        yield Text(x, PLACE_BASELINE, MIN_SIZE, right)
+    yield Text(x, PLACE_BASELINE, MIN_SIZE, right)
 
 
 def wrap_caption(caption: str) -> list[TextRow]:

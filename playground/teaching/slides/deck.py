@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from playground.catalog import comparisons, scenario
 from playground.catalog.course import CourseFile, CoursePlace
-from playground.catalog.parts import Numbering, Until
+from playground.catalog.parts import Until
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.course_pages import make_course_pages
@@ -75,7 +75,7 @@ class Deck:
         title = place.part.title if place and place.part.title else lesson.title
         last = lesson.frames[-1]
         self._add_part(make_title_pages("lesson", title, caption or lesson.caption), place)
-        self.pages += _make_body(title, lesson.frames, lesson.rules, script.numbering)
+        self.pages += _make_body(title, lesson.frames, lesson.rules)
         self._add_causes(title, last, lesson.is_overview)
         if script.over and lesson.conclusion is not None:
             self.pages += make_ending(title, lesson.frames, lesson.conclusion)
@@ -175,18 +175,15 @@ def _check_week(file: CourseFile, week: int) -> None:
         raise BadInput(f"there is no week {week}; the course {file.path.stem} has {counted}")
 
 
-def _make_body(
-    title: str, frames: Sequence[Frame], rules: LessonRules, numbering: Numbering
-) -> Iterator[Page]:
+def _make_body(title: str, frames: Sequence[Frame], rules: LessonRules) -> Iterator[Page]:
     """Yield the pages of the steps, with the rules after the step at which they are due."""
     waiting = [page for sheet in rules.list_introduced() for page in _make_rules_pages(sheet)]
     if not rules.due:  # they come before the first step
         yield from waiting
         waiting = []
     for frame, following in zip(frames, [*frames[1:], None], strict=True):
-        short = numbering.place(frame.done, separator="/") if frame.place else ""
         for page in make_step_pages(title, frame, following):
-            yield page._replace(short_place=short)
+            yield page._replace(step=frame.place)
         if frame.done >= rules.due:
             yield from waiting
             waiting = []

@@ -30,7 +30,7 @@ def write_slides(pages: Sequence[Page], folder: Path, force: bool = False) -> No
     Raises BadInput, and changes nothing, if that fails or, without `force`, would destroy the
     user's work.
     """
-    pictures = [render(compose(page)) for page in pages]
+    pictures = [render(compose(page, number)) for number, page in enumerate(pages, 1)]
     digits = max(len(str(len(pages))), 3)
     contents = {f"slide-{n:0{digits}}.svg": svg for n, svg in enumerate(pictures, 1)}
     contents[INDEX_NAME] = _render_index(pages[0].title, pictures)
@@ -49,7 +49,7 @@ def _render_notes(pages: Sequence[Page]) -> Iterator[str]:
     for number, page in enumerate(pages, 1):
         if not page.speaker_notes:
             continue
-        heading = " · ".join(filter(None, [page.title, page.place]))
+        heading = " · ".join(filter(None, [page.title, page.position]))
         yield f"Slide {number}: {make_visible(heading)}\n"
         yield from (f"  {make_visible(plain_text(note))}\n" for note in page.speaker_notes)
         yield "\n"

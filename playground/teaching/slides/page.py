@@ -29,12 +29,12 @@ RIGHT_CHOICE_SIGN = "✓"
 class Page(NamedTuple):
     """A page. Only one of the kind "text" has tables and images.
 
-    place   its position, such as "3 of 8 · question"; on a title page, the caption
+    place   its part in a lesson or course, such as "question"; on a title page, the caption
     size    the font size at which its text fits
     figure  drawn between the heights `top` and `bottom` of a slide
     alarms  failing verdicts and unmet expectations, which stand between the figure and the text
     notes   the lecturer's private notes
-    short_place  a step's position as a slide shows it, such as "3/8"
+    step    the script's step, such as "3 of 8". It is not drawn, as steps are not slides
     is_failure   its alarms report a failure, and not only the loss of what is not promised
     replaces_run it closes a lesson whose run is too long to draw
     spare        if it does so with text alone, a page with the nodes' state, for its figure's file
@@ -50,15 +50,16 @@ class Page(NamedTuple):
     bottom: int = 0
     alarms: Sequence[Line] = ()
     notes: Sequence[Line] = ()
-    short_place: str = ""
+    step: str = ""
     is_failure: bool = True
     replaces_run: bool = False
     spare: Page | None = None
 
     @property
-    def corner(self) -> str:
-        """What stands at the right of the heading. A slide shows by itself that it asks."""
-        return self.short_place or self.place
+    def position(self) -> str:
+        """Its step and its place, such as "step 3 of 8 · question"."""
+        step = f"step {self.step}" if self.step else ""
+        return " · ".join(filter(None, [step, self.place]))
 
     @property
     def alarm_fill(self) -> str:

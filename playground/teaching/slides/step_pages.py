@@ -44,8 +44,7 @@ def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[P
     narration = frame.narration
     question = _describe_question(frame.question, frame.runs[0]) if frame.question else []
     if _is_text_only(frame):
-        place = _name_place(frame, question)
-        pages = make_text_pages(title, place, [*narration, *question])
+        pages = make_text_pages(title, _name_place(question), [*narration, *question])
     else:
         shots = _list_shots(frame, asking=frame.question is not None)
         # `divide_text` returns the text of each page. The earlier figures repeat the first.
@@ -67,7 +66,7 @@ def _make_answer_pages(
     """
     answer = _describe_answer(question, frame.runs[0])
     if _is_text_only(frame):
-        return make_text_pages(title, _name_place(frame, answer), answer)
+        return make_text_pages(title, _name_place(answer), answer)
     if following and not _is_text_only(following) and _is_prediction(frame, question, following):
         # The answer's words stand under the next step's figure, and so they steer its labels too.
         runs = [run._replace(words=run.words | frame.runs[0].words) for run in following.runs]
@@ -98,18 +97,16 @@ def _make_pages(
     """Return a page for each pair of a figure and the text below it."""
     pages = []
     for number, (shot, text) in enumerate(pairs):
-        place = _name_place(frame, text, is_continued=number > 0)
+        place = _name_place(text, is_continued=number > 0)
         pages.append(make_figure_page(title, place, shot, text, frame.unmet))
     return pages
 
 
-def _name_place(frame: Frame, text: Sequence[Paragraph], is_continued: bool = False) -> str:
-    """Return the position for a heading, such as "3 of 8 · question"."""
+def _name_place(text: Sequence[Paragraph], is_continued: bool = False) -> str:
+    """Return a page's part in its step, such as "question", or ""."""
     roles = {paragraph.role for paragraph in text}
-    word = next((role for role in ("answer", "question") if role in roles), "")
-    if is_continued and not word:
-        word = "continued"
-    return " · ".join(filter(None, [frame.place, word]))
+    otherwise = "continued" if is_continued else ""
+    return next((role for role in ("answer", "question") if role in roles), otherwise)
 
 
 def _list_shots(frame: Frame, asking: bool) -> list[Shot]:

@@ -17,7 +17,7 @@ def test_only_the_differing_verdicts_are_listed() -> None:
     abd, causal, *_ = after("cap_tour", 9)
     assert abd == "ABD (CP): w1, r1 wait"
     given_up = "not promised, and not kept: Regular Register"
-    assert causal == f"Causal store (AP): Linearizability is violated; {given_up}"
+    assert causal == f"Causal store (AP): Linearizability is violated (not promised); {given_up}"
 
 
 def test_outputs_are_compared_while_the_verdicts_are_the_same() -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from playground.catalog import catalog, scenarios
 from playground.catalog.scenario import ScenarioStep
 from playground.session.session import Session
@@ -31,7 +33,7 @@ def list_diagrams(slides):
 def show(name, place):
     """Return the first diagram of a lesson whose position begins with `place`."""
     slides = list_diagrams(make_deck(scenarios.find(name)).slides)
-    return next(slide for slide in slides if f"({place}" in slide.title)
+    return next(slide for slide in slides if re.search(rf"\((step )?{place}", slide.title))
 
 
 def show_whole_run(name):

@@ -139,7 +139,11 @@ def make_pages(path):
 
 
 def find_page(name, place):
-    [page] = [page for page in make_pages(comparisons.find(name)) if page.place == place]
+    [page] = [
+        page
+        for page in make_pages(comparisons.find(name))
+        if page.position.removeprefix("step ") == place
+    ]
     return page
 
 
@@ -182,13 +186,17 @@ def read_tour(place):
 def test_the_tour_shows_each_stores_values_and_answers_on_both_sides():
     right = ("C C C", "write C → ok", "read → C")
     waiting = (["✗ unavailable"], ("A A", "write B → waits", "read → waits"), right)
-    stale = (["✗ inconsistent"], ("B B", "write B → ok", "read → B ✗ stale: C is newer"), right)
+    stale = (
+        ["✗ inconsistent (not promised)"],
+        ("B B", "write B → ok", "read → B ✗ stale: C is newer"),
+        right,
+    )
     assert read_tour("5b of 8") == [waiting, stale, stale, waiting]
 
 
 def test_a_stale_read_still_counts_after_the_heal():
     good = ([], ("B B B B B", "read → B", "read → B"))
-    bad = (["✗ inconsistent"], ("C C C C C", "read → C", "read → C"))
+    bad = (["✗ inconsistent (not promised)"], ("C C C C C", "read → C", "read → C"))
     assert read_tour("8a of 8") == [good, bad, bad, good]
     assert read_figure(find_page("cap_tour", "7b of 8")).count("conflict") == 1
     assert "conflict" not in read_figure(find_page("cap_tour", "5b of 8"))
@@ -239,7 +247,7 @@ def test_two_lanes_with_one_title_are_refused(tmp_path):
 
 def test_the_tour_has_one_slide_for_each_part_and_no_diagram():
     pages = [p for p in make_pages(comparisons.find("cap_tour")) if count_shapes(p, "side")]
-    assert len({page.place for page in pages}) == len(pages) == 14 + 3 + 1  # answers, conclusion
+    assert len({page.position for page in pages}) == len(pages) == 14 + 3 + 1  # answers, conclusion
     assert not any(count_shapes(page, "lifeline") for page in pages)
     assert count_shapes(find_page("cap_tour", "conclusion"), "partition") == 1
 

@@ -61,7 +61,7 @@ def make_pages(text):
 
 
 def list_texts(page):
-    return [each for each in compose(page).elements if isinstance(each, Text)][1:]
+    return [each for each in compose(page).elements if isinstance(each, Text)][2:]
 
 
 def test_a_nested_item_is_indented_and_carries_its_mark_as_data() -> None:

@@ -136,7 +136,7 @@ def test_an_explanation_of_many_nodes_omits_those_without_a_part():
 
 def test_the_conclusion_follows_the_last_step():
     *_, step, conclusion = make_deck(scenarios.find("px_happy")).pages
-    assert step.place.endswith("of 8") and conclusion.place == "conclusion"
+    assert step.step.endswith("of 8") and conclusion.place == "conclusion"
 
 
 def test_a_traitor_keeps_the_name_of_its_role():
@@ -158,7 +158,7 @@ def test_each_fan_of_a_roomy_figure_has_one_label(name, place, row, count):
 
 def test_an_answer_labels_the_earlier_messages_whose_values_it_names():
     slides = list_diagrams(make_deck(scenarios.find("cs_lost_ring")).slides)
-    answer = [slide for slide in slides if "(3b" in slide.title][-1]
+    answer = [slide for slide in slides if "(step 3b" in slide.title][-1]
     assert {"p1=lost", "p1=found"} < {*read_figure(answer).splitlines()}
 
 

@@ -169,9 +169,7 @@ def test_the_keys_do_what_the_screen_does() -> None:
 
 def list_step_pages(folder: Path, **script: object) -> list[Page]:
     path = write_file(folder / "script.toml", {"title": "Title", "protocol": "paxos", **script})
-    return [
-        page for page in make_deck(path).pages if page.kind == "figure" and " of " in page.place
-    ]
+    return [page for page in make_deck(path).pages if page.kind == "figure" and page.step]
 
 
 def read(page: Page) -> str:
@@ -193,4 +191,4 @@ def test_a_hint_that_is_only_an_instruction_gets_no_slide(tmp_path: Path) -> Non
     hints = ["Hint: press `x`.", "Hint: think.", "Hint: try `:finish`."]
     steps = [{"say": "Get A chosen.", "do": [PROPOSE]}, *({"say": hint} for hint in hints)]
     pages = list_step_pages(tmp_path, step=steps, challenge={"goal": "reach chosen", "par": 9})
-    assert [page.place for page in pages] == ["1 of 4", "3 of 4"]
+    assert [page.step for page in pages] == ["1 of 4", "3 of 4"]

@@ -45,7 +45,8 @@ def test_only_a_protocols_first_lesson_has_its_rules() -> None:
 
 
 @pytest.mark.parametrize(
-    ("rules_after", "before"), [(0, ""), (1, "1 of 2 · answer"), (2, "2 of 2"), (9, "2 of 2")]
+    ("rules_after", "before"),
+    [(0, ""), (1, "step 1 of 2 · answer"), (2, "step 2 of 2"), (9, "step 2 of 2")],
 )
 def test_postponed_rules_follow_the_answer_of_their_step(tmp_path, rules_after, before) -> None:
     steps = [{"say": "One.", "do": [PROPOSE], "ask": ASK}, {"say": "Two.", "do": ["step"]}]
@@ -53,12 +54,12 @@ def test_postponed_rules_follow_the_answer_of_their_step(tmp_path, rules_after, 
     deck = Deck()
     deck.add_course(write_course(tmp_path, {"week": 2, "play": "script.toml"}), 2)
     [at] = list_rules(deck.pages)
-    assert deck.pages[at - 1].place == (before or "Part 1 of 1")
+    assert deck.pages[at - 1].position == (before or "Part 1 of 1")
 
 
 def test_an_export_that_stops_early_has_no_postponed_rules_and_no_ending() -> None:
     pages = make_deck(scenarios.find("om1_n4_commander"), 1).pages
-    assert not list_rules(pages) and pages[-1].place.startswith("1")
+    assert not list_rules(pages) and pages[-1].step.startswith("1")
 
 
 def test_a_question_and_its_answer_have_a_page_each(tmp_path: Path) -> None:
@@ -94,7 +95,7 @@ def test_a_step_may_have_text_alone_unless_it_contradicts_its_script(tmp_path: P
         {"say": "Wrong.", "figure": "none", "expect": {"agreement": "violated"}},
     ]
     _, asked, answered, wrong, *_ = make_pages(tmp_path, step=steps)
-    assert (asked.kind, asked.place) == ("text", "1 of 2 · question")
+    assert (asked.kind, asked.place) == ("text", "question")
     assert "It is first." in read_text(answered) and not answered.figure.elements
     assert "contradicts its script" in plain_text(wrong.alarms[0])
 

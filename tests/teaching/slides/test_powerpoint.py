@@ -163,7 +163,7 @@ def test_lists_have_levels_and_keep_their_numbers(tmp_path: Path) -> None:
 
     nested = Paragraph(line("nested"), depth=1, mark=BULLET)
     blocks = number(3), nested, number(4), Paragraph(line("plain")), number(5), number(0)
-    body, restarted = [*write_blocks(tmp_path, *blocks).shapes][1:]
+    body, restarted = [*write_blocks(tmp_path, *blocks).shapes][2:]
     paragraphs = body.text_frame.paragraphs
     assert [each.text for each in paragraphs[:2]] == ["item", "nested"]
     assert [each.level for each in paragraphs] == [0, 1, 0, 0, 0]
@@ -182,7 +182,7 @@ def test_tables_images_and_links_are_native(tmp_path: Path) -> None:
     link = line(("paper", make_link_tag("", address)))
     table = Table([[line("Name"), line("Source")], [(), link]], ["left", "right"])
     slide = write_blocks(tmp_path, Paragraph(link), table, image, Paragraph(line("After")))
-    _, before, frame, picture, after = slide.shapes
+    _, _, before, frame, picture, after = slide.shapes
     assert before.text_frame.paragraphs[0].runs[0].hyperlink.address == address
     cells = [[cell.text for cell in row.cells] for row in frame.table.rows]
     assert cells == [["Name", "Source"], ["", "paper"]]
@@ -200,7 +200,7 @@ def test_each_image_is_stored_unchanged_even_if_a_camera_made_it(tmp_path: Path)
         frame = new("RGB", (80, 40), colour)
         frame.save(photo, "mpo", save_all=True, append_images=[frame])
         images.append(Image(Path("photo.jpg"), "", 80, 40, "jpeg", photo.getvalue()))
-    _, *pictures = write_blocks(tmp_path, *images).shapes
+    _, _, *pictures = write_blocks(tmp_path, *images).shapes
     assert [each.image.blob for each in pictures] == [each.data for each in images]
 
 
@@ -220,7 +220,11 @@ def test_users_text_stays_text(tmp_path: Path, given: str, shown: str) -> None:
     deck = write_and_read([Page("lesson", given, given), page, Page("lesson", given)], tmp_path)
     title, step, _ = deck.slides
     shapes = [*title.shapes, *step.shapes, *find_shape(step, "Figure").shapes]
-    assert [shape.text for shape in shapes if shape.has_text_frame] == 6 * [shown]
+    assert [shape.text for shape in shapes if shape.has_text_frame] == [
+        *3 * [shown],
+        "2",
+        *3 * [shown],
+    ]
     assert step.notes_slide.notes_text_frame.text == deck.core_properties.title == shown
     assert not any("_x0041_" in run for run in step.element.xpath("//a:t/text()"))
 

@@ -110,7 +110,9 @@ def test_the_cause_of_a_stale_read_has_the_overviews_word(tmp_path: Path) -> Non
     path.write_text(re.sub(r'(?m)^figure *= "overview"\n', "", source, count=1), encoding="utf-8")
     causes = [read_text(page) for page in make_deck(path).pages if page.place == "why"]
     assert len(causes) == 2
-    assert all(each.startswith("Inconsistent (not linearizable): ") for each in causes)
+    assert all(
+        each.startswith("Inconsistent (linearizability is not promised): ") for each in causes
+    )
 
 
 def test_options_go_to_the_notes_of_the_rules_and_a_bug_stays(tmp_path: Path) -> None:
@@ -162,8 +164,8 @@ def test_a_question_keeps_large_text_and_a_margin(tmp_path: Path, sentences, cou
     step = {"say": "The leader sends a request. " * sentences, "do": [PROPOSE], "ask": ASK}
     pages = make_pages(tmp_path, step=[step])[1:]
     asked = pages[count - 1]
-    assert asked.place == "1 of 1 · question" and asked.size > MIN_SIZE
-    assert "1/1" in read_prose(compose(asked))
+    assert asked.place == "question" and asked.size > MIN_SIZE
+    assert "question · 7" in read_prose(compose(asked, 7))
     assert max(e.y for e in compose(asked).elements if isinstance(e, Text)) <= HEIGHT - 36
 
 

@@ -164,7 +164,8 @@ class _Handout:
         number = len(self._printed)
         self._numbers_by_content[_list_contents(page)] = number
         image = render_image(describe_figure(page), path, PICTURE_PERCENT)
-        caption = render_plain(f"Figure {number}: {page.title} · {page.place}")
+        subject = " · ".join(filter(None, [page.title, page.place]))
+        caption = render_plain(f"Figure {number}: {subject}")
         self._parts.append(f"{image}\\\n*{caption}*")
         return number
 

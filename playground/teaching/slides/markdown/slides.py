@@ -7,6 +7,7 @@ has nothing under it, and its text and notes go to the next slide.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import count
 from textwrap import indent
 
 from playground.teaching.slides.alt_text import describe_figure
@@ -66,15 +67,17 @@ def render_slides(pages: Sequence[Page], pictures: Pictures) -> str:
     cover, *rest = pages
     parts = []
     notes = cover.speaker_notes
+    numbers = count(2)  # the cover is the first slide
     for page in rest:
         notes += page.speaker_notes
         if _is_section(page):
             caption = page.place if page.kind == "lesson" else ""  # a week's is the deck's title
             parts.append(render_heading(1, page.title, caption))
+            next(numbers)  # a section's heading gets a slide too
             if not page.text:
                 continue
             page = Page("text", "This week", text=page.text)
-        parts += _render_slide(page, pictures, notes)
+        parts += _render_slide(page, next(numbers), pictures, notes)
         notes = []
     return render_document(cover, parts, _SETTINGS, _LATEX, _STYLE)
 
@@ -84,13 +87,16 @@ def _is_section(page: Page) -> bool:
     return page.kind == "week" or (page.kind == "lesson" and not page.text)
 
 
-def _render_slide(page: Page, pictures: Pictures, notes: Sequence[Line]) -> Iterator[str]:
-    fit = fit_page(page)
+def _render_slide(
+    page: Page, number: int, pictures: Pictures, notes: Sequence[Line]
+) -> Iterator[str]:
+    place = " · ".join(filter(None, [page.place, f"slide {number}"]))
+    fit = fit_page(page._replace(place=place))
 
     def measure_image(image: Image) -> int:
         return max(int(100 * fit.scale * measure_share(page, image)), 1)
 
-    heading = render_heading(2, page.title, page.place)
+    heading = render_heading(2, page.title, place)
     yield heading + _COMPACT if fit.is_compact else heading
     yield render_blocks(page.text, measure_image)
     if page.figure.elements:

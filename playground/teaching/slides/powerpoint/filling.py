@@ -33,6 +33,7 @@ from playground.teaching.slides.powerpoint.paragraphs import (
     render_body,
     render_line,
     render_paragraphs,
+    render_position,
 )
 from playground.teaching.slides.powerpoint.picture import add_picture
 from playground.teaching.slides.powerpoint.shapes import render_text_box
@@ -51,13 +52,13 @@ from playground.text.blocks import Image, Paragraph, Table
 from playground.text.styled_text import Line, line, make_visible, plain_text
 
 
-def fill_slide(slide: Slide, page: Page) -> None:
+def fill_slide(slide: Slide, page: Page, number: int) -> None:
     if page.kind == "figure":
-        _fill_heading(slide, page)
+        _fill_heading(slide, page, number)
         _add(slide, render_figure(page))
         _fill_below_figure(slide, page)
     elif page.kind == "text":
-        _fill_heading(slide, page)
+        _fill_heading(slide, page, number)
         _fill_blocks(slide, page)
         _add(slide, render_figure(page))
     else:
@@ -66,8 +67,8 @@ def fill_slide(slide: Slide, page: Page) -> None:
         if not holder.text_frame.text:  # it would show a prompt
             holder.element.getparent().remove(holder.element)
     # Every shape needs an id that is unique on its slide.
-    for number, name in enumerate(slide.element.xpath("//p:cNvPr"), 1):
-        name.set("id", str(number))
+    for shape_id, name in enumerate(slide.element.xpath("//p:cNvPr"), 1):
+        name.set("id", str(shape_id))
 
 
 def _add(slide: Slide, xml: str) -> None:
@@ -82,18 +83,14 @@ def _fill_placeholder(slide: Slide, index: int, area: Area, body: str) -> None:
     slide.shapes.element.append(holder.element)
 
 
-def _fill_heading(slide: Slide, page: Page) -> None:
-    # The second text, if there is one, is the position in the right corner.
-    title, *places = (e for e in draw_heading(page.title, page.corner) if isinstance(e, Text))
-    area = HEADING_AREA
-    if places:
-        area = area._replace(width=places[0].x - MARGIN - title.size)
+def _fill_heading(slide: Slide, page: Page, number: int) -> None:
+    title, corner = (each for each in draw_heading(page, number) if isinstance(each, Text))
+    area = HEADING_AREA._replace(width=corner.x - MARGIN - title.size)
     heading = render_line(line(plain_text(title.cells)), title.size, slide)
     _fill_placeholder(slide, 0, area, render_body([heading], render_insets(), "ctr"))
-    for place in places:
-        rest = area._replace(x=area.x + area.width, width=HEADING_AREA.width - area.width)
-        text = render_line(place.cells, place.size, slide, "r")
-        _add(slide, render_text_box("Position", rest, render_body([text], render_insets(), "ctr")))
+    rest = area._replace(x=area.x + area.width, width=HEADING_AREA.width - area.width)
+    text = render_position(page.place, number, corner.size)
+    _add(slide, render_text_box("Position", rest, render_body([text], render_insets(), "ctr")))
 
 
 def _fill_title(slide: Slide, page: Page) -> None:

@@ -37,6 +37,9 @@ SINGLE_SPACING = 1.2
 SPACING = f'<a:lnSpc><a:spcPct val="{to_percentage(LINE_SPACING / SINGLE_SPACING)}"/></a:lnSpc>'
 
 
+NUMBER_FIELD_ID = "{B6F15528-21DE-4FAA-801E-634DDDAF4B2B}"
+"""The format requires a GUID for a field, and any will do."""
+
 MAX_LIST_NUMBER = 32767
 
 _INSIDE_ESCAPE = re.compile(r"(?<=_)(?=x[0-9A-Fa-f]{4}_)")
@@ -114,6 +117,14 @@ def render_line(cells: Line, size: int, slide: Slide, align: str = "") -> str:
     """Render a paragraph that is no part of a longer text."""
     style = f'<a:pPr algn="{align}">{SPACING}</a:pPr>' if align else ""
     return f"<a:p>{style}{render_runs(cells, size, slide)}</a:p>"
+
+
+def render_position(place: str, number: int, size: int) -> str:
+    """Render a slide's place and number. That is a field, so it stays true if slides are moved."""
+    style = f'<a:rPr sz="{to_centipoints(size)}">{render_fill("dim")}</a:rPr>'
+    words = _render_words(f"{place} · ", style) if place else ""
+    field = f'<a:fld id="{NUMBER_FIELD_ID}" type="slidenum">{style}<a:t>{number}</a:t></a:fld>'
+    return f'<a:p><a:pPr algn="r">{SPACING}</a:pPr>{words}{field}</a:p>'
 
 
 def render_runs(cells: Line, size: int, slide: Slide) -> str:

@@ -39,7 +39,7 @@ def render_presentation(pages: Sequence[Page]) -> bytes:
     notes_master = presentation.notes_master
     for number, page in enumerate(pages, 1):
         slide = _add_slide(presentation, number, layout_of.get(page.kind, layouts.title))
-        fill_slide(slide, page)
+        fill_slide(slide, page, number)
         if page.speaker_notes:
             _add_notes(slide, number, page.speaker_notes, notes_master)
     _add_sections(presentation, pages)
