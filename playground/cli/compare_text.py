@@ -168,7 +168,7 @@ class ComparisonPrinter:
         headings = {first: "all"} if are_alike else {name: name for name in blocks}
         for name, heading in headings.items():
             facts, *sides = blocks[name]
-            mark = (VIOLATION_MARK, "bad") if row.views[name].alarms else " "
+            mark = (VIOLATION_MARK, "bad") if row.views[name].violations else " "
             padding = " " * max(columns - width(heading), 0)
             margin = line(mark, " ", (make_visible(heading), "name"), f"{padding}  ")
             self._out.print_facts(margin, facts, indent)

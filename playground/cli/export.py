@@ -88,27 +88,14 @@ def as_json(wanted: ExportSubject) -> str:
 def as_text(wanted: ExportSubject) -> str:
     """Return the space-time diagram as text; for a comparison, one per lane and the verdicts."""
     from playground.formats.export.drawing import as_text
+    from playground.teaching.compare.verdict_table import format_verdicts
     from playground.text.styled_text import make_visible
 
     if not wanted.compared:
         return as_text(wanted.playback.session)
     sessions = wanted.lanes.sessions
     runs = [f"{make_visible(name)}\n{as_text(session)}" for name, session in sessions.items()]
-    return "\n".join([*runs, _format_verdicts(wanted.lanes)])
-
-
-def _format_verdicts(lanes: SideBySide) -> str:
-    """Format the verdict table, with a row per verdict and a column per protocol."""
-    from playground.teaching.compare.verdict_table import verdict_table
-    from playground.text.styled_text import make_visible, pad, plain_text, width
-
-    table = verdict_table(lanes)
-    rows = [[table.about, *lanes.sessions]]
-    rows += [[name, *map(plain_text, cells)] for name, cells in table.rows]
-    rows = [[*map(make_visible, row)] for row in rows]
-    widths = [max(map(width, column)) + 2 for column in zip(*rows, strict=True)]
-    lines = ("".join(map(pad, row, widths)).rstrip() for row in rows)
-    return "\n".join(lines) + "\n"
+    return "\n".join([*runs, format_verdicts(wanted.lanes)])
 
 
 def as_svg(wanted: ExportSubject) -> str:

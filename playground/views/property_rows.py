@@ -12,6 +12,7 @@ from playground.text.property_names import caption, full_title, quote_title
 from playground.text.styled_text import Cell, Line
 from playground.text.verdict import SIGNS, STUCK, Verdict, Word, note_given_up
 from playground.values import Record, replace
+from playground.views.grouping import group_by
 
 WORD_TAGS: dict[Word, str] = {"holds": "good", "reached": "good", "open": "warn", "unknown": "warn"}
 """The styles of the words that are no failure."""
@@ -132,10 +133,7 @@ def property_rows(session: Session, words: Mapping[str, Status]) -> list[Propert
 
 def group_rows(rows: Iterable[PropertyRow]) -> list[list[PropertyRow]]:
     """Group the rows whose verdicts differ only in their subject."""
-    groups: dict[tuple[Verdict, str], list[PropertyRow]] = {}
-    for row in rows:
-        groups.setdefault((row.make_verdict(()), row.tag), []).append(row)
-    return [*groups.values()]
+    return [*group_by(lambda row: (row.make_verdict(()), row.tag), rows).values()]
 
 
 def merge_verdicts(group: Sequence[PropertyRow]) -> Verdict:

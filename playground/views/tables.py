@@ -109,12 +109,12 @@ def table_lines(now: Table, then: Table, room: int) -> Iterator[FigureRow]:
 
 
 def _list_cells(now: Table, then: Table) -> list[list[_TableCell]]:
-    earlier = {_name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
+    earlier = {name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
     head = [_TableCell(f" {name}" if x else name, "label") for x, name in enumerate(now.head)]
-    return [head, *(_draw_row(now.head, row, earlier.get(_name_row(row), {})) for row in now.rows)]
+    return [head, *(_draw_row(now.head, row, earlier.get(name_row(row), {})) for row in now.rows)]
 
 
-def _name_row(row: Sequence[Any]) -> str:
+def name_row(row: Sequence[Any]) -> str:
     """Return a row's name without the suffix that a picture gives a leader or a crashed node."""
     return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
 

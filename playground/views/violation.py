@@ -8,15 +8,13 @@ from playground.session.state import BrokenProperty, State
 from playground.values import replace
 from playground.views.property_rows import PropertyRow
 
-Violation = BrokenProperty
 
-
-def find_violation(state: State) -> Violation | None:
+def find_violation(state: State) -> BrokenProperty | None:
     """Return the violation that the banner names, if there is any."""
     return min(state.list_alarms(), key=_rank, default=None)
 
 
-def _rank(violation: Violation) -> tuple[bool, int]:
+def _rank(violation: BrokenProperty) -> tuple[bool, int]:
     """Put bugs first, and otherwise follow the protocol's order, which is by importance."""
     return not violation.bug, violation.position
 
@@ -40,6 +38,6 @@ def find_headline_step(state: State, since: int) -> int:
     return find_last_step(violation)
 
 
-def find_last_step(violation: Violation) -> int:
+def find_last_step(violation: BrokenProperty) -> int:
     """Return the step of a violation, or that of a wrong result that has come to light since."""
     return max([violation.step, *(record.step for _, record in violation.results)])

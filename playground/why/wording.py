@@ -25,6 +25,7 @@ from playground.text.english import add_full_stop, format_count, join_words
 from playground.text.layer_names import name_field
 from playground.text.property_names import caption, quote_full_title, quote_title
 from playground.text.verdict import Verdict
+from playground.views.grouping import group_by
 from playground.views.progress import list_rows
 from playground.why import phrases
 from playground.why.cycles import Gain, Preemption
@@ -164,9 +165,7 @@ def _describe_requirements(found: Explanation, moves: dict[int, Move]) -> Iterat
 def _describe_facts(found: Explanation, moves: dict[int, Move]) -> Iterator[Row]:
     """Yield a row for the facts of each step and node, with the event that led to them."""
     facts = found.facts
-    groups: dict[tuple[int, str], list[Fact]] = {}
-    for fact in facts:
-        groups.setdefault((fact.step, fact.pid), []).append(fact)
+    groups = group_by(lambda fact: (fact.step, fact.pid), facts)
     replies_by_step = {each.step: each for each in found.replies}
     rows = []
     for (step, pid), same in groups.items():

@@ -135,7 +135,7 @@ def _format_verdict(verdict: Verdict, form: Form) -> str:
 def _list_good_news(lane: LaneSummary) -> Iterator[Cell]:
     """Yield the verdicts of a lane in which nothing has failed."""
     words = {row.word for row in lane.goal_rows}
-    if lane.alarms or not words <= {"open", "reached"}:
+    if lane.violations or not words <= {"open", "reached"}:
         return
     yield "✓ safe", "good"
     if "open" in words:

@@ -39,7 +39,7 @@ class LaneSummary:
     broken   the violated properties; those in `waived` are not shown as failures
     refused  why commands of the last step were refused
     labels   the label of each property, by name
-    judge    returns the `rows`; `violations` are those of the `alarms`
+    judge    returns the `rows`; `violations` are those that are shown as failures
 
     For a register, `partition_status` has the availability and consistency that its clients see.
     """
@@ -59,11 +59,6 @@ class LaneSummary:
     def rows(self) -> Sequence[PropertyRow]:
         """The verdicts of all properties for people, with the causes of stuck goals."""
         return self.judge()
-
-    @property
-    def alarms(self) -> list[str]:
-        """The violated properties that count as failures."""
-        return [name for name in self.broken if name not in self.waived]
 
     def short_title(self, name: str) -> str:
         return caption(name, self.labels.get(name, ""))

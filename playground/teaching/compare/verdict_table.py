@@ -1,71 +1,40 @@
-"""The verdicts of all lanes of a comparison, with a column for each lane."""
+"""The verdicts of all lanes of a comparison as text, with a column for each lane."""
 
 from __future__ import annotations
-
-from collections.abc import Iterable, Mapping, Sequence
-from typing import NamedTuple
 
 from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import phases
-from playground.text.styled_text import Line, line
+from playground.text.styled_text import make_visible, pad, width
 from playground.views.progress import judge_rows
-from playground.views.property_rows import PropertyRow
 
-Service = tuple[bool | None, bool | None]
-"""Whether a register is available, and whether it is consistent; None if nothing shows it."""
+SIGNS = {True: "✓", False: "✗", None: "–"}
 
 
-class VerdictTable(NamedTuple):
-    """A table of verdicts with a column per lane.
-
-    about  the legend for the symbols in a cell; "" if they need none
-    rows   for each row its name and its cells
-    """
-
-    about: str
-    rows: Sequence[tuple[str, Sequence[Line]]]
-
-
-def verdict_table(side_by_side: SideBySide) -> VerdictTable:
+def format_verdicts(lanes: SideBySide) -> str:
     """Tabulate a register's availability and consistency by phase, or else goals and violations."""
-    if by_phase := _tabulate_phases(side_by_side):
-        rows = [(name, [*map(_availability_cell, services)]) for name, services in by_phase]
-        return VerdictTable("avail. consistent", rows)
-    verdicts = [_key_verdicts(session) for session in side_by_side.sessions.values()]
-    rows = [(n, [_verdict_cell(each.get(n)) for each in verdicts]) for n in _ordered_keys(verdicts)]
-    return VerdictTable("", rows)
+    columns = [_judge_phases(lanes, name) for name in lanes.sessions]
+    legend = "avail. consistent"
+    missing = "– –"
+    if not all(columns):
+        columns = [*map(_judge_properties, lanes.sessions.values())]
+        legend = ""
+        missing = "–"
+    names = dict.fromkeys(name for column in columns for name in column)
+    rows = [[legend, *lanes.sessions]]
+    rows += [[name, *(column.get(name, missing) for column in columns)] for name in names]
+    rows = [[*map(make_visible, row)] for row in rows]
+    widths = [max(map(width, column)) + 2 for column in zip(*rows, strict=True)]
+    return "".join("".join(map(pad, row, widths)).rstrip() + "\n" for row in rows)
 
 
-def _tabulate_phases(side_by_side: SideBySide) -> list[tuple[str, list[Service]]]:
-    """Return each phase of a partition with each lane's service; [] unless all are registers."""
-    by_lane = (
-        phases(row.views[lane].partition_status for row in side_by_side.rows)
-        for lane in side_by_side.sessions
-    )
-    lanes = [{name: (each.available, each.consistent) for name, each in lane} for lane in by_lane]
-    names = _ordered_keys(lanes) if all(lanes) else []
-    return [(name, [lane.get(name, (None, None)) for lane in lanes]) for name in names]
+def _judge_phases(lanes: SideBySide, lane: str) -> dict[str, str]:
+    """Return a lane's service in each phase of a partition; nothing unless it is a register."""
+    past = phases(row.views[lane].partition_status for row in lanes.rows)
+    return {name: f"{SIGNS[each.available]} {SIGNS[each.consistent]}" for name, each in past}
 
 
-def _ordered_keys(tables: Iterable[Mapping[str, object]]) -> list[str]:
-    """Return the distinct keys of the tables, in order of appearance."""
-    return [*dict.fromkeys(name for table in tables for name in table)]
-
-
-def _key_verdicts(session: Session) -> dict[str, PropertyRow]:
+def _judge_properties(session: Session) -> dict[str, str]:
     """Return the verdicts on agreement, on the goals, and on any violated property."""
-    rows = judge_rows(session)
-    return {r.caption: r for r in rows if r.name == "agreement" or r.goal or r.has_failed}
-
-
-def _availability_cell(service: Service) -> Line:
-    signs = {True: ("✓", "good"), False: ("✗", "bad"), None: ("–", "dim")}
-    available, consistent = service
-    return line(signs[available], " ", signs[consistent])
-
-
-def _verdict_cell(row: PropertyRow | None) -> Line:
-    if row is None:
-        return line(("–", "dim"))
-    return line((f"{row.verdict.sign} {row.word}{row.aside}", row.tag))
+    rows = (r for r in judge_rows(session) if r.name == "agreement" or r.goal or r.has_failed)
+    return {row.caption: f"{row.verdict.sign} {row.word}{row.aside}" for row in rows}

@@ -105,13 +105,7 @@ class Snapshot(NamedTuple):
     def violation(self) -> PropertyRow | None:
         """The most important violation: a new one, then a bug, then the protocol's first."""
         violated = (row for row in self.verdicts if row.is_alarm)
-
-        def order(row: PropertyRow) -> tuple[bool, bool]:
-            is_old = row in self.known
-            is_excused = not row.blame.bug
-            return is_old, is_excused
-
-        return min(violated, key=order, default=None)
+        return min(violated, key=lambda row: (row in self.known, not row.blame.bug), default=None)
 
     @property
     def violating_steps(self) -> set[int]:

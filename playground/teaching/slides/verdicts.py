@@ -61,12 +61,11 @@ def _name_other_failures(run: Snapshot, explained: PropertyRow | None) -> list[L
     failing = _list_failing(run)
     new = [row for row in failing if row not in run.known]
     at_issue = [row for row in failing if _is_at_issue(row) and row is not explained]
-    return [
-        *_name_violated(at_issue),
-        *_name_stuck(at_issue),
-        *_name_unpromised(new),
-        *_name_broken_assumptions(new, run),
-    ]
+    stuck = map(merge_verdicts, group_rows(row for row in at_issue if row.word in STUCK))
+    named = [f"{each.sign} {each.format_list()}" for each in merge_violations(at_issue)]
+    named += [f"{each.sign} {each.format_claim()}" for each in stuck]
+    alarms = [line((text, "bad")) for text in named]
+    return [*alarms, *_name_unpromised(new), *_name_broken_assumptions(new, run)]
 
 
 def keep_news(run: Snapshot) -> Snapshot:
@@ -96,16 +95,6 @@ def _find_waiting_goals(run: Snapshot) -> Collection[str]:
 
 def _is_at_issue(row: PropertyRow) -> bool:
     return not (row.waived or row.optional)
-
-
-def _name_violated(rows: Sequence[PropertyRow]) -> Iterator[Line]:
-    for verdict in merge_violations(rows):
-        yield line((f"{verdict.sign} {verdict.format_list()}", "bad"))
-
-
-def _name_stuck(rows: Sequence[PropertyRow]) -> Iterator[Line]:
-    for verdict in map(merge_verdicts, group_rows(row for row in rows if row.word in STUCK)):
-        yield line((f"{verdict.sign} {verdict.format_claim()}", "bad"))
 
 
 def _name_unpromised(rows: Sequence[PropertyRow]) -> Iterator[Line]:

@@ -155,10 +155,7 @@ class RestartGestures(GesturePart):
         if old.unreplayed or not replay.problems:
             old.journal.discard()
         details = self._describe_problems(replay) if replay.problems else []
-        details += [
-            f"The script expects {e.subject} = {e.expected}, but it is {e.got}."
-            for e in replay.unmet
-        ]
+        details += [f"The script {each.describe_failure()}." for each in replay.unmet]
         notice = f"reloaded and replayed to event {replay.session.state.step:,}"
         self.screen.post_message(Restarted(old.make_successor(replay, moves), notice, details))
 

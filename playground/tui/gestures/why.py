@@ -14,6 +14,7 @@ from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.long_run import LongTask
 from playground.session.session import Session
+from playground.session.state import BrokenProperty
 from playground.session.transcript import Entry
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
@@ -24,7 +25,7 @@ from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
 from playground.views.property_rows import PropertyRow
-from playground.views.violation import Violation, find_violation
+from playground.views.violation import find_violation
 
 if TYPE_CHECKING:
     from playground import why
@@ -58,7 +59,7 @@ class _Answer(NamedTuple):
         branch = history.branch
         return step <= branch.tip and branch.owner(step) is self.owner
 
-    def explains(self, violation: Violation) -> bool:
+    def explains(self, violation: BrokenProperty) -> bool:
         return (self.found.failed.name, self.found.step) == (violation.property, violation.step)
 
 

@@ -143,9 +143,4 @@ def next_part_hint(following: CoursePlace | None) -> str:
 
 
 def failure_line(expected: Expectation) -> Line:
-    return line(
-        ("✗ expected ", "bad"),
-        f"{make_visible(expected.subject)} = {make_visible(expected.expected)}, ",
-        ("but got ", "bad"),
-        make_visible(expected.got),
-    )
+    return line((f"✗ {make_visible(expected.describe_failure())}", "bad"))

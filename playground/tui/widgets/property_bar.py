@@ -120,16 +120,11 @@ class PropertyBar(Bar):
         if self._outside and (not violated or violated[0].blame.bug):
             broken = make_visible(", ".join(self._outside))
             trouble.append((f" ! outside the model: {broken}", "warn"))
-        if not violated:
-            trouble += self._list_waived()
+        waived = [row for row in self._rows if row.waived]
+        if waived and not violated:
+            names = ", ".join(make_visible(row.caption) for row in waived)
+            trouble.append((f" {waived[0].sign} {WAIVED_VERDICT}: {names}", waived[0].tag))
         return trouble
-
-    def _list_waived(self) -> list[Cell]:
-        rows = [row for row in self._rows if row.waived]
-        if not rows:
-            return []
-        names = ", ".join(make_visible(row.caption) for row in rows)
-        return [(f" {rows[0].sign} {WAIVED_VERDICT}: {names}", rows[0].tag)]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()

@@ -5,13 +5,14 @@ from __future__ import annotations
 from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
+from playground.session.state import BrokenProperty
 from playground.text.elision import elide, elide_or_clip, fit_event
 from playground.text.styled_text import Line, line, width
 from playground.views.event_text import event_text
 from playground.views.node_view import NodeView
 from playground.views.requests import is_refused, request_outcome
 from playground.views.stage.scene import Scene
-from playground.views.violation import Violation, find_last_step, find_violation
+from playground.views.violation import find_last_step, find_violation
 
 
 def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
@@ -32,7 +33,7 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
 
 
 def _draw_last_result(
-    view: NodeView, request: ClientRequest | None, violation: Violation | None, columns: int
+    view: NodeView, request: ClientRequest | None, violation: BrokenProperty | None, columns: int
 ) -> Line:
     # `since` is an output after the last decision: the node no longer holds, say, its lease.
     if view.since:
@@ -50,7 +51,7 @@ def _draw_last_result(
     return ()
 
 
-def _find_wrong_result(scene: Scene, violation: Violation, pid: Pid) -> Output | None:
+def _find_wrong_result(scene: Scene, violation: BrokenProperty, pid: Pid) -> Output | None:
     """Return a node's result that contradicts the property, unless the node has moved on."""
     own = [record for node, record in violation.results if node == pid]
     if not own:
@@ -69,7 +70,7 @@ def _find_wrong_result(scene: Scene, violation: Violation, pid: Pid) -> Output |
     return wrong.output
 
 
-def _choose_mark(refused: bool, violation: Violation | None) -> tuple[str, str]:
+def _choose_mark(refused: bool, violation: BrokenProperty | None) -> tuple[str, str]:
     """Return the sign and the tag of a result. After a violation, none is certified as good."""
     if refused:
         return "✗", "bad"

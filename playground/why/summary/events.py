@@ -15,6 +15,7 @@ from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
 from playground.session.verbs import StepVerb, inflect
 from playground.views.event_text import event_text
+from playground.views.grouping import group_by
 from playground.views.partitions import partition_of
 from playground.why import phrases
 from playground.why.faults import Fault
@@ -77,9 +78,7 @@ def find_victim(fault: Fault) -> Pid | None:
 
 def describe_faults(faults: Sequence[Fault]) -> list[str]:
     """Return a clause for each fault. Like faults share one."""
-    groups: dict[object, list[Fault]] = {}
-    for fault in faults:
-        groups.setdefault(_find_group(fault), []).append(fault)
+    groups = group_by(_find_group, faults)
     return [*dict.fromkeys(map(_describe_group, groups.values()))]
 
 

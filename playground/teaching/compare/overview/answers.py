@@ -258,7 +258,7 @@ def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> It
     world = run.state.world
     outputs = _collect_outputs(run, phase_start)
     # A node that is down is left out, unless its output may be part of a violation.
-    ignored = () if lane.summary.alarms else world.down
+    ignored = () if lane.summary.violations else world.down
     last_outputs = run.state.told
     outdated = {pid for pid in last_outputs if is_outdated(pid, run.state)}
     pids = [pid for pid in world.rules.pids if pid in outputs and pid not in {*ignored, *outdated}]

@@ -103,7 +103,7 @@ def _name_contrast(standing: Standing, lane: LaneStanding) -> Iterator[Line]:
     summary = lane.summary
     goals = {goal for goal, _ in summary.goals}
     kept = summary.labels.keys() - goals - {*summary.broken}
-    violated = (name for other in standing.lanes for name in other.summary.alarms)
+    violated = (row.name for other in standing.lanes for row in other.summary.violations)
     for name, _ in Counter(name for name in violated if name in kept).most_common(1):
         yield line((f"✓ {summary.short_title(name)}", "good"))
 

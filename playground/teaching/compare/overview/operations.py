@@ -34,8 +34,8 @@ def _name_newer(read: Operation, history: History) -> list[Cell]:
     """
     writes = _list_writes(read, history)
     sources = [op for op in writes if op.value == read.result]
-    earlier = (op for op in writes if _precedes(op, read))
-    newer = [op for op in earlier if all(_precedes(source, op) for source in sources)]
+    earlier = (op for op in writes if op.before(read))
+    newer = [op for op in earlier if all(source.before(op) for source in sources)]
     return [(f": {format_value(newer[-1].value)} is newer", "bad")] if sources and newer else []
 
 
@@ -48,13 +48,9 @@ def _explain_timing(op: Operation, history: History, was_held_up: bool) -> list[
     """
     writes = _list_writes(op, history) if op.f == "read" else []
     above = (each for each in writes if (each.responded or inf) < (op.responded or inf))
-    if overlapped := [each for each in above if not _precedes(each, op)]:
+    if overlapped := [each for each in above if not each.before(op)]:
         return [(f" (overlapped write {format_value(overlapped[-1].value)})", "dim")]
     return [(" (was waiting at the heal)", "dim")] if was_held_up else []
-
-
-def _precedes(first: Operation, second: Operation) -> bool:
-    return first.responded is not None and first.responded < second.invoked
 
 
 def _list_writes(read: Operation, history: History) -> list[Operation]:

@@ -13,7 +13,6 @@ In a `StepRecord`, `done` is the session action, `action` its verb, and `told` h
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from itertools import chain
 from typing import assert_never
@@ -54,6 +53,7 @@ from playground.teaching.slides.diagram.step_looks import Fate, find_look
 from playground.text.node_names import name_text
 from playground.values import text
 from playground.views.event_text import event_text
+from playground.views.grouping import group_by
 from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import node_list
 
@@ -244,9 +244,7 @@ class _Recorder:
 
     def _renumber_flying(self, state: State) -> list[Message]:
         """Give the messages their keys in a state whose last step was redone. Return the rest."""
-        copies: dict[Envelope, list[Message]] = defaultdict(list)
-        for message in self._flying.values():
-            copies[message.envelope].append(message)
+        copies = group_by(lambda message: message.envelope, self._flying.values())
         flights = sorted(state.flights.items())
         self._flying = {key: copies[flight.envelope].pop(0) for key, flight in flights}
         return [*chain(*copies.values())]

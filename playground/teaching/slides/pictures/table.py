@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
-from playground.protocol.pictures import DOWN, LEADS, Table
+from playground.protocol.pictures import Table
 from playground.teaching.slides.pictures.values import ELLIPSIS, paint_value
 from playground.teaching.slides.prose import abridge, measure
 from playground.teaching.slides.slide import MIN_SIZE, TEXT_WIDTH, WIDTH, Figure
@@ -27,6 +27,7 @@ from playground.text.english import format_count
 from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.views.hues import Hues
 from playground.views.marks import mark_of, text_of
+from playground.views.tables import name_row
 
 SIZES = (60, 54, 46, 40, 36, 32, MIN_SIZE)
 
@@ -81,21 +82,16 @@ def draw_table_picture(
 
 
 def _read_entries(now: Table, then: Table, hues: Hues) -> Entries:
-    earlier = {_name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
+    earlier = {name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
     entries = [[Entry(line((make_visible(name), "dim"))) for name in now.head]]
     for row in now.rows:
-        old = earlier.get(_name_row(row), {})
+        old = earlier.get(name_row(row), {})
         name = tuple((text, tag or "title") for text, tag in paint_value(row[0], hues))
         entries.append([Entry(name)])
         for heading, value in zip(now.head[1:], row[1:], strict=True):
             is_new = text_of(old.get(heading, "")) != text_of(value)
             entries[-1].append(Entry(paint_value(value, hues), is_new, mark_of(value) == "bad"))
     return entries
-
-
-def _name_row(row: Sequence[object]) -> str:
-    """Return the name by which a row is found again, although its node has since crashed or won."""
-    return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
 
 
 def _drop_empty(entries: Entries, table: Table, pids: Collection[str]) -> Entries:
@@ -107,7 +103,7 @@ def _drop_empty(entries: Entries, table: Table, pids: Collection[str]) -> Entrie
     heading, *body = entries
     if not any(entry.cells for row in body for entry in row[1:]):
         return entries
-    named_rows = zip(map(_name_row, table.rows), body, strict=True)
+    named_rows = zip(map(name_row, table.rows), body, strict=True)
     rows = [row for name, row in named_rows if _is_needed(name, row[1:], pids)]
     columns = _list_needed_columns(table.head, body, pids)
     return [[row[x] for x in columns] for row in (heading, *rows)]
