@@ -48,10 +48,12 @@ _MISSES: dict[Word, str] = {
 }
 """What follows the name of a goal that does not hold."""
 
+NOT_PROMISED = " (not promised)"
+"""What follows every claim that a property fails, if the model gives it up."""
+
 
 def note_given_up(is_given_up: bool) -> str:
-    """Return what follows every claim that a property fails, if the model gives it up."""
-    return " (not promised)" if is_given_up else ""
+    return NOT_PROMISED if is_given_up else ""
 
 
 def mentions_stuck(narration: str) -> bool:
@@ -65,7 +67,7 @@ class Verdict(NamedTuple):
     subjects  properties under the names that this reader knows, or a phrase such as a condition
     scope     follows the word, as "at event 7", "until c recovers" or "within bounds" do
     detail    what the reader asks next, such as the values that clash. It never weakens the word.
-    aside     ends the claim; see `note_given_up`
+    aside     ends the claim; see `NOT_PROMISED`
     """
 
     word: Word

@@ -22,6 +22,7 @@ from playground.teaching.compare.overview.marks import INCONSISTENT
 from playground.teaching.compare.overview.rows import LaneRow, SideBox
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, clip_line, line, line_width, plain_text, width, wrap
+from playground.text.verdict import NOT_PROMISED
 
 Enlarge = Callable[[Line, int], list[Line] | None]
 """Draws a text in large letters within some columns, or returns None if it cannot."""
@@ -184,14 +185,16 @@ def _draw_heading(
     """Return the rule, and further rows for the marks that it has no room for.
 
     Marks are about the whole lane, so they stay with its name: beyond a wall, one would seem to be
-    about that side.
+    about that side. Only a mark's aside may run on across the wall, which saves a row.
     """
     room = edges[1] - 1
     heading = elide_line(_draw_name(row, look.chosen), room)
     below: list[Line] = []
     for mark in row.marks:
-        if line_width(_append(heading, mark)) <= room:
-            heading = _append(heading, mark)
+        claim = tuple(cell for cell in mark if cell[0] != NOT_PROMISED)
+        longer = _append(heading, mark)
+        if line_width(_append(heading, claim)) <= room and line_width(longer) < edges[-1]:
+            heading = longer
         elif below and MARGIN + line_width(_append(below[-1], mark)) <= room:
             below[-1] = _append(below[-1], mark)
         else:
@@ -215,8 +218,8 @@ def _append(cells: Line, mark: Line) -> Line:
 
 def _draw_rule(heading: Line, edges: Sequence[int], walls: Sequence[bool]) -> Line:
     cells = line(*heading, " ")
-    for end, has_wall in zip(edges[1:], walls, strict=True):
-        if has_wall:
+    for (start, end), has_wall in zip(pairwise(edges), walls, strict=True):
+        if has_wall and line_width(cells) <= start:
             cells += line(("╫", "bad"))
         cells += line(("─" * (end - line_width(cells)), "wire"))
     return cells
