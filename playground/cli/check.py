@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Annotated, Any, NamedTuple
 
@@ -57,8 +56,8 @@ def command(file: Files, as_json: JSON = False) -> int:
         raise PartialResult(sentence, _report(results)) from None
     if as_json:
         print_json(_report(results))
-    elif commands := [*_spell_test_commands(results)]:
-        print_text(f"Not tested by playing. For that, run: {' and '.join(commands)}")
+    else:
+        _print_test_commands(results)
     return EXIT_BAD_INPUT if any(result.errors for result in results) else EXIT_OK
 
 
@@ -191,8 +190,8 @@ def _print_result(result: _Checked, printed: set[str]) -> None:
         print_text(f"{result.file}: {_describe_success(result)}")
 
 
-def _spell_test_commands(results: list[_Checked]) -> Iterator[str]:
-    """Yield the commands that play the valid files. Several of a kind get one, without names."""
+def _print_test_commands(results: list[_Checked]) -> None:
+    """Name the commands that play the valid files. Several of a kind get one, without names."""
     by_command: dict[str, list[_Checked]] = {"play": [], "course --text": []}
     for result in results:
         if result.errors:
@@ -205,7 +204,8 @@ def _spell_test_commands(results: list[_Checked]) -> Iterator[str]:
             by_command["course --text"].append(result)
     for words, files in by_command.items():
         if files:
-            yield f"playground {words} {quote(files[0].file) if len(files) == 1 else 'FILE'}"
+            name = quote(files[0].file) if len(files) == 1 else "FILE"
+            print_text(f"Not tested by playing. For that, run: playground {words} {name}")
 
 
 def _describe_success(result: _Checked) -> str:
