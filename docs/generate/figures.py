@@ -18,7 +18,7 @@ def draw_figures() -> dict[Path, str]:
     deck.add_script(Playback(scenario.load(scenarios.find("px_duel"))), 5)
     whole = as_svg(ExportSubject("kafka_lost_record"))
     return {
-        IMAGES / "slide.svg": render(compose(deck.pages[-1])),
+        IMAGES / "slide.svg": render(compose(deck.pages[-1], len(deck.pages))),
         IMAGES / "lost_record.svg": whole,
     }
 

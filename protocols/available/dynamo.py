@@ -29,8 +29,8 @@ Where    By default a key's first owner is chosen by the key's hash modulo n, so
          nodes and keys are hashed to positions on a circle, and a key's first owner is the next
          node clockwise. A further node then takes keys only for itself. An owner and its substitute
          count only once toward W, because the handoff leaves one copy.
-Why      Each version carries a vector clock for its key, which shows whether it supersedes another
-         version or is concurrent with it. By default a clock has an entry for each client that
+Why      Each version carries a vector clock (vc) for its key, which shows whether it supersedes
+         another or is concurrent with it. By default a clock has an entry for each client that
          wrote. With clocks=coordinators it has one for each node that coordinated a write, as in
          the paper. That keeps clocks short, but they cannot show that two writes through one
          coordinator are concurrent. The paper gives no rule for this case. Here the later write
@@ -459,10 +459,10 @@ class Node(_dynamo_messages.BaseNode):
         return Pane(
             "coordinator" if task and not self.is_done(task) else "",
             store=as_pairs(self.store, _values, "="),
-            clocks=OnDisk(as_list(clocks), "store"),
+            vc=OnDisk(as_list(clocks), "store"),
+            quorum=quorum,
             hints=as_list(hints),
             request=task and _operation(task.request),
-            quorum=quorum,
         )
 
 

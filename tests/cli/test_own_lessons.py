@@ -128,8 +128,8 @@ def test_a_powerpoint_slide_has_its_number_as_a_field(cli: Cli, tmp_path: Path) 
 
 def test_dynamos_cards_have_the_clocks_of_their_versions(cli: Cli, tmp_path: Path) -> None:
     _, first, second, *_ = read_slides(cli, write(tmp_path, SIBLINGS))
-    assert "clocks: D1 {n1:1}" in first
-    assert "store: x=D2 | D3" in second and "clocks: {n1:1,n2:1} {n1:1,n3:1}" in second
+    assert "vc: D1 {n1:1}" in first
+    assert "store: x=D2 | D3" in second and "vc: {n1:1,n2:1} {n1:1,n3:1}" in second
 
 
 def test_a_set_of_deliveries_has_braces_and_keeps_its_former_text(cli: Cli, tmp_path: Path) -> None:

@@ -51,11 +51,11 @@ async def test_space_never_moves_the_stage_in_a_lesson_of_the_semester(name, siz
 
 
 def locate_variables(stage):
-    """Yield the row of each variable of each card. Only three of Dynamo's five always fit."""
+    """Yield the row of each variable of each card. Only four of Dynamo's five always fit."""
     lines = [*map(plain_text, stage.drawing.lines())]
     for view in stage.views:
         columns, rows, _ = next(spot for spot in stage.drawing.spots if spot.target == view.pid)
-        for row in view.rows[:3] if isinstance(view.node, Node) else view.rows:
+        for row in view.rows[:4] if isinstance(view.node, Node) else view.rows:
             name = re.compile(rf"(?<!\S)({row.title}|{row.title[:3]}\w*…)[ ▸]")
             yield min(y for y in rows if name.search(lines[y][columns.start : columns.stop]))
 
