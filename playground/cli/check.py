@@ -192,20 +192,21 @@ def _print_result(result: _Checked, printed: set[str]) -> None:
 
 def _print_test_commands(results: list[_Checked]) -> None:
     """Name the commands that play the valid files. Several of a kind get one, without names."""
-    by_command: dict[str, list[_Checked]] = {"play": [], "course --text": []}
+    scripts: list[_Checked] = []
+    courses: list[_Checked] = []
     for result in results:
         if result.errors:
             continue
         if result.lessons is None:
-            by_command["play"].append(result)
+            scripts.append(result)
         elif result.is_index:  # `course` only lists its lessons
-            by_command["play"] += result.lessons
+            scripts += result.lessons
         elif result.lessons:
-            by_command["course --text"].append(result)
-    for words, files in by_command.items():
+            courses.append(result)
+    for command, files in (("playground play", scripts), ("playground course --text", courses)):
         if files:
-            name = quote(files[0].file) if len(files) == 1 else "FILE"
-            print_text(f"Not tested by playing. For that, run: playground {words} {name}")
+            name = files[0].file if len(files) == 1 else "FILE"
+            print_text(f"Not tested by playing. For that, run: {command} {quote(name)}")
 
 
 def _describe_success(result: _Checked) -> str:

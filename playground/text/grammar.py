@@ -75,6 +75,8 @@ def _parse_fields(rest: str) -> Fields:
         fields.append((match.group(1), tree))
         after = reader.rest()
         if isinstance(tree, BareWord) and after and not re.match(rf"[\s,]*{_FIELD}", after):
+            if tree.word.endswith(";") or after.startswith((";", "#")):
+                raise BadInput("a line holds one command, and no comment")
             written = re.split(rf"[\s,]+{_FIELD}", rest[match.end() :])[0]
             # Single quotes need no escapes in a scenario's strings.
             value = quoted(written) if "'" in written else f"'{written}'"
@@ -127,7 +129,7 @@ def _parse_selector(rest: str) -> Selector:
         return Selector(kind=match.group(1), fields=_parse_fields(rest[match.end() :]))
     layer, rest = _parse_layer(rest)
     hint = _SELECTOR_HINT
-    if named := re.match(r"(\w[\w-]*)(?:$|\s+(?![\s,>-]))", rest):
+    if named := re.match(r"([A-Z][\w-]*)(?:$|\s+(?![\s,>-]))", rest):
         hint = f"a link is missing; write {named[1]} SENDER>RECEIVER, or {named[1]} * for all"
     kind, (srcs, dsts), fields = _parse_kind_and_link(rest, hint)
     return Selector("", kind, srcs[0], dsts, _parse_fields(fields), srcs[1:], layer)
@@ -168,7 +170,9 @@ def _parse_forge(rest: str) -> Command:
 
 
 def _parse_replay(rest: str) -> Command:
-    if to := re.search(rf"\sto\s*=\s*({NAME_PATTERN})$", rest):
+    if to := re.search(rf"\sto\s*=\s*({_NAMES})$", rest):
+        if len(_parse_names(to[1])) > 1:
+            raise BadInput("to= takes one node; write a command for each")
         return c.ReplayCommand(_parse_selector(rest[: to.start()].strip()), parse_name(to[1]))
     return c.ReplayCommand(_parse_selector(rest))
 

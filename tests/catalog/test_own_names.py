@@ -14,6 +14,7 @@ from playground.catalog.scenario import load as load_scenario
 from playground.protocol.labels import describe
 from playground.search.traitors import list_forgeries
 from playground.session.journal.journal import Journal, resume
+from playground.session.playback import conditions
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario, write
 from playground.session.session import Session
@@ -283,3 +284,10 @@ def test_only_a_node_that_code_refers_to_must_keep_its_name(tmp_path):
     with pytest.raises(BadInput, match="the code of Node refers to b; keep that name"):
         Session(protocol, {"names": "X Y"})
     assert Session(protocol, {"names": "X b"}).world.nodes["b"].peer == "X"
+
+
+@pytest.mark.parametrize(("vector", "holds"), [("[1,0,0]", True), ("[0,0,1]", False)])
+def test_a_vector_as_a_list_follows_the_order_of_the_cards(vector, holds):
+    session = Session(load("logical_clocks"), {"names": "Carol Alice Bob"})
+    session.say("ask Carol Act")
+    assert conditions.read(session, f"Carol.vector == {vector}").holds(session.state) == holds

@@ -279,6 +279,10 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("edit Request value=X", "write Request SENDER>RECEIVER"),
         ("replay Request to=s", "write Request SENDER>RECEIVER"),
         ("deliver c1>s", "expected a message"),
+        ("deliver all", "expected a message"),
+        ("ask p1 Put value=A; finish", "one command, and no comment"),
+        ("ask p1 Put value=A # first", "one command, and no comment"),
+        ("replay m1 to=a,b", "to= takes one node"),
         ("until p1 decided", "in a script, write finish, or run fifo N"),
         ("why agreement", "only on the screen, as in :why agreement; remove it"),
         ("deliver m1 m2", "unexpected 'm2' after m1"),
@@ -292,7 +296,7 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("undo 0", "'0' is not a number of events"),
         ("finish now", "unexpected argument 'now'"),
         ("run fifo " + "9" * 5000, "a number in the command is too long"),
-        ("replay m" + "9" * 5000, "a link is missing"),
+        ("replay m" + "9" * 5000, "expected a message"),
     ],
 )
 def test_a_line_that_is_no_command_is_reported_in_a_sentence(line: str, sentence: str) -> None:

@@ -165,8 +165,11 @@ def read_vector(session: Session, field: Field, typed: str) -> Map[Pid, int]:
 
 def _list_owners(session: Session, field: Field, count: int) -> list[Pid]:
     """Return the nodes for which a list has its entries: the node's peers, or else all nodes."""
-    pids = naturally(session.world.rules.pids)
-    peers = [pid for pid in pids if pid.rstrip(digits) == field.pid.rstrip(digits)]
+    # The protocol's own names tell the nodes' order and families; an author's names need not.
+    names = session.protocol.names or {pid: pid for pid in session.world.rules.pids}
+    families = {names[own]: own.rstrip(digits) for own in naturally(names)}
+    pids = [*families]
+    peers = [pid for pid in pids if families[pid] == families[field.pid]]
     others = [pid for pid in pids if pid not in peers]
     is_by_node = arguments_of(list_alternatives(field.kind)[0])[0] == Pid
     for owners in (peers, pids, others) if is_by_node else ():
