@@ -48,7 +48,9 @@ def _check_sides(d: Driver, lanes: SideBySide) -> None:
     blocks = [rows[start:end] for start, end in pairwise([*starts, len(rows)])]
     for block, (name, session) in zip(blocks, lanes.sessions.items(), strict=True):
         assert name in block[0], d.text()
-        walls = {tuple(found.start() for found in re.finditer("[║╫]", row)) for row in block}
+        # In a heading, this aside may run on across the wall.
+        walled = block[1:] if "(not promised)" in block[0] else block
+        walls = {tuple(found.start() for found in re.finditer("[║╫]", row)) for row in walled}
         assert len(walls) == 1 and bool(*walls) == partition_of(session.world).split, d.text()
 
 
