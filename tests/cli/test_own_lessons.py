@@ -175,3 +175,32 @@ def test_an_unexpected_violation_names_the_line_that_expects_it(cli, tmp_path, h
     assert ran.status == 1
     fixed = write(tmp_path, f'title = "T"\n{head}\n{table}\n{advice}\n{TWO_DECISIONS}')
     assert cli("play", fixed).status == 0
+
+
+NAMED_LANES = """
+title = "Two sizes"
+
+[[lane]]
+name     = "three"
+protocol = "raft"
+setup    = { names = "Alice Bob 0" }
+end      = { "Alice.state" = "leader" }
+
+[[lane]]
+name     = "two"
+protocol = "raft"
+setup    = { n = 2, names = ["Bob", "Alice"] }
+end      = { "Alice.state" = "leader" }
+
+[[step]]
+say = "Alice is elected."
+do  = ["fire Alice ElectionTimeout", "deliver RequestVote Alice>Bob", "deliver Vote Bob>Alice"]
+"""
+
+
+def test_a_comparison_and_its_export_have_the_authors_names(cli: Cli, tmp_path: Path) -> None:
+    path = tmp_path / "named.toml"
+    path.write_text(NAMED_LANES)
+    assert cli("compare", path).status == 0
+    exported = cli("export", path, "--to", "text").out
+    assert "Alice" in exported and "p1" not in exported
