@@ -68,8 +68,7 @@ class Alarm:
                     self.tick()
             except KeyboardInterrupt:
                 long_call = place
-                if listen in watchdog.listeners:  # else the block has ended meanwhile
-                    raise_in(thread, KeyboardInterrupt)
+                raise_in(thread, KeyboardInterrupt, is_due=lambda: listen in watchdog.listeners)
 
         watchdog.start()
         watchdog.listeners.append(listen)

@@ -29,7 +29,7 @@ from collections import ChainMap
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 from time import monotonic, process_time, sleep
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, TypeVar
@@ -302,11 +302,19 @@ def _walk_stack(frame: FrameType | None) -> Iterator[FrameType]:
         frame = frame.f_back
 
 
-def raise_in(thread: int, error: type[BaseException]) -> None:
-    """Raise an exception in a thread, as soon as that executes Python code."""
+def _is_running(thread: int, frame: FrameType) -> bool:
+    return frame in _walk_stack(sys._current_frames().get(thread))
+
+
+def raise_in(thread: int, error: type[BaseException], is_due: Callable[[], bool]) -> None:
+    """Raise an exception in a thread, as soon as that executes Python code.
+
+    The thread may meanwhile have left the code that catches it, so `is_due` is asked last.
+    """
     import ctypes  # slow to import, and rarely needed
 
-    ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(error))
+    if is_due():
+        ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(error))
 
 
 def measure_peak_memory() -> int:
@@ -403,10 +411,8 @@ class _Watchdog:
             for ended in self._watches.keys() - tops.keys():
                 del self._watches[ended]
             for thread, top in tops.items():
-                stop = self._look_at(thread, top)
-                # The function may have returned during the look.
-                if stop and stop.frame in _walk_stack(sys._current_frames().get(thread)):
-                    raise_in(thread, stop.interrupt)
+                if stop := self._look_at(thread, top):
+                    raise_in(thread, stop.interrupt, partial(_is_running, thread, stop.frame))
 
     def _look_at(self, thread: int, top: FrameType) -> _Stop | None:
         """Look at one thread's stack. A new call of protocol code is only noted, not charged."""
