@@ -52,6 +52,7 @@ SELECTORS = """\
 Wherever a command takes an id such as `m12`, it also takes a kind and link, with fields if several
 messages match. Prefer these in a script, because ids shift when an earlier line changes. Of
 identical messages, the oldest is meant. In `replay`, a final `to=` is always the new receiver.
+A part of a record selects too, as in `deliver News p1>p2 event.time=4`.
 
 Text with spaces needs quotes, as in `value='hello world'`. A node's messages to itself arrive at
 once, so no command names them.

@@ -25,7 +25,7 @@ from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
 from playground.protocol.execution import layer_at, place_of
 from playground.protocol.typed_values import fields_of
-from playground.session.selectors import propose_selectors
+from playground.session.selectors import get_field, propose_selectors
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text import commands as c
@@ -141,7 +141,7 @@ class Resolver:
         """
         found: EventPatterns = {}
         wrong: list[BadInput] = []
-        for kind in self._protocol.namesakes(base, name, [field for field, _ in fields]):
+        for kind in self._protocol.namesakes(base, name, [f.split(".")[0] for f, _ in fields]):
             try:
                 found[kind] = self._parse_fields(kind, fields)
             except BadInput as error:
@@ -362,16 +362,22 @@ class Resolver:
         return event
 
     def _parse_fields(self, kind: type[Event], fields: c.Fields) -> dict[str, Any]:
-        types = fields_of(kind)
         values: dict[str, Any] = {}
         for name, tree in fields:
-            if name not in types:
-                raise BadInput(describe_unknown(f"field of {kind.__name__}", name, types))
             try:
-                values[name] = read_value(str(tree), types[name], self._protocol.classes)
+                values[name] = read_value(str(tree), _find_type(kind, name), self._protocol.classes)
             except TypeMismatch as mismatch:
                 raise BadInput(f"{kind.__name__}.{name}: {mismatch.sentence}") from None
         return values
+
+
+def _find_type(kind: type[Event], path: str) -> Any:
+    """Return the type of a field, or of a part of one, such as event.time. Raises BadInput."""
+    outer, _, name = path.rpartition(".")
+    types = fields_of(_find_type(kind, outer) if outer else kind)
+    if name not in types:
+        raise BadInput(describe_unknown(f"field of {outer or kind.__name__}", name, types))
+    return types[name]
 
 
 def _find_original(kind: type[Event]) -> type[Event]:
@@ -396,7 +402,7 @@ def _identify_up_to_copies(envelope: Envelope, wanted: EventPatterns | None) -> 
 def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
     """Check an event against patterns. A variant matches the pattern of its original too."""
     fields = wanted.get(type(event), wanted.get(_find_original(type(event))))
-    return fields is not None and all(getattr(event, n) == value for n, value in fields.items())
+    return fields is not None and all(get_field(event, n) == value for n, value in fields.items())
 
 
 def _list_flights(state: State) -> str:

@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import combinations
+from typing import Any
 
 from playground.core import Envelope
-from playground.protocol import Pid
+from playground.protocol import Message, Pid
+from playground.protocol.typed_values import fields_of
 from playground.session.state import InFlightMessage
-from playground.text.commands import Selector
+from playground.text.commands import Fields, Selector
 from playground.text.errors import BadInput
 from playground.text.syntax_trees import read
 from playground.values import text
@@ -20,6 +22,9 @@ MAX_FIELDS = 4
 MAX_VALUE_LENGTH = 40
 """The length above which a value is written only if it is needed to tell two messages apart."""
 
+TYPED_FIELDS = ("m", "body", "command")
+"""These hold what the author typed. A number beside them shifts if an earlier request is added."""
+
 
 def find_route(envelope: Envelope) -> tuple[str, Pid, Pid]:
     """Return a message's kind and link. Messages that share them are *siblings*."""
@@ -29,10 +34,7 @@ def find_route(envelope: Envelope) -> tuple[str, Pid, Pid]:
 def propose_selectors(
     flight: InFlightMessage, among: Sequence[InFlightMessage]
 ) -> Iterator[Selector]:
-    """Yield the selectors that tell a message from its siblings, with the fewest fields first.
-
-    Short values are preferred, and then the first fields, which tend to be a term or a ballot.
-    """
+    """Yield the selectors that tell a message from its siblings, with the fewest fields first."""
     envelope = flight.envelope
     kind, src, dst = find_route(envelope)
     siblings = [each.envelope for each in among if find_route(each.envelope) == (kind, src, dst)]
@@ -44,22 +46,45 @@ def propose_selectors(
     if envelope.path and any(rival.path != envelope.path for rival in rivals):
         layer = tuple(map(text, envelope.path))
         rivals = [rival for rival in rivals if rival.path == envelope.path]
-    differences = {_find_differences(envelope, rival) for rival in rivals}
+    for fields in _propose_fields(envelope.message, rivals):
+        yield Selector(kind=kind, src=src, dsts=(dst,), fields=fields, layer=layer)
+
+
+def _propose_fields(message: Message, rivals: Sequence[Envelope]) -> Iterator[Fields]:
+    """Yield the sets of fields that no rival matches. Short values are preferred, then typed texts,
+    and then the first fields, which tend to be a term or a ballot.
+    """
+    held = {path: get_field(message, path) for path in _list_paths(message, type(message))}
+    differences = {
+        frozenset(path for path in held if get_field(rival.message, path) != held[path])
+        for rival in rivals
+    }
     telling = frozenset[str]().union(*differences)
-    message = envelope.message
-    values = {name: text(getattr(message, name)) for name in message.names() if name in telling}
-    names = sorted(values, key=lambda name: len(values[name]) > MAX_VALUE_LENGTH)
+    values = {path: text(value) for path, value in held.items() if path in telling}
+
+    def rank(path: str) -> tuple[bool, bool]:
+        is_typed = path.split(".")[-1] in TYPED_FIELDS and isinstance(held[path], str)
+        return len(values[path]) > MAX_VALUE_LENGTH, not is_typed
+
+    names = sorted(values, key=rank)
     for count in range(MAX_FIELDS + 1):
         for chosen in combinations(names, count):
             if any(difference.isdisjoint(chosen) for difference in differences):
                 continue
             with suppress(BadInput):  # the notation can't read every value back
-                fields = tuple((name, read(values[name])) for name in chosen)
-                yield Selector(kind=kind, src=src, dsts=(dst,), fields=fields, layer=layer)
+                yield tuple((name, read(values[name])) for name in chosen)
 
 
-def _find_differences(envelope: Envelope, rival: Envelope) -> frozenset[str]:
-    """Return the fields whose values a rival lacks. One of another layer may lack a field."""
-    own = envelope.message
-    other = rival.message
-    return frozenset(n for n in own.names() if getattr(other, n, None) != getattr(own, n))
+def _list_paths(value: Any, kind: Any) -> Iterator[str]:
+    """Yield the fields of a message or record. The parts of a record come before the whole."""
+    for name, declared in fields_of(kind).items():
+        if hasattr(value, name):  # nothing enforces a declared type
+            yield from (f"{name}.{part}" for part in _list_paths(getattr(value, name), declared))
+            yield name
+
+
+def get_field(value: Any, path: str) -> Any:
+    """Return a field or a part of one, or None: a message of another layer may lack it."""
+    for name in path.split("."):
+        value = getattr(value, name, None)
+    return value

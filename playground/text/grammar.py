@@ -58,11 +58,13 @@ _LINK = re.compile(rf"(\*|{_NAMES})\s*{_ARROW}\s*(\*|{_NAMES})")
 _LAYER = re.compile(r'([\w-]+|"[^"]*"|\w*\([^>]*?\))\.')
 """One step of the path to a layer, with its dot: a word, a string, a tuple or a record."""
 _KIND = re.compile(r"\*|[\w-]+")
-_FIELD = r"([^\W\d]\w*)\s*=\s*"  # the name of a field, up to its value
+_FIELD = r"([^\W\d][\w.]*)\s*=\s*"  # a field or a part of one, as in event.time, up to its value
 
 
 def _parse_fields(rest: str) -> Fields:
     """Parse name=value pairs up to the end of the line."""
+    if any(re.match(_FIELD, part) for part in split_at_word(f" {rest}", "where")[1:]):
+        raise BadInput("only edit with a kind and link takes where; other commands need none")
     fields: list[tuple[str, Tree]] = []
     while rest := rest.strip():
         match = re.match(_FIELD, rest)
@@ -76,7 +78,7 @@ def _parse_fields(rest: str) -> Fields:
         after = reader.rest()
         if isinstance(tree, BareWord) and after and not re.match(rf"[\s,]*{_FIELD}", after):
             if tree.word.endswith(";") or after.startswith((";", "#")):
-                raise BadInput("a line holds one command, and no comment")
+                raise BadInput("a line holds one command, and no comment; text needs quotes")
             written = re.split(rf"[\s,]+{_FIELD}", rest[match.end() :])[0]
             # Single quotes need no escapes in a scenario's strings.
             value = quoted(written) if "'" in written else f"'{written}'"
@@ -84,6 +86,13 @@ def _parse_fields(rest: str) -> Fields:
             raise BadInput(f"text needs quotes, as in {example}, and a tuple needs parentheses")
         rest = after
     return tuple(fields)
+
+
+def _require_whole(fields: Fields) -> Fields:
+    for name, _ in fields:
+        if "." in name:
+            raise BadInput(f"{name} can only select a message; give all of {name.split('.')[0]}")
+    return fields
 
 
 _KIND_WITH_WILDCARD = re.compile(rf"([\w-]+)\s+\*(?!\s*{_ARROW})")  # Accept *, but not Accept *>a1
@@ -158,6 +167,7 @@ def _parse_edit(rest: str) -> Command:
         command = c.EditCommand(replace(which, fields=selecting), which.fields)
     if not command.fields:
         raise BadInput("expected new values after the message, as in edit Accept p1>a2 value=X")
+    _require_whole(command.fields)
     return command
 
 
@@ -166,7 +176,8 @@ def _parse_forge(rest: str) -> Command:
     kind, (srcs, dsts), fields = _parse_kind_and_link(rest, _FORGE_HINT)
     if kind == "*" or ANY_NODE in (*srcs, *dsts):
         raise BadInput("* is not allowed in a forgery; name its kind, sender and receivers")
-    return c.ForgeCommand(kind, srcs[0], dsts, _parse_fields(fields), layer, srcs[1:])
+    values = _require_whole(_parse_fields(fields))
+    return c.ForgeCommand(kind, srcs[0], dsts, values, layer, srcs[1:])
 
 
 def _parse_replay(rest: str) -> Command:
@@ -183,7 +194,7 @@ def _parse_node_event(rest: str, example: str) -> tuple[str, str, Fields]:
     if match is None:
         raise BadInput(f"expected a node and an event, as in {example}")
     who, what = map(parse_name, match.groups())
-    return who, what, _parse_fields(rest[match.end() :])
+    return who, what, _require_whole(_parse_fields(rest[match.end() :]))
 
 
 def _parse_fire(rest: str) -> Command:

@@ -107,3 +107,19 @@ def test_the_names_in_an_edit_or_replay_are_checked_before_it_runs(line):
 def test_a_message_to_its_own_sender_is_explained(line):
     with pytest.raises(BadInput, match="arrive at once; remove the command, or p1 from its list"):
         play("raft", ELECTIONS[0], line)
+
+
+@pytest.mark.parametrize("protocol", ["cbcast", "fbcast", "reliable_broadcast"])
+def test_a_saved_delivery_keeps_its_payload_if_an_earlier_broadcast_is_added(protocol):
+    session = play(protocol, "ask p1 Broadcast m=a", "ask p1 Broadcast m=b", "deliver m3")
+    edited = play(protocol, "ask p1 Broadcast m=c", *script_lines(session))
+    assert edited.last().envelope.message.m == "b"
+
+
+def test_a_part_of_a_record_selects_a_message():
+    lines = ["ask p1 Tell to=p2", "deliver m1", "ask p2 Tell to=p3", "ask p2 Tell to=p3"]
+    saved = script_lines(play("logical_clocks", *lines, "deliver m3"))
+    assert saved[-1] == "deliver News p2>p3 event.number=3"
+    assert play("logical_clocks", "ask p1 Act", *saved).last().command == "deliver m3"
+    with pytest.raises(BadInput, match="unknown field of event 'tme'; did you mean time"):
+        play("logical_clocks", "deliver News * event.tme=1")

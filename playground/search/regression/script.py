@@ -15,6 +15,7 @@ from typing import Any
 from playground.core import Envelope, Fire
 from playground.protocol import Event, Message, Timer
 from playground.protocol.events import dotted
+from playground.session.selectors import get_field
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
@@ -135,7 +136,7 @@ def _count_missing(session: Session, event: Event, fields: c.Fields) -> int:
     others = [name for name in event.names() if name not in written]
     missing = 0
     for name, tree in fields:
-        places = [name] if name in event.names() else others
+        places = [name] if name.split(".")[0] in event.names() else others
         if not any(_has_value(session, event, place, tree) for place in places):
             missing += 1
     return missing
@@ -145,5 +146,5 @@ def _has_value(session: Session, event: Event, name: str, tree: Any) -> bool:
     base = Message if isinstance(event, Message) else Timer
     with suppress(BadInput):
         patterns = session.resolver.event_patterns(base, type(event).__name__, ((name, tree),))
-        return patterns.get(type(event)) == {name: getattr(event, name)}
+        return patterns.get(type(event)) == {name: get_field(event, name)}
     return False
