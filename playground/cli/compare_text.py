@@ -64,7 +64,7 @@ class ComparisonPrinter:
         )
         self._speed = speed
         self._verbose = verbose
-        self._out = StyledPrinter(Hues(side_by_side.list_commands()))
+        self._out = StyledPrinter(Hues(side_by_side.list_commands(), side_by_side.list_nodes()))
         self._overview = Overview(side_by_side, self._out.hues)
         self._drawn: list[str] = []  # the overview that was printed last
 

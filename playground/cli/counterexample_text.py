@@ -45,7 +45,7 @@ def print_trace(found: Counterexample, verbose: bool) -> None:
     if verbose:
         _print_sentences(found)
         return
-    out = StyledPrinter(Hues(found.trace))
+    out = StyledPrinter(Hues(found.trace, found.session.world.nodes))
     trace = EventTrace(found.session)
     out.hues.complete(found.session.protocol)
     with redirect_stdout(sys.stderr):  # the handlers run again, and may print

@@ -66,7 +66,7 @@ class PlaybackPrinter:
         steps = playback.scenario.step
         is_narrated = any(step.say.strip() for step in steps)
         self._may_draw = is_narrated and not verbose and is_terminal()
-        hues = Hues(do for step in steps for do in step.do)
+        hues = Hues((do for step in steps for do in step.do), playback.session.world.nodes)
         self._out = StyledPrinter(hues, DRAWING_STYLES if self._may_draw else None)
         self._trace = TracePrinter(playback.session, self._out, verbose, speed)
         self._history = HistoryPrinter(playback.session, self._out, speed)

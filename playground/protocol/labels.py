@@ -24,7 +24,8 @@ from playground.nouns import SEPARATOR as SEPARATOR
 from playground.nouns import format_count
 from playground.protocol.accidents.calls import supervise_display
 from playground.protocol.crypto import PREIMAGES, Signed
-from playground.protocol.events import Event, Message
+from playground.protocol.events import Event, Message, Pid
+from playground.protocol.typed_values import fields_of, strip_optional
 from playground.values import Map, Record, names_of, naturally, parts_of, replace, text
 
 T = TypeVar("T")
@@ -178,13 +179,26 @@ class _Templates(Formatter):
 _TEMPLATES = _Templates()
 
 
+class _NodeName(str):
+    """A string that is shown as it is. Any other that looks like a number needs its quotes."""
+
+
+def _mark_names(value: Any, fields: dict[str, Any]) -> dict[str, Any]:
+    marked = dict(fields)
+    for name, held in fields.items():
+        is_quoted = isinstance(held, str) and _QUOTED_NAME.fullmatch(text(held))
+        if is_quoted and strip_optional(fields_of(type(value))[name]) == Pid:
+            marked[name] = _NodeName(held)
+    return marked
+
+
 def declared_label(value: Any) -> str | None:
     """Return the label declared for the value's class, if any. Exceptions propagate."""
     names, label = getattr(type(value), "__label__", (None, None))
     if names != names_of(type(value)):  # an inherited label would hide the subclass's own fields
         return None
     if isinstance(label, str):
-        return _TEMPLATES.vformat(label, (), parts_of(value) or {})
+        return _TEMPLATES.vformat(label, (), _mark_names(value, parts_of(value) or {}))
     return None if label is None else _name_digests(str(supervise_display(label, value)))
 
 
@@ -320,7 +334,7 @@ def _pair(key: str, value: str, gap: str = "") -> str:
 
 
 def _describe(value: Any, depth: int) -> str:
-    if isinstance(value, Listing):
+    if isinstance(value, Listing | _NodeName):
         return str(value)
     if isinstance(value, Signed):
         return _describe_signed(value, depth)
@@ -354,6 +368,7 @@ def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
             return f"{name} {label}".rstrip() if isinstance(value, Event) else label
     if depth > MAX_DEPTH:
         return name
+    fields = _mark_names(value, fields)
     if _is_self_explanatory(value, fields):
         return " ".join([name, *(_describe(held, depth + 1) for held in fields.values())])
     if isinstance(value, Event) and not depth:

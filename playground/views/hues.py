@@ -39,7 +39,7 @@ ARTICLES = {"A", "a", "I"}
 class Hues:
     """Learns from commands which node proposes which value, and colours both everywhere.
 
-    nodes  the names of the run's nodes, for callers that highlight them in prose
+    nodes  the names of the run's nodes. Such a word is not painted, even if it is a value too.
     """
 
     def __init__(self, commands: Iterable[str] = (), nodes: Iterable[str] = ()) -> None:
@@ -105,7 +105,12 @@ class Hues:
 
     def find(self, text: str) -> str:
         """Return the colour of the first value or ballot in a text, or ""."""
-        return next((tag for _, tag in self.paint(((text, ""),)) if tag), "")
+        match = self._exact.search(text)
+        return self._get_colour(match) if match else ""
+
+    def _get_colour(self, match: re.Match[str]) -> str:
+        leader = match["leader"]
+        return self._leaders[leader] if leader else self._values[match["value"]]
 
     def _paint_cells(self, cells: Line, prose: bool) -> Line:
         return tuple(part for cell in cells for part in self._paint_cell(cell, prose))
@@ -116,11 +121,12 @@ class Hues:
         at = 0
         if tag in COLOURABLE_TAGS or (prose and tag == "kind"):
             for match in (self._prose if prose else self._exact).finditer(text):
+                if match[0] in self.nodes:
+                    continue
                 if match.start() > at:
                     yield text[at : match.start()], tag
-                leader = match["leader"]
                 at = match.end()
-                yield match[0], self._leaders[leader] if leader else self._values[match["value"]]
+                yield match[0], self._get_colour(match)
         if text[at:]:
             yield text[at:], tag
 

@@ -11,6 +11,8 @@ from playground.catalog import catalog, protocol_index, scenarios
 from playground.catalog.given_settings import split_setup
 from playground.catalog.scenario import ScenarioStep
 from playground.catalog.scenario import load as load_scenario
+from playground.protocol.consensus import Decided
+from playground.protocol.election import Elected
 from playground.protocol.labels import describe
 from playground.search.traitors import list_forgeries
 from playground.session.journal.journal import Journal, resume
@@ -201,6 +203,8 @@ def test_a_ballot_of_an_unknown_proposer_lists_the_proposers():
 
 def test_labels_show_names_without_quotes():
     assert describe((1, "0")) == "(1,0)"
+    assert describe(Elected("6")) == "Elected 6"
+    assert describe(Decided("6")) == 'Decided "6"'  # a text, unlike the number 6
     session = Session(load("pbft"), {"names": "Alice 0 1 2 3"})
     session.say("ask Alice Call f=write value=A")
     session.say("deliver Request Alice>0")

@@ -30,3 +30,9 @@ def test_articles_and_parts_of_words_are_not_coloured() -> None:
 def test_a_new_colour_is_reported_once() -> None:
     hues = duel()
     assert not hues.learn("ask p1 Propose value=A") and hues.learn("ask p3 Propose value=C")
+
+
+def test_a_node_is_not_coloured_like_the_value_of_its_name() -> None:
+    hues = Hues(["ask P Propose value=B", "ask Q Propose value=X"], nodes="PQABC")
+    assert [*coloured(hues.paint(line("B accepts (1,P) X")))] == ["(1,P)", "X"]
+    assert hues.find("Accept B") == hues.find("(1,P)") != ""

@@ -116,6 +116,9 @@ class SideBySide:
         """The position in the script, such as "5b of 6"."""
         return self.numbering.place(self.done)
 
+    def list_nodes(self) -> list[str]:
+        return [pid for session in self.sessions.values() for pid in session.world.nodes]
+
     def list_commands(self) -> Iterator[str]:
         """Yield the script's commands and the expansions of its `$words`."""
         for step in self.comparison.step:

@@ -94,8 +94,7 @@ def follow(script: Playback | SideBySide) -> list[Recorder]:
         commands = (command for step in script.scenario.step for command in step.do)
         hues = Hues(commands, script.session.world.nodes)
         return [Recorder(script.session, hues, _list_expectations(script.scenario))]
-    nodes = (pid for session in script.sessions.values() for pid in session.world.nodes)
-    hues = Hues(script.list_commands(), nodes)
+    hues = Hues(script.list_commands(), script.list_nodes())
     return [
         Recorder(
             script.sessions[lane.name],

@@ -29,7 +29,7 @@ class ComparisonNarrator(RulesNarrator):
         self._lanes = side_by_side
         self.turns = JoinedTurns(side_by_side)
         self.origin = side_by_side.path, side_by_side.numbering
-        self.hues = Hues(side_by_side.list_commands())
+        self.hues = Hues(side_by_side.list_commands(), side_by_side.list_nodes())
         for session in side_by_side.sessions.values():
             self.hues.complete(session.protocol)
 

@@ -96,7 +96,8 @@ class OpenSession:
         # Values get their colours in the order in which the script and the run mention them.
         script = playback.scenario.step if playback else ()
         past = session.past(range(1, min(session.state.step, MAX_EARLY_STEPS) + 1))
-        self.hues = Hues((*(do for step in script for do in step.do), *(e.command for e in past)))
+        commands = (*(do for step in script for do in step.do), *(e.command for e in past))
+        self.hues = Hues(commands, session.world.nodes)
         self.hues.complete(session.protocol)
 
     @classmethod
