@@ -7,6 +7,7 @@ from contextlib import redirect_stdout
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from playground.catalog import scenarios
 from playground.cli import search_shared as shared
 from playground.cli.out import (
     EXIT_BAD_INPUT,
@@ -42,13 +43,16 @@ def answer(
 ) -> int:
     """Print the answer and return the exit status. Raises BadInput, and FailingRun."""
     from playground.portfolio.way.answer import find_way
+    from playground.search.options import GIVEN_INPUTS
     from playground.session.playback.save import write
 
     if save is not None and save.suffix.lower() != ".toml":
         raise BadInput("a run to a condition can't be saved as a test; use a .toml file")
+    has_state = scenarios.exists(question.target) or session.given or question.commands
+    is_bare = not has_state and GIVEN_INPUTS not in question.options.given
     with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
         _run_commands(session, question.commands)
-        way = find_way(session, question.condition, question.options, progress)
+        way = find_way(session, question.condition, question.options, progress, is_bare=is_bare)
         report = way.report()  # replays the run, whose handlers may print
     is_possible = way.answer == "possible"
     saving_failed = False

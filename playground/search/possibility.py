@@ -62,10 +62,18 @@ class RaisedPath(NamedTuple):
     is_repeated: bool
 
 
+class CompleteSearch(NamedTuple):
+    """A complete search without a path, and the options that ask for it alone."""
+
+    found: SearchOutcome
+    bounds: AutoAttempt
+
+
 class Beyond(NamedTuple):
     """What rising bounds and random runs have shown.
 
     asks       the inputs from which they began
+    fitted     the search with those and the default bounds, unless it is the plain one
     highest    the highest value of each bound that a complete search has raised
     completed  the largest of those searches
     steps      the events of the random runs
@@ -76,6 +84,7 @@ class Beyond(NamedTuple):
 
     path: RaisedPath | None = None
     asks: tuple[Ask, ...] = ()
+    fitted: SearchOutcome | None = None
     highest: Mapping[str, Any] = Map()
     completed: tuple[AutoAttempt, ...] = ()
     steps: int = 0
@@ -95,8 +104,10 @@ class Dependence(NamedTuple):
 class Possibility:
     """The result of looking for a run to a condition.
 
-    plain   the search within the typed bounds, or else the default ones
-    beyond  None if that search has found a path, or if the user has limited it
+    plain    the search within the typed bounds, or else the default ones
+    beyond   None if that search has found a path, or if the user has limited it
+    largest  for an unknown answer, the largest complete search within the bounds of `plain`
+    ballots  each plain number in the condition that was read as a ballot, with that ballot
     """
 
     condition: str
@@ -104,6 +115,8 @@ class Possibility:
     beyond: Beyond | None = None
     dependence: Dependence | None = None
     is_interrupted: bool = False
+    largest: CompleteSearch | None = None
+    ballots: tuple[tuple[str, str], ...] = ()
 
     @property
     def _path(self) -> RaisedPath | None:
@@ -156,12 +169,18 @@ class Possibility:
         verdict = judge_path(self.answer, self.condition, session, self._name_bounds(), assumption)
         tone: Tone = "warn" if self.answer == "unknown" else "good"
         head = [Sentence(verdict.format_sentence(), tone), *self._describe_dependence()]
+        if readings := [f"{number} as {ballot}" for number, ballot in dict(self.ballots).items()]:
+            head.append(
+                Sentence(
+                    f"A ballot has a proposer: the search read {join_words(readings)}.", "warn"
+                )
+            )
         if self.answer == "possible":
             return [*head, *self._describe_needs(syntax), *self._describe_run()]
         if self.beyond:
             return [*head, *self._describe_beyond(self.beyond, syntax)]
         stop = [self._describe_stop(syntax)] if self.answer == "unknown" else []
-        return [*head, *stop, *self._describe_bounds(syntax)]
+        return [*head, *stop, *self._describe_bounds(syntax), *self._describe_largest(syntax)]
 
     def _name_assumption(self) -> str:
         if self.dependence:
@@ -233,7 +252,8 @@ class Possibility:
             yield Sentence(f"The work was cut short: {sentences.describe_stop(cut, syntax)}.")
         elif beyond.doubt:
             yield Sentence(f"{capitalise(beyond.doubt)}.")
-        yield self._describe_plain()
+        if not self.largest:
+            yield self._describe_plain()
         completed = beyond.completed[: sentences.MAX_COMPLETED_BOUNDS] if beyond.highest else ()
         if completed:
             yield Sentence("These searches are complete, and found none:")
@@ -246,11 +266,16 @@ class Possibility:
             events = format_total(beyond.steps, "event")
             runs = f"Random runs of {events} in all, with the model's faults"
             yield Sentence(f"{runs}, found none inside the model.")
-        if self.answer == "unknown" and not self.dependence:
-            example = syntax.spell_option("crashes", 0)
-            yield Sentence(f"With a bound such as {example}, one search answers within its bounds.")
+        yield from self._describe_largest(syntax)
         for assumption in self.plain.result.assumed:
             yield Sentence(f"This assumes that {assumption}.", "warn")
+
+    def _describe_largest(self, syntax: Syntax) -> Iterator[Sentence]:
+        if self.largest is None:
+            return
+        yield Sentence(f"It is impossible {sentences.describe_bounds(self.largest.found)}.")
+        if options := _spell_options(self.largest.bounds, syntax):
+            yield Sentence(f"For that answer, use: {options}")
 
     def _describe_run(self) -> Iterator[Sentence]:
         if not self.found.actions:
@@ -272,7 +297,7 @@ class Possibility:
         if self.plain.options.walks:
             return Sentence("Random walks do not cover every run.")
         advice = "Raise that limit"
-        if syntax.is_shell:
+        if syntax.is_shell and not self.largest:
             advice += ", or fire the timers that matter with --do and add --timers 0"
         return Sentence(f"{sentences.describe_stop(self.plain, syntax)}. {advice}.")
 
@@ -305,12 +330,13 @@ class Possibility:
 
     def _report_beyond(self, beyond: Beyond) -> dict[str, Any]:
         needed = beyond.path.bounds if beyond.path else None
+        largest = [self.largest.bounds] if self.largest else []
         return {
             "default_verdict": self._plain_answer,
             "needs": list(beyond.path.needs) if beyond.path else [],
             "bounds": needed.to_json()["bounds"] if needed else {},
             "asks": list(needed.asks) if needed else [],
-            "completed": [attempt.to_json() for attempt in beyond.completed],
+            "completed": [attempt.to_json() for attempt in beyond.completed or largest],
             "unusual_inputs": list(map(spell_input, beyond.unusual)),
             "doubt": beyond.doubt or None,
         }

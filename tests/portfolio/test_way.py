@@ -300,6 +300,37 @@ def test_a_match_index_must_fit_the_logs(more, reason):
         start("raft", LEADER | more)
 
 
+def ask_bare(condition, **bounds):
+    session = start("paxos", {"acceptors": 2})
+    options = SearchOptions(asks=parse_inputs(session), given=frozenset(bounds), **bounds)
+    return find_way(session, condition, options, is_bare=True)
+
+
+@pytest.mark.parametrize("condition", ["p1 decided B", "p2 decided A", "p2 decided B"])
+def test_a_bare_protocol_gets_fitting_inputs_within_a_typed_bound(condition):
+    way = ask_bare(condition, timers=0)
+    assert (way.answer, way.found.options.timers) == ("possible", 0)
+
+
+def test_a_misspelt_value_is_not_fitted_within_a_typed_bound():
+    with pytest.raises(BadInput, match="did you mean A"):
+        ask_bare("p1 decided a", timers=0)
+
+
+def test_an_unknown_answer_names_a_complete_search_that_can_be_typed(monkeypatch):
+    monkeypatch.setattr(answer, "SEARCH_STATES", 1_000)
+    condition = "p1 decided A and p2 decided B"
+    way = ask_bare(condition)
+    assert way.answer == "unknown"
+    assert way.largest.bounds.bounds == {"timers": 0}
+    assert ask_bare(condition, timers=0).answer == "impossible"
+
+
+def test_a_plain_number_is_said_to_be_a_ballot_of_the_first_proposer():
+    way = ask_bare("a1.promised >= 7 and a2.accepted != 3 A and a2.promised == 4.2", timers=0)
+    assert any("read 7 as 7.1 and 3 as 3.1." in each for each in tell(way))
+
+
 def answer_on_screen(session, line, has_script=True):
     request = read(session, line)
     script = list_replayed_commands(session, request) if has_script else ()

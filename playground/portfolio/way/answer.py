@@ -12,6 +12,8 @@ Each has a fixed amount of work, which only a typed time limit cuts.
 - The random runs came to their end, and the model has no fault that neither method makes.
 - No number in the condition is still being approached as the bounds rise.
 - No run reaches the condition with more faulty nodes than the model allows.
+
+An unknown answer names a search that is complete, with fewer timeouts or less time if need be.
 """
 
 from __future__ import annotations
@@ -19,11 +21,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from typing import Any
 
 from playground.core import Ask, Crash, World
 from playground.core.assumptions import tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes, total_crashes
 from playground.model_checker.result import Progress, is_final
+from playground.portfolio.ladders import HORIZONS, TIMEOUTS
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
 from playground.portfolio.used_bounds import count_by_role
@@ -33,10 +37,12 @@ from playground.portfolio.way.needs import find_needs
 from playground.portfolio.way.question import Question
 from playground.portfolio.way.series import SEARCH_STATES, PathSeries
 from playground.protocol import Input
+from playground.search.auto_report import AutoAttempt
+from playground.search.counterexample import spell_input
 from playground.search.find import find_path
 from playground.search.options import RUN_BOUNDS, SearchOptions
 from playground.search.outcome import SearchOutcome
-from playground.search.possibility import BOUND_NOUNS, Beyond, Possibility
+from playground.search.possibility import BOUND_NOUNS, Beyond, CompleteSearch, Possibility
 from playground.session.playback.conditions import read
 from playground.session.playback.doubts import refuse_doubts
 from playground.session.playback.save import script_lines
@@ -57,10 +63,12 @@ def find_way(
     options: SearchOptions,
     progress: Callable[[Progress], None] = lambda _: None,
     script: Sequence[str] | None = None,
+    is_bare: bool = False,
 ) -> Possibility:
     """Look for a shortest run to a condition. Raises BadInput, and FailingRun.
 
-    script  the commands that have led to the session's state, if its history lacks them
+    script   the commands that have led to the session's state, if its history lacks them
+    is_bare  the user has chosen no state or inputs, so inputs are fitted even in typed bounds
     """
     _refuse_unfit(options)
     parsed = read(session, condition)
@@ -70,23 +78,87 @@ def find_way(
     may_rise = not options.walks and options.given.isdisjoint(RUN_BOUNDS)
     if may_rise:
         way = _rise(question, options)
+    elif is_bare:
+        way = Possibility(parsed.words, _search_bare(question, options))
     else:
         way = Possibility(parsed.words, find_path(session, parsed.goal(), options, progress))
-    parsed.check_answer(way.answer == "possible", _list_known_inputs(question, may_rise))
-    if way.stopped == "interrupt" or session.protocol.given_states is None:
-        return way
-    lines = script_lines(session) if script is None else script
+    may_fit = may_rise or is_bare
     try:
+        if may_fit and way.answer == "unknown" and way.stopped != "interrupt" and not options.walks:
+            way = _narrow(question, way, is_bare)
+        known = _list_known_inputs(question) if may_fit else options.asks
+        parsed.check_answer(way.answer == "possible", known)
+        way = replace(way, ballots=parsed.ballots)
+        if way.stopped == "interrupt" or session.protocol.given_states is None:
+            return way
+        lines = script_lines(session) if script is None else script
         return replace(way, dependence=find_dependence(question, way.found, lines, may_rise))
     except KeyboardInterrupt:
         return replace(way, is_interrupted=True)
 
 
-def _list_known_inputs(question: Question, may_rise: bool) -> list[Ask]:
+def _list_known_inputs(question: Question) -> list[Ask]:
     """Return the inputs whose words are no misspellings in the condition."""
-    if not may_rise or question.is_scripted:
+    if question.is_scripted:
         return [*question.options.asks]
     return [*question.options.asks, *question.variety.workload, *question.list_letter_inputs()]
+
+
+def _refuse_misspelt(question: Question) -> None:
+    """Raise BadInput for a misspelt word, before a further input makes it come true."""
+    words = (doubt for doubt in question.parsed.doubts if doubt.word)
+    refuse_doubts(words, _list_known_inputs(question), is_met=False)
+
+
+def _search_bare(question: Question, timed: SearchOptions) -> SearchOutcome:
+    """Search within the typed bounds, with fitted inputs unless the workload soon has a path."""
+    goal = question.parsed.goal()
+    brief = Turn().limit_search(timed, SEARCH_STATES)
+    plain = find_path(question.session, goal, brief, question.progress)
+    asks = question.fit_nodes(plain)
+    is_settled = plain.result.stopped != "states" and asks == tuple(timed.asks)
+    if is_settled or is_final(plain.result):
+        return replace(plain, options=timed)
+    if asks != tuple(timed.asks):
+        _refuse_misspelt(question)
+    spent = question.watch.elapsed if question.watch.limit else 0
+    fitted = replace(timed, asks=asks)
+    found = find_path(question.session, goal, fitted.deduct_time(spent), question.progress)
+    return replace(found, options=fitted)
+
+
+def _narrow(question: Question, way: Possibility, is_bare: bool) -> Possibility:
+    """Add the largest complete search to an unknown answer, unless a smaller one finds a path."""
+    found = (way.beyond and way.beyond.fitted) or way.plain
+    bound = "timers" if question.session.world.time is None else "horizon"
+    if not found.result.complete:
+        found = _search_lower(question, found, bound)
+    result = found.result
+    if is_final(result):
+        return replace(way, beyond=_accept(question, found))
+    if not (result.complete and result.transitions):
+        return way
+    asks = tuple(found.options.asks)
+    implied = question.fit_nodes(way.plain) if is_bare else tuple(question.options.asks)
+    typed = () if asks == implied else tuple(map(spell_input, asks))
+    bounds = {bound: getattr(found.options, bound)}
+    attempt = AutoAttempt(bounds, len(asks), result.states, result.depth, typed)
+    return replace(way, largest=CompleteSearch(found, attempt))
+
+
+def _search_lower(question: Question, large: SearchOutcome, bound: str) -> SearchOutcome:
+    """Return the last search that ends as a bound rises towards that of a `large` one, or that."""
+    most = getattr(large.options, bound)
+    largest = large
+    for value in TIMEOUTS if bound == "timers" else HORIZONS:
+        if most is not None and value >= most:
+            break
+        changes: dict[str, Any] = {bound: value, "asks": large.options.asks}
+        found = question.search(replace(question.options, **changes), SEARCH_STATES)
+        if not found.result.complete:
+            return found if is_final(found.result) else largest
+        largest = found
+    return largest
 
 
 def _refuse_unfit(options: SearchOptions) -> None:
@@ -108,9 +180,7 @@ def _rise(question: Question, timed: SearchOptions) -> Possibility:
     is_large = plain.result.stopped == "states" and not has_own_limit
     if not (plain.result.complete or is_large):
         return Possibility(question.condition, replace(plain, options=timed))
-    # A further input must not make a misspelt word come true.
-    words = (doubt for doubt in question.parsed.doubts if doubt.word)
-    refuse_doubts(words, _list_known_inputs(question, may_rise=True), is_met=False)
+    _refuse_misspelt(question)
     try:
         beyond = _look_beyond(question, plain)
     except BadInput as error:  # the protocol need not expect these faults and requests
@@ -154,6 +224,7 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
     stops = [series.stopped, first.result.stopped, *(each.result.stopped for each in runs)]
     return Beyond(
         asks=tuple(fitted.options.asks),
+        fitted=None if first is plain else first,
         highest=series.report_highest(),
         completed=series.list_completed(),
         steps=sum(each.result.transitions for each in runs),

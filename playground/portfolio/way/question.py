@@ -177,6 +177,20 @@ class Question:
                 asks.append(min(carriers, key=lambda ask: ask.pid in busy))
         return tuple(asks)
 
+    def fit_nodes(self, plain: SearchOutcome) -> tuple[Ask, ...]:
+        """Return the fitted inputs, with a request for each node of the condition that has none and
+        stays idle in the `plain` search. A proposer that never proposes decides nothing.
+        """
+        asks = self.fit_inputs()
+        behaviour = plain.result.behaviour
+        if behaviour is None:
+            return asks
+        roles = (body.role for bodies in behaviour.bodies for body in bodies)
+        active = {role.pid for role in roles if role != self.session.world.nodes[role.pid]}
+        idle = self.nodes - active - {ask.pid for ask in asks}
+        requests = {each.pid: each for each in reversed(self.variety.repeats) if each.pid in idle}
+        return *asks, *(requests[pid].make_example() for pid in sorted(requests))
+
     def list_letter_inputs(self) -> list[Ask]:
         """Return a request for each new value of one letter, unless only its case is new."""
         carried = {value for ask in self.variety.workload for value in _list_values(ask)}

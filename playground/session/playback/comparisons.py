@@ -292,6 +292,15 @@ def describe_text_row(session: Session, field: Field) -> str:
     return f"{field.what} is no field, but a text on the card, now {shown!r}; {fix}"
 
 
+def list_plain_ballots(field: Field, typed: str) -> Iterator[tuple[str, str]]:
+    """Yield each number that a field's short form completes, with the result: ("7", "7.1")."""
+    with suppress(BadInput):  # the text is no short form
+        written = _parse_pattern(field.form, typed) if field.form else []
+        for word, ballot in zip(re.findall(r"[\w.*]+", typed), written, strict=False):
+            if ballot.startswith(f"{word}."):
+                yield word, ballot
+
+
 def _read_pattern(field: Field, form: ShortForm, typed: str) -> Reading:
     """Read the short form of a field, or of one entry. In it, `*` stands for any word."""
     words = _parse_pattern(form, typed)

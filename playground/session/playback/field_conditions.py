@@ -22,6 +22,7 @@ from playground.session.playback.comparisons import (
     compare_with,
     describe_text_row,
     list_meanings,
+    list_plain_ballots,
     read_vector,
 )
 from playground.session.playback.doubts import (
@@ -77,6 +78,7 @@ def read_comparison(session: Session, left: str, sign: str, right: str) -> Condi
         found = _order_field(session, field, sign, right)
     else:
         found = _equate_field(session, field, right)
+    found = found._replace(ballots=tuple(list_plain_ballots(field, right)))
     plain = f"{left} {SIGNS[sign]} {right}"
     return negate(found, plain) if sign in INEQUALITIES else found._replace(plain=plain)
 

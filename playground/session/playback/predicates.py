@@ -33,6 +33,7 @@ class Condition(NamedTuple):
     explain    says what is different in a state where it does not hold
     doubts     its parts that may be misspelt
     down       the nodes that some part wants down, and `up` those that one wants up
+    ballots    each plain number that stands for a ballot, with that ballot: ("7", "7.1")
     """
 
     words: str
@@ -45,6 +46,7 @@ class Condition(NamedTuple):
     doubts: tuple[Doubt, ...] = ()
     down: frozenset[Pid] = frozenset()
     up: frozenset[Pid] = frozenset()
+    ballots: tuple[tuple[str, str], ...] = ()
 
     def goal(self) -> Property:
         """Return the condition as a property. Raises BadInput if a search can't evaluate it."""
@@ -118,6 +120,7 @@ def join(words: str, parts: list[Condition], conjunction: Literal["and", "or"]) 
         doubts=tuple(doubt for part in parts for doubt in part.doubts),
         down=frozenset(pid for part in parts for pid in part.down),
         up=frozenset(pid for part in parts for pid in part.up),
+        ballots=tuple(ballot for part in parts for ballot in part.ballots),
     )
 
 
