@@ -13,7 +13,6 @@ from functools import cache, partial
 
 from playground.catalog.program_names import is_program
 from playground.core import Action, Ask, Corrupt, Forge, HandlerFailed, NotEnabled, World, perform
-from playground.core.crash_bounds import total_crashes
 from playground.model_checker.alarm import Alarm
 from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError, Stopped
@@ -330,7 +329,7 @@ def _build_faults(
         drops=options.drops,
         duplicates=options.duplicates or 0,
         crashes=options.crashes,
-        recoveries=_count_recoveries(session, options),
+        recoveries=options.count_recoveries(session.world),
         timers=options.timers if time is None else None,  # with clocks, the horizon bounds timers
         extra=tuple(ask for ask in options.asks if ask.pid not in corrupt),
         forgeries=forgeries,
@@ -341,9 +340,3 @@ def _build_faults(
         grain=options.grain,
         history=session.state.summarise_past(),
     )
-
-
-def _count_recoveries(session: Session, options: SearchOptions) -> int:
-    if options.recoveries is not None:
-        return options.recoveries
-    return total_crashes(options.crashes) if session.world.rules.model.recovery else 0

@@ -7,8 +7,8 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from typing import Any
 
-from playground.core import Action, Ask
-from playground.core.crash_bounds import Crashes
+from playground.core import Action, Ask, World
+from playground.core.crash_bounds import Crashes, total_crashes
 from playground.model_checker.driver import Driver, Start
 from playground.model_checker.faults import TIME_HORIZON
 from playground.model_checker.result import Bounds, Progress, cap_states
@@ -93,6 +93,11 @@ class SearchOptions:
 
     def select_properties(self, session: Session) -> tuple[Property, ...]:
         return tuple(map(session.protocol.property, self.properties)) or session.properties
+
+    def count_recoveries(self, world: World) -> int:
+        if self.recoveries is not None:
+            return self.recoveries
+        return total_crashes(self.crashes) if world.rules.model.recovery else 0
 
     def with_bounds(self, **changes: Any) -> SearchOptions:
         return replace(self, bounds=replace(self.bounds, **changes))
