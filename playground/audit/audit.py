@@ -7,7 +7,8 @@ from collections.abc import Collection, Iterable, Sequence
 from playground.audit.equality import find_conflated
 from playground.audit.falsify import find_never_false
 from playground.audit.hidden_state import find_changes, take_snapshot
-from playground.audit.trial import Trial, list_file_properties, make_trial
+from playground.audit.reopened_goals import refuse_reopened
+from playground.audit.trial import Trial, list_file_properties, list_workload, make_trial
 from playground.audit.unhandled import find_unhandled
 from playground.catalog.mistakes import list_mistakes
 from playground.catalog.modules import is_users_module
@@ -44,11 +45,14 @@ class Audit:
         sent: Iterable[Dispatch] = (),
         asks: Sequence[Ask] | None = None,
         forgeries: Sequence[Action] = (),
+        failed: Property | None = None,
     ) -> tuple[Remark, ...]:
-        """Return the remarks for a verdict, and give those that are warnings.
+        """Return the remarks for a verdict, and give those that are warnings. Raises BadInput if
+        the verdict is about a goal that lacks `lasting=False`.
 
         upheld  the properties for which a clean verdict vouches
         sent    what the nodes sent in the runs behind the verdict
+        failed  the property that the verdict finds violated or missed
 
         `asks` and `forgeries` are for the trial; see `make_trial`.
         """
@@ -60,6 +64,7 @@ class Audit:
         is_tested = not find_changes(session, self._before) and bool(upheld)
         trial = make_trial(session, asks, forgeries) if is_tested else Trial()
         changes = find_changes(session, self._before, trial) if is_tested else []
+        self._refuse_slips([failed.name] if failed else upheld, asks)
         observed = [*changes, *find_conflated(session, trial), *find_unhandled(session, sent)]
         warnings = dict.fromkeys([*list_noted(self._list_files()), *observed])
         for remark in warnings:
@@ -67,6 +72,11 @@ class Audit:
         tested = [p for p in list_file_properties(session) if is_tested and p.name in upheld]
         notes = map(self._note_never_false, find_never_false(session, trial, tested))
         return (*list_mistakes(session.protocol), *warnings, *notes)
+
+    def _refuse_slips(self, judged: Collection[str], asks: Sequence[Ask] | None) -> None:
+        for p in self._session.properties:
+            if p.lasts_by_default and p.lasting and p.name in judged:
+                refuse_reopened(self._session, p, asks or list_workload(self._session))
 
     def _list_files(self) -> set[str]:
         """Return the files of the protocol, of its layers, and of properties that a test adds."""

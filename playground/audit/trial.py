@@ -103,7 +103,7 @@ def make_trial(
             trial.inventory.add(node)
         for envelope in trial.sent:
             trial.inventory.add(envelope.message)
-        _make_runs(trial, session, _list_asks(session) if asks is None else asks, faults)
+        _make_runs(trial, session, list_workload(session) if asks is None else asks, faults)
     return trial
 
 
@@ -126,7 +126,7 @@ def _make_runs(
                 return
 
 
-def _list_asks(session: Session) -> list[Ask]:
+def list_workload(session: Session) -> list[Ask]:
     workload = session.protocol.workload(session.nodes)
     return [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
 

@@ -14,16 +14,20 @@ from playground.fuzz.batches import ProtocolSampler
 from playground.fuzz.coverage import summarize_reach
 from playground.fuzz.finding import Finding
 from playground.fuzz.goal_notes import Review, review_suspects
-from playground.fuzz.planning import Scope, list_fault_kinds
+from playground.fuzz.planning import Scope, list_fault_kinds, make_plan, may_describe_workload
 from playground.fuzz.result import FuzzResult, OutsideFailure
+from playground.fuzz.runs.enough_inputs import has_further_inputs, list_requests
+from playground.fuzz.runs.workload_goals import is_missed_by_requests
 from playground.fuzz.workers import open_workers
 from playground.model_checker.alarm import Alarm
 from playground.model_checker.timekeeping import count_seconds_left, keep_deadline
 from playground.model_checker.walks.campaign import Budget, Campaign, Status
 from playground.model_checker.walks.tally import Effort
+from playground.search.counterexample import list_actions
 from playground.search.failing_run import FailingRun
 from playground.search.find import convert_errors
 from playground.search.outcome import is_large
+from playground.session.blame import NOT_A_BUG, Blame
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.values import pause_gc
@@ -37,6 +41,8 @@ FuzzProgress = Status
 
 LEAST_SHARE = 0.1
 """The share of the budget that remains after a failure outside the model, within a given limit."""
+
+INVENTED = Blame(bug=False, ruling=f"{NOT_A_BUG} if the goal is only about the workload")
 
 
 class OutOfTime(BadInput):
@@ -84,7 +90,7 @@ def _fuzz_within_model(
     began = budget.clock()
     effort = Effort()
     try:
-        result = _fuzz_protocol(session, start, scope, budget, progress)
+        result = _fuzz_past_requests(session, start, scope, budget, progress)
         found = result.violation
         effort = result.effort
         if not (found and _has_undeclared_crash(found.session, found.first)):
@@ -95,16 +101,53 @@ def _fuzz_within_model(
             raise
         aside = OutsideFailure(None, f"Then {failing.trace[-1]} fails: {failing}.", failing.run)
     spent = budget.clock() - began
+    rest = _deduct(budget, spent, effort)
+    result = _fuzz_past_requests(session, start, replace(scope, reboots=False), rest, progress)
+    return replace(
+        result, outside=aside, effort=effort + result.effort, seconds=spent + result.seconds
+    )
+
+
+def _deduct(budget: Budget, spent: float, effort: Effort) -> Budget:
     least_seconds = min(budget.seconds * LEAST_SHARE, max(count_seconds_left(), 0.0))
-    rest = replace(
+    return replace(
         budget,
         seconds=max(budget.seconds - spent, least_seconds),
         steps=max(budget.steps - effort.size, budget.steps * LEAST_SHARE),
     )
-    result = _fuzz_protocol(session, start, replace(scope, reboots=False), rest, progress)
-    return replace(
-        result, outside=aside, effort=effort + result.effort, seconds=spent + result.seconds
-    )
+
+
+def _fuzz_past_requests(
+    session: Session,
+    start: Session,
+    scope: Scope,
+    budget: Budget,
+    progress: Callable[[Status], None],
+) -> FuzzResult:
+    """Fuzz a protocol. If invented requests alone make a goal fail, go on and check it with the
+    workload, unless the user has named it to see that run.
+    """
+    first = _fuzz_protocol(session, start, scope, budget, progress)
+    found = first.violation
+    if found is None or not _is_invented(start, scope, found):
+        return first
+    if scope.are_goals_named:
+        return replace(first, violation=replace(found, blame=INVENTED))
+    scope = replace(scope, workload_goals=scope.workload_goals | {found.property.name})
+    rest = _deduct(budget, first.seconds, first.effort)
+    later = _fuzz_past_requests(session, start, scope, rest, progress)
+    return replace(later, effort=first.effort + later.effort, seconds=first.seconds + later.seconds)
+
+
+def _is_invented(start: Session, scope: Scope, found: Finding) -> bool:
+    """Check whether a goal has failed only through requests beyond the workload."""
+    goal = found.property
+    if goal.name in scope.workload_goals or not may_describe_workload(start, goal):
+        return False
+    plan = make_plan(start, scope)
+    run = list_actions(found.session, range(start.state.step + 1, found.session.state.step + 1))
+    requests = list_requests(run)
+    return has_further_inputs(plan, run) and is_missed_by_requests(plan, goal.name, requests)
 
 
 def _has_undeclared_crash(session: Session, first: int) -> bool:

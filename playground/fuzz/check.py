@@ -28,5 +28,7 @@ def check_by_fuzzing(
     result = fuzz(session, scope, budget, progress, load)
     is_clean = result.violation is None and result.stopped != "interrupt"
     asks = None if scope.vary else scope.asks
-    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches, asks)
+    upheld = result.checked if is_clean else ()
+    failed = result.violation.property if result.violation else None
+    remarks = audit.conclude(upheld, result.dispatches, asks, failed=failed)
     return replace(result, remarks=remarks)

@@ -108,11 +108,6 @@ class Review(NamedTuple):
     skipped: tuple[str, ...] = ()
 
 
-def describe_skipped(goals: Sequence[str]) -> list[Sentence]:
-    runs = f"runs in which {join_words(goals)} needed further requests"
-    return [Sentence(f"The time limit left no time to examine {runs}.", "warn")] if goals else []
-
-
 @pause_alarms()
 def review_suspects(session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect]) -> Review:
     """Return a note for each goal with a suspect that a replay confirms, or else a failure, if

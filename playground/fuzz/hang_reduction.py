@@ -36,6 +36,7 @@ from playground.protocol import Clash, Property
 from playground.search.counterexample import list_actions, replay_actions
 from playground.search.ending import MAX_LIVE_STEPS, Ending, repair_in_vain
 from playground.search.folding import ScriptLine
+from playground.search.missing_inputs import blame_missing_input
 from playground.session.session import Session
 from playground.session.verdicts import Blame, is_guaranteed
 from playground.text.english import format_count
@@ -172,11 +173,12 @@ class HangReduction:
         goal = self._goal
         rules = end.world.rules
         breaches = [o.breach for o in end.state.outside if o.breach.assumption in goal.needs]
+        cause = Blame.of(is_guaranteed(rules.model, goal), breaches, rules.given)
         return Finding(
             kind="dead_end",
             property=goal,
             why=_add_complaint(goal, end, DEAD_END),
-            blame=Blame.of(is_guaranteed(rules.model, goal), breaches, rules.given),
+            blame=blame_missing_input(cause, end, goal),
             first=self._session.state.step,
             minimal=minimal,
             session=end,

@@ -9,6 +9,7 @@ from typing import Any
 
 from playground import values
 from playground.catalog.changes import runs_change
+from playground.catalog.modules import is_users_module
 from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
@@ -23,6 +24,7 @@ from playground.fuzz.workload import add_offered, vary_workload
 from playground.model_checker.start import narrow_observations
 from playground.model_checker.unvaried import UnvariedField
 from playground.protocol import Pid, Property, Role, System
+from playground.protocol.non_verdicts import find_function
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.projections import Projection
 from playground.search.find import add_observations
@@ -60,6 +62,7 @@ class Scope:
     leads       see `Plan`
     only_proven see `Plan`
     restarts    whether a change needs restarts of its nodes; None if that is not known
+    workload_goals  those that an earlier campaign has found; see `Plan`
     """
 
     asks: tuple[Ask, ...] | None = None
@@ -70,6 +73,11 @@ class Scope:
     leads: tuple[tuple[Action, ...], ...] = ()
     restarts: bool | None = None
     only_proven: bool = False
+    workload_goals: frozenset[str] = frozenset()
+
+    @property
+    def are_goals_named(self) -> bool:
+        return bool(self.properties) and not self.only_proven
 
 
 def make_plan(session: Session, scope: Scope) -> Plan:
@@ -102,11 +110,23 @@ def make_plan(session: Session, scope: Scope) -> Plan:
         restarted=frozenset(changed if world.rules.model.recovery else ()),
         restart_rates=RESTART_RATES[scope.restarts],
         past=past,
+        workload_goals=scope.workload_goals,
         lacks_requests=_may_lack_requests(session, scope, inputs.workload),
     )
     plan = with_per_request_goals(plan)
-    are_goals_named = scope.properties and not scope.only_proven
-    return with_workload_goals(plan) if scope.vary and not are_goals_named else plan
+    if not scope.vary or scope.are_goals_named:
+        return plan
+    own = [p.name for p in properties if may_describe_workload(session, p)]
+    return with_workload_goals(plan, own)
+
+
+def may_describe_workload(session: Session, p: Property) -> bool:
+    """Check for a user's own goal that is false at the start. One that holds there, such as "every
+    request is answered", is about any requests.
+    """
+    function = find_function(p.check)
+    is_own = function is not None and is_users_module(function.__module__)
+    return is_own and p.kind == "eventually" and not p(session.first_world)
 
 
 def make_path_plan(session: Session, scope: Scope, never: Property, may_recover: bool) -> Plan:

@@ -23,9 +23,7 @@ from typing import Any
 from playground.core import Ask
 from playground.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
 from playground.protocol import Input, Pid, Role
-from playground.protocol.detector import Oracle
 from playground.protocol.execution import can_handle
-from playground.protocol.membership import NewView
 from playground.protocol.replies import payload_field
 from playground.protocol.services import OBJECTS, Call, Client, reads, understood
 from playground.protocol.typed_values import (
@@ -35,6 +33,7 @@ from playground.protocol.typed_values import (
     strip_marks,
     strip_optional,
 )
+from playground.search.inputs import is_request
 from playground.session.session import Session
 from playground.text.value_types import types_in
 from playground.values import fixed
@@ -50,7 +49,7 @@ FRESH_NUMBERS = 99
 
 def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -> Inputs:
     """Return the workload, with further requests modelled on the examples."""
-    examples = [ask for ask in examples if _is_request(type(ask.input))]
+    examples = [ask for ask in examples if is_request(type(ask.input))]
     domains = _Domains(session, [each for ask in examples for each in (ask.input, *ask.then)])
     repeats = _repeat_examples(examples, domains)
     others = [*_derive_key_variants(repeats), *_request_unused_operations(examples, domains)]
@@ -119,7 +118,7 @@ def _invent_unused_inputs(
 ) -> Iterator[AskTemplate]:
     """Yield requests of the kinds that a node handles and the workload does not give it."""
     for kind in node.handlers:
-        if issubclass(kind, Input) and _is_request(kind) and kind not in used:
+        if issubclass(kind, Input) and is_request(kind) and kind not in used:
             for template in domains.invent(kind, node.pid):
                 yield AskTemplate(node.pid, (template,))
 
@@ -171,11 +170,6 @@ def _swap_operation(example: Input, examples: list[Input], domains: _Domains) ->
             yield Template(type(example), {**unchanged, name: unused})
         elif has_one_field and (sets := domains.list_similar_sets(getattr(example, name))):
             yield Template(type(example), {name: sets})
-
-
-def _is_request(kind: type[Input]) -> bool:
-    """Return whether clients may give this input: it is no oracle's, and inside the model."""
-    return not issubclass(kind, Oracle | NewView) and kind.leaves is None
 
 
 def _list_reads(node: Role) -> Iterator[Template]:

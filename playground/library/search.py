@@ -247,7 +247,9 @@ def _run_plain(protocol: ProtocolFile, request: _Request) -> Result:
         return result
     is_clean = result.violation is None and result.stopped != "interrupt"
     asks = _choose_inputs(request.asks, running, nodes, result.start)
-    remarks = audit.conclude(result.checked if is_clean else (), result.dispatches, asks)
+    upheld = result.checked if is_clean else ()
+    failed = result.violation.property if result.violation else None
+    remarks = audit.conclude(upheld, result.dispatches, asks, failed=failed)
     return add_remarks(result, remarks)
 
 

@@ -50,7 +50,9 @@ def check_protocol(
     # The trial begins where the session did, and so needs more than a later search's inputs.
     asks = None if session.state.step else options.asks
     forgeries = _list_remote_forgeries(session, options)
-    remarks = audit.conclude(found.checked if is_clean else (), found.dispatches, asks, forgeries)
+    upheld = found.checked if is_clean else ()
+    failed = found.result.violation.property if found.result.violation else None
+    remarks = audit.conclude(upheld, found.dispatches, asks, forgeries, failed)
     result = add_remarks(found.search.result, remarks)
     return replace(found, search=replace(found.search, result=result))
 

@@ -98,6 +98,7 @@ class Property:
     background: bool = False  # see `in_background`
     lemma: bool = False
     instead: tuple[Property, ...] | None = None
+    lasts_by_default: bool = False  # it is a goal whose declaration has no `lasting=`
 
     def __post_init__(self) -> None:
         """Record the declaration, and warn of unknown assumptions, which no action can violate."""
@@ -239,7 +240,7 @@ def _decorator(
         *ids: str,
         sees: Sequence[Observation[Any]] = (),
         needs: Iterable[Assumption] = default,
-        lasting: bool = True,
+        lasting: bool | None = None,
         each: type[Role] | None = None,
         label: str = "",
         lemma: bool = False,
@@ -252,8 +253,10 @@ def _decorator(
             name = check.__name__
             needed = frozenset(needs)
             made = Property(
-                name, kind, check, ids, tuple(sees), needed, doc, lasting, each, label=label
-            )
+                name, kind, check, ids, tuple(sees), needed, doc, each=each, label=label,
+                lasting=True if lasting is None else lasting,
+                lasts_by_default=kind == "eventually" and lasting is None,
+            )  # fmt: skip
             return made.as_lemma() if lemma else made
 
         return make

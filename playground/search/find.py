@@ -30,6 +30,7 @@ from playground.search.cluster import connect_cluster, search_on
 from playground.search.counterexample import narrate_steps, replay_actions
 from playground.search.failing_run import FailingRun
 from playground.search.lemmas import is_only_lemma
+from playground.search.missing_inputs import blame_missing_input
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome, is_large
 from playground.search.second_pass import search_in_two_passes
@@ -123,6 +124,7 @@ def _judge_dead_end(found: SearchOutcome, missed: Violation) -> SearchOutcome:
     cause = Blame(ruling.is_owed, given=start.rules.given, ruling=describe_ruling(ruling))
     if ruling.waiver and ruling.waiver.kind == "needs":  # the breaches say more than their names
         cause = found.blame
+    cause = blame_missing_input(cause, found.replay(), missed.property)
     result = replace(found.result, violation=replace(missed, ruling=ruling))
     return replace(found, result=result, blame=cause)
 

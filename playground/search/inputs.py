@@ -5,12 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from playground.core import Ask
+from playground.protocol import Input
+from playground.protocol.detector import Oracle
+from playground.protocol.membership import NewView
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
+
+
+def is_request(kind: type[Input]) -> bool:
+    """Return whether clients may give this input: it is no oracle's, and inside the model."""
+    return not issubclass(kind, Oracle | NewView) and kind.leaves is None
 
 
 def parse_inputs(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:

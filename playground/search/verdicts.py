@@ -8,12 +8,14 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Literal
 
+from playground.core import Ask
 from playground.core.repairs import Release
 from playground.model_checker.errors import Stopped
 from playground.model_checker.result import LOST_GOAL_VERDICT, Result, Violation
 from playground.model_checker.scope import list_scope
 from playground.model_checker.timekeeping import run_until_deadline
 from playground.protocol import Clash, Property
+from playground.search.missing_inputs import name_missing_input
 from playground.session.outlook import Stall, foresee_from
 from playground.session.session import Session
 from playground.text.english import capitalise, format_count, join_words
@@ -37,6 +39,9 @@ def judge_violation(broken: Violation, end: Session | None) -> Verdict:
             release = broken.ruling.release if broken.ruling else None
             return add_clash(name_cause(shown, p, end, release), p(broken.world))
     shown = _judge_cycle(broken, tries_repairs=False) if broken.cycle else DEAD_END
+    asks = [action for action in broken.trace if isinstance(action, Ask)]
+    if end is None and (missing := name_missing_input(broken.world, p, asks)):
+        shown = shown._replace(detail=f"{shown.detail}, but the input {missing} leads to it")
     return add_clash(shown, p(broken.world))
 
 

@@ -181,7 +181,7 @@ def test_reboots_in_turn_exceed_the_byzantine_bound(cli, tmp_path):
 
 
 def test_a_goal_that_is_lost_again_gets_a_hint_everywhere(cli, tmp_path):
-    path = write(tmp_path, COPIES)
+    path = write(tmp_path, COPIES.replace("@eventually(", "@eventually(lasting=True, "))
     run = write_scenario(tmp_path, ["ask a Bump"], "")
     commands = ("fuzz", path, "--jobs", "1"), ("search", path), ("simulate", path), ("play", run)
     reports = [cli(*command).out for command in commands]

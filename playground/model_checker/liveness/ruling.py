@@ -161,6 +161,19 @@ def judge_dead_end(start: World, found: Violation, faults: Faults) -> Ruling:
     return judge_run(start, found.trace, found.property, faults.history, workload, is_stuck=True)
 
 
+def is_reached_with(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
+    """Check whether a trial reaches the goal if it gets these inputs whenever it has settled."""
+    trial = _Trial(world, (), seed=0)
+    with suppress(CannotStep):
+        for _ in range(ROUNDS + len(asks)):  # each client may have to wait for its turn
+            if trial.settle(goal):
+                return True
+            for ask in asks:
+                with suppress(CannotStep):  # a handler may reject an input that is not due
+                    trial.submit([ask])
+    return False
+
+
 def find_waiver(world: World, past: Past, goal: Property) -> Waiver | None:
     """Return why a goal is not promised at the end of a run, or None if it is."""
     model = world.rules.model

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Ask
@@ -103,10 +104,6 @@ def join(words: str, parts: list[Condition], conjunction: Literal["and", "or"]) 
     def in_search(system: System) -> Verdict:
         return combine(check(system) for check in checks)
 
-    def explain(state: State) -> str:
-        unmet = (part.explain(state) for part in parts if not part.holds(state))
-        return "; ".join(dict.fromkeys(unmet))
-
     sees = tuple(dict.fromkeys(observation for part in parts for observation in part.sees))
     why_not = _find_search_obstacle(parts, sees)
     return Condition(
@@ -116,12 +113,17 @@ def join(words: str, parts: list[Condition], conjunction: Literal["and", "or"]) 
         sees=sees,
         why_not=why_not or "",
         plain=f" {conjunction} ".join(part.plain for part in parts),
-        explain=explain,
+        explain=partial(_explain_unmet, parts),
         doubts=tuple(doubt for part in parts for doubt in part.doubts),
         down=frozenset(pid for part in parts for pid in part.down),
         up=frozenset(pid for part in parts for pid in part.up),
         ballots=tuple(ballot for part in parts for ballot in part.ballots),
     )
+
+
+def _explain_unmet(parts: list[Condition], state: State) -> str:
+    unmet = (part.explain(state) for part in parts if not part.holds(state))
+    return "; ".join(dict.fromkeys(unmet))
 
 
 def _find_search_obstacle(parts: list[Condition], sees: Iterable[Observation[Any]]) -> str | None:
