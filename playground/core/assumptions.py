@@ -41,7 +41,7 @@ from playground.nouns import format_count
 from playground.protocol import Model, Pid, Property
 from playground.protocol.detector import Accuse
 from playground.protocol.model import Assumption
-from playground.values import Record, text
+from playground.values import Record, replace, text
 
 
 class Breach(Record):
@@ -51,6 +51,7 @@ class Breach(Record):
     excess  if the description is a running total, such as "3 crashes > 1", by how much it exceeds
             the bound; otherwise 0
     by_crashes  whether it is due to too many crashes, or to the recovery from one
+    by_cuts     if only cut links have made messages late, these links
     """
 
     assumption: Assumption
@@ -58,6 +59,7 @@ class Breach(Record):
     noun: str
     excess: int = 0
     by_crashes: bool = False
+    by_cuts: frozenset[tuple[Pid, Pid]] = frozenset()
 
     @property
     def is_bound(self) -> bool:
@@ -154,7 +156,13 @@ def _check_round_end(world: World) -> list[Breach]:
         return []
     what = f"{format_count(late, 'message')} late for the round"
     noun = f"{format_count(late, 'late message')} in a round"
-    return [Breach("synchrony", what, noun, excess=late)]
+    return [_blame_cuts(Breach("synchrony", what, noun, excess=late), world, world.network)]
+
+
+def _blame_cuts(breach: Breach, world: World, due: Iterable[Envelope]) -> Breach:
+    """Name the partition in a breach of synchrony, if it holds back all the late messages."""
+    links = frozenset((each.src, each.dst) for each in due if _is_late(world, each))
+    return replace(breach, noun="a partition", by_cuts=links) if links <= world.cuts else breach
 
 
 def _check_duplication(world: World, action: Duplicate | Replay) -> list[Breach]:
@@ -423,11 +431,12 @@ def _check_deadlines(before: World, after: World) -> list[Breach]:
     assert delay is not None and old is not None and new is not None
     first_due = old.now - delay  # the times of sending whose deadlines pass in this step
     last_due = new.now - delay
-    due_now = (e for e in before.network if e.at is not None and first_due <= e.at < last_due)
+    due_now = [e for e in before.network if e.at is not None and first_due <= e.at < last_due]
     late = []
     if any(_is_late(before, envelope) for envelope in due_now):
         long = f"more than {text(delay)}"
-        late.append(Breach("synchrony", f"a message takes {long}", f"a message delay of {long}"))
+        breach = Breach("synchrony", f"a message takes {long}", f"a message delay of {long}")
+        late.append(_blame_cuts(breach, before, due_now))
     for pid, timer in sorted(old.due, key=repr):
         due = old.when((pid, timer))
         if due is not None and old.now <= due < new.now:

@@ -64,6 +64,7 @@ class Blame(NamedTuple):
     given    the run starts from a given state, which may be at fault instead
     lemma_of_original  the property is a lemma of a protocol that the user has changed
     unproved       the property is a goal that a long run misses, without a proven dead end
+    promised the model guarantees the property. If not, no fault is to blame
     ruling   the decision on a goal's dead end, as a clause, if the other fields do not tell it
     """
 
@@ -77,12 +78,14 @@ class Blame(NamedTuple):
     lemma_of_original: bool = False
     unproved: bool = False
     ruling: str = ""
+    promised: bool = True
 
     @classmethod
     def of(cls, guaranteed: bool, breaches: Sequence[Breach], given: bool = False) -> Blame:
         """Blame these breaches, or else the protocol if the model guarantees the property."""
         left = tuple(describe_breaches(breaches))
-        return cls(guaranteed and not left, left, nouns=name_breaches(breaches), given=given)
+        nouns = name_breaches(breaches)
+        return cls(guaranteed and not left, left, nouns=nouns, given=given, promised=guaranteed)
 
     def clause(self) -> str:
         """Say whether the violation is a bug, and why. Every report uses these words."""
@@ -96,7 +99,7 @@ class Blame(NamedTuple):
             return "BUG, or the given state is unreachable: the property's assumptions held"
         if self.bug:
             return "BUG: the property's assumptions held"
-        if self.left:
+        if self.left and self.promised:
             return f"not a bug: the model excludes {join_words(self.nouns)}"
         if self.missing:
             lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)

@@ -12,6 +12,12 @@ from playground.session.history import History
 from playground.session.transitions import is_fault
 
 
+def list_requests(workload: Sequence[protocol.Ask]) -> list[Ask]:
+    """Return a workload's inputs without the failure detector's reports."""
+    asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
+    return [ask for ask in asks if not isinstance(ask.input, Oracle)]
+
+
 def unsubmitted_requests(
     history: History, workload: Sequence[protocol.Ask]
 ) -> Generator[None, None, list[Ask]]:
@@ -22,8 +28,7 @@ def unsubmitted_requests(
 
     This yields after each step of the history, so that the screen can respond.
     """
-    asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
-    asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]
+    asks = list_requests(workload)
     for action in history.actions():
         yield
         if isinstance(action, Ask):

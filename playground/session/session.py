@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from copy import copy
+from functools import cached_property
 from typing import Any, assert_never
 
 from playground.catalog.catalog import ProtocolFile
@@ -25,6 +26,7 @@ from playground.core import (
 from playground.core.assumptions import describe_breaches, merge_breaches
 from playground.core.monitor import Monitor
 from playground.core.step import start_nodes
+from playground.protocol import Ask as Request
 from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
@@ -54,6 +56,7 @@ from playground.session.verdicts import (
     Computation,
     Judgement,
     Status,
+    find_goals_on_request,
     run_to_end,
     verdicts,
 )
@@ -230,12 +233,20 @@ class Session:
 
     def judge_anew(self, work: int) -> Computation[None]:
         """Compute the verdicts with this budget, and keep them until the session moves."""
-        workload = []
-        with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
-            workload = self.protocol.workload(self.nodes)
-        judgement = yield from verdicts(self.history, self.properties, workload, work)
+        judgement = yield from verdicts(self.history, self.properties, self.read_workload(), work)
         self._verdicts = self.state, judgement
         self._outlook = None
+
+    def read_workload(self) -> Sequence[Request]:
+        with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
+            return self.protocol.workload(self.nodes)
+        return ()
+
+    @cached_property
+    def goals_on_request(self) -> set[str]:
+        """The goals that a run without faults reaches only after the workload's requests."""
+        first = self.history.at(0)
+        return run_to_end(find_goals_on_request(first, self.properties, self.read_workload()))
 
     def foresee(self) -> Computation[Outlook]:
         """Work like `judging`, and also find why goals are stuck, and who waits in vain."""

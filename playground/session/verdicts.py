@@ -27,14 +27,14 @@ from playground.core import Ask, CannotStep, Elapse, Fire, RepairAction, Tick, W
 from playground.core.client_programs import required_inputs
 from playground.core.cycles import CycleDetector
 from playground.core.monitor import Monitor
-from playground.core.perfect_detector import crash_reports
+from playground.core.perfect_detector import crash_reports, oracle_corrections
 from playground.protocol import Map, Property
 from playground.protocol.detector import Oracle
 from playground.session.blame import Blame as Blame
 from playground.session.blame import blame as blame
 from playground.session.blame import is_guaranteed as is_guaranteed
 from playground.session.budget import LOOKAHEAD_WORK, Budget, estimate_step
-from playground.session.environment import unsubmitted_requests
+from playground.session.environment import list_requests, unsubmitted_requests
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.schedule import FairSchedule, Schedule
@@ -180,6 +180,18 @@ def _try_inputs(
         if future.period is None and budget.is_spent:
             return reached, names - reached
     return reached, set()
+
+
+def find_goals_on_request(
+    state: State, properties: tuple[Property, ...], workload: Sequence[protocol.Ask]
+) -> Computation[set[str]]:
+    """Return the goals that a fair run reaches with the workload's requests, but not without."""
+    reports = [*oracle_corrections(state.world)]
+    reported = yield from look_past_inputs(state, reports, properties)
+    idle = reported or (yield from look_ahead(state, properties))
+    missed = tuple(p for p in properties if p.kind == "eventually" and p.name not in idle.goals)
+    reached, _ = yield from _try_inputs(state, missed, reports + list_requests(workload), Budget())
+    return reached
 
 
 def look_ahead_with_owed_inputs(

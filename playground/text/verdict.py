@@ -68,6 +68,8 @@ class Verdict(NamedTuple):
     scope     follows the word, as "at event 7", "until c recovers" or "within bounds" do
     detail    what the reader asks next, such as the values that clash. It never weakens the word.
     aside     ends the claim; see `NOT_PROMISED`
+    cut_off   opens the claim on a goal that a partition blocks, as in "p3 is cut off"
+    is_local  the other nodes reach that goal
     """
 
     word: Word
@@ -75,6 +77,8 @@ class Verdict(NamedTuple):
     scope: str = ""
     detail: str = ""
     aside: str = ""
+    cut_off: str = ""
+    is_local: bool = False
 
     @property
     def sign(self) -> str:
@@ -93,18 +97,22 @@ class Verdict(NamedTuple):
 
         Agreement is violated at event 7
         Blocked until c recovers: Termination not reached
+        p3 is cut off: Progress is blocked only there, until the network heals
         No violation found with one crash
         Impossible within bounds: p3.state == leader
         """
         subject = join_words(self.subjects)
+        verb = "are" if len(self.subjects) > 1 else "is"
+        if self.is_local:
+            return f"{self.cut_off}: {subject} {verb} blocked only there, {self.scope}{self.aside}"
         if self.word == "violated":
-            verb = "are" if len(self.subjects) > 1 else "is"
             return f"{subject} {verb} {self.format_word()}{self.aside}"
         if self.word == "not found":
             return f"No {subject or 'violation'} found {self.scope}".rstrip()
         if not subject:
             return capitalise(self.format_word())
-        return self.format_list(_MISSES.get(self.word, ""))
+        claim = self.format_list(_MISSES.get(self.word, ""))
+        return f"{self.cut_off}. {claim}" if self.cut_off else claim
 
     def format_detail(self) -> str:
         """Return the detail as it follows the claim, or ""."""

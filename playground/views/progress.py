@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.core.requests import ClientRequest
+from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Pid, Property
 from playground.protocol.replies import reply_rule
 from playground.session.outlook import Outlook
@@ -44,28 +44,50 @@ def list_rows(session: Session, state: State, outlook: Outlook) -> list[Property
     """
     rows = property_rows(session, quick_verdicts(state, session.properties))
     return [
-        _judge_open_goal(row, goal, state, outlook) if row.word == "open" else row
+        _judge_open_goal(row, goal, session, state, outlook) if row.word == "open" else row
         for row, goal in zip(rows, session.properties, strict=True)
     ]
 
 
 def _judge_open_goal(
-    row: PropertyRow, goal: Property, state: State, outlook: Outlook
+    row: PropertyRow, goal: Property, session: Session, state: State, outlook: Outlook
 ) -> PropertyRow:
     stall = outlook.stalls.get(row.name)
     if stall is None:
         return replace(row, word="unknown") if row.name in outlook.unknown else row
+    if state.has_faults and not state.requests and row.name in session.goals_on_request:
+        return replace(row, why="nothing has been requested")
     row = replace(row, word=stall.word, scope=describe_cause(stall))
-    if waiting := list_unanswerable(state, outlook):
-        return replace(row, why=f"no answer to {_name_requests(waiting)}")
+    waiting = list_unanswerable(state, outlook)
     cut_off = list_cut_off(state)
-    if cut_off and not stall.is_race and outlook.is_reached_without(goal, cut_off):
+    if cut_off and stall.until and stall.until.heals and not stall.until.recovers:
+        is_local = _spares_others(state, waiting) and outlook.is_reached_without(goal, cut_off)
+        row = replace(row, cut_off=describe_cut_off(state), is_local=is_local)
+    if waiting:
+        return replace(row, why=f"no answer to {_name_requests(waiting)}")
+    if row.is_local:
         row = replace(row, why=f"it would hold without {name_nodes(cut_off)}")
     has_fault = bool(state.world.down or state.world.cuts)
     if not (has_fault or stall.ends_in_live_run):
         return row
     # A mere warning only restates the note on which side is served, if there is one.
     return replace(row, is_mild=True, is_news=not describe_service(state))
+
+
+def _spares_others(state: State, waiting: Sequence[ClientRequest]) -> bool:
+    """Check that the connected nodes get their answers, and have all that a cut-off peer has
+    completed, such as a broadcast. A goal that leaves that peer out would not miss it.
+    """
+    nodes = state.world.nodes
+    cut_off = list_cut_off(state)
+    connected = nodes.keys() - cut_off - state.world.down
+    for request in state.requests:
+        is_open = request.pending and can_be_answered(request, state.world)
+        if request.pid in cut_off and not is_open:
+            peers = {pid for pid in connected if type(nodes[pid]) is type(nodes[request.pid])}
+            if not (peers and peers.issubset(request.replies)):
+                return False
+    return all(request.pid in cut_off for request in waiting)
 
 
 def _name_requests(requests: Sequence[ClientRequest]) -> str:
@@ -93,14 +115,22 @@ def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
 
 
 def list_notes(state: State, outlook: Outlook) -> list[Cell]:
-    """Return what the goals do not tell: who waits in vain, and which side is served."""
+    """Return what the goals do not tell: who is cut off, who is served, and who waits in vain."""
     notes = []
     waiting = list_unanswerable(state, outlook)
-    if waiting and not outlook.stalls:
+    names_request = waiting and not outlook.stalls
+    cut_off = describe_cut_off(state) if names_request else ""  # alone, it is not worth a row
+    if partition := describe_service(state, waiting) or cut_off:
+        notes.append((partition, "warn"))
+    if names_request:
         notes.append((f"⊘ {_name_requests(waiting)} cannot be answered", "bad"))
-    if service := describe_service(state, waiting):
-        notes.append((service, "warn"))
     return notes
+
+
+def describe_cut_off(state: State) -> str:
+    """Return "p3 is cut off", or "" if no running node is."""
+    cut_off = list_cut_off(state)
+    return _state_that(cut_off, CUT_OFF_LABEL) if cut_off else ""
 
 
 def list_cut_off(state: State) -> list[Pid]:
@@ -111,7 +141,7 @@ def list_cut_off(state: State) -> list[Pid]:
 
 
 def _state_that(pids: Sequence[Pid], condition: str) -> str:
-    return f"{node_list(pids)} {'is' if len(pids) == 1 else 'are'} {condition}"
+    return f"{name_nodes(pids)} {'is' if len(pids) == 1 else 'are'} {condition}"
 
 
 def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -> str:
@@ -140,7 +170,7 @@ def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -
 
 
 def _describe_serving_side(state: State, side: Sequence[Pid], request: ClientRequest) -> str:
-    """Say "the majority commits; p3 is cut off" of the only side that has answered a request."""
+    """Say "p3 is cut off; the majority commits" of the only side that has answered a request."""
     singular, plural = _find_service_verbs(request)
     servers = list_servers(state.world)
     if 2 * len(servers.intersection(side)) > len(servers):
@@ -152,7 +182,7 @@ def _describe_serving_side(state: State, side: Sequence[Pid], request: ClientReq
         return serves
     is_behind = _would_reply_too(state, others, request)
     condition = f"{CUT_OFF_LABEL} and behind" if is_behind else CUT_OFF_LABEL
-    return f"{serves}; {_state_that(others, condition)}"
+    return f"{_state_that(others, condition)}; {serves}"
 
 
 def _find_service_verbs(request: ClientRequest) -> tuple[str, str]:

@@ -28,6 +28,7 @@ class PropertyRow(Record):
     blame      whether the violation is a bug
     scope      what a stuck goal waits for
     is_mild    that is only the end of a fault or a detector's report, and no request waits
+    cut_off, is_local  as in `Verdict`
     is_news    false for a stuck goal that only restates who is cut off
     given_up   the model does not promise it
     waived     it is violated, but that is no failure (see `BrokenProperty`)
@@ -45,6 +46,8 @@ class PropertyRow(Record):
     label: str = ""
     scope: str = ""
     is_mild: bool = False
+    cut_off: str = ""
+    is_local: bool = False
     is_news: bool = True
     given_up: bool = False
     waived: bool = False
@@ -91,6 +94,11 @@ class PropertyRow(Record):
             return Verdict("violated", tuple(names), when, self.why, self.aside)
         return Verdict(self.word, tuple(names), self.scope, self.why, self.aside)
 
+    def add_partition(self, verdict: Verdict) -> Verdict:
+        """Open a verdict with who is cut off. Tables and slides have no room for that."""
+        detail = "the others go on" if self.is_local and self.is_mild else verdict.detail
+        return verdict._replace(cut_off=self.cut_off, is_local=self.is_local, detail=detail)
+
     @property
     def caption(self) -> str:
         """The one name that the screen shows for the property, at every size."""
@@ -133,7 +141,7 @@ def property_rows(session: Session, words: Mapping[str, Status]) -> list[Propert
 
 def group_rows(rows: Iterable[PropertyRow]) -> list[list[PropertyRow]]:
     """Group the rows whose verdicts differ only in their subject."""
-    return [*group_by(lambda row: (row.make_verdict(()), row.tag), rows).values()]
+    return [*group_by(lambda row: (row.make_verdict(()), row.tag, row.is_local), rows).values()]
 
 
 def merge_verdicts(group: Sequence[PropertyRow]) -> Verdict:

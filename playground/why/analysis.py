@@ -15,11 +15,10 @@ instead, in a copy of the session that is moved back to it. A *move* is a step o
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Generator
 from dataclasses import replace
 from typing import TypeVar
 
-from playground import protocol
 from playground.core import Ask, Heal, Recover
 from playground.core.perfect_detector import has_detector
 from playground.protocol import Clash, Property
@@ -148,12 +147,12 @@ def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Stat
 
 
 def _list_stuck_goals(session: Session) -> _Work[dict[str, Status]]:
-    """Put last the goals that the banner leaves out, as they only restate who is cut off."""
+    """Put last the goals that the banner leaves out."""
     verdicts = yield from session.judging()
     stuck = [name for name, verdict in verdicts.items() if verdict in STUCK]
     if len(stuck) > 1:
         rows = list_rows(session, session.state, (yield from session.foresee()))
-        minor = {row.name for row in rows if not row.is_news}
+        minor = {row.name for row in rows if not (row.is_news and row.has_failed)}
         stuck.sort(key=lambda name: name in minor)
     return {name: verdicts[name] for name in stuck}
 
@@ -217,7 +216,7 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     needed = yield from find_needed(replayer, found.faults)
     found.needed = needed
     if found.stalled:
-        yield from explain_stall(found, replayer, found.stalled, needed, _read_workload(session))
+        yield from explain_stall(found, replayer, found.stalled, needed, session.read_workload())
         yield from _examine_alternatives(found, replayer)
         if found.alternatives and has_detector(session.world):
             yield from _drop_tolerated(found, replayer, session.properties)
@@ -302,7 +301,7 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
             # The goal fails in `past`, so `_explain` does not call this function again.
             found = yield from _explain(past, name)
             # A goal that only lacked an input is no block.
-            if found and (found.culprits or found.cycle):
+            if found and not found.lacks_request and (found.culprits or found.cycle):
                 found.ended = yield from _find_end_of_block(past, run, states, name)
                 return found
     return None
@@ -341,10 +340,3 @@ def _find_end_of_block(
         reaching = [step for step, state in states.items() if step >= end and goal in state.goals]
         end = min(reaching, default=run.last.step)
     return next(move for move in run.moves if move.step == end)
-
-
-def _read_workload(session: Session) -> Sequence[protocol.Ask]:
-    try:
-        return session.protocol.workload(session.nodes)
-    except BadInput:  # a script runs even if the workload does not fit its set-up
-        return ()

@@ -93,7 +93,7 @@ def _wait_json(wait: Wait) -> dict[str, Any]:
         "from": wait.senders,
         "faults": wait.steps,
         "enough": wait.enough,
-        "together_with": wait.kinds[1:],
+        "together_with": (),
         "ignored": [*map(str, wait.ignored)],
     }
 

@@ -118,6 +118,11 @@ class Explanation:
         return [fault for fault in self.faults if fault.position in named]
 
     @property
+    def lacks_request(self) -> bool:
+        """Whether the goal is missed only because nothing has been requested yet."""
+        return self.row is not None and self.row.word == "open"
+
+    @property
     def release(self) -> Release | None:
         """The repairs that the verdict on a goal names after "until"."""
         return self.stall.until if self.stall else None

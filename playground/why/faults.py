@@ -23,6 +23,7 @@ that returns `Slices` is a generator that pauses for the screen; `yield from` gi
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, partial
 from typing import Literal, NamedTuple, assert_never
@@ -44,6 +45,7 @@ from playground.core import (
     SetClock,
     Tick,
 )
+from playground.core.network import Link
 from playground.core.repairs import Release
 from playground.protocol import Message, Pid, Property
 from playground.protocol.detector import Accuse
@@ -96,12 +98,16 @@ class Fault(NamedTuple):
 
     A "crash point" is a crash in the middle of a step that the run does not get to. A replay or a
     continuation may get there, so it must be possible to leave it out.
+
+    The `effects` of a partition are the later moves that are faulty only because of it: deadlines
+    that its messages miss, and suspicions across it. They are kept or undone with it.
     """
 
     kind: Kind
     position: int
     move: Move
     undo: Change
+    effects: tuple[int, ...] = ()
 
 
 def list_faults(run: RecordedRun, blocked: bool = False) -> list[Fault]:
@@ -111,11 +117,43 @@ def list_faults(run: RecordedRun, blocked: bool = False) -> list[Fault]:
     If a goal is `blocked`, undoing a fault also undoes the changes of leader that it has caused.
     """
     faults = []
+    cut_at: dict[Link, int] = {}
+    effects = defaultdict[int, list[Fault]](list)  # by the position of their partition
     for index, move in enumerate(run.moves):
+        if isinstance(move.action, Cut):
+            cut_at |= dict.fromkeys(move.action.links - move.before.world.cuts, index)
         for kind, undo in _classify(run, index, move):
             successions = list_successions(run, index) if blocked else frozenset()
-            faults.append(Fault(kind, index, move, combine([undo, Change(successions)])))
-    return faults
+            fault = Fault(kind, index, move, combine([undo, Change(successions)]))
+            partitions = {cut_at[link] for link in _list_cuts_behind(fault) if link in cut_at}
+            for position in partitions:
+                effects[position].append(fault)
+            if not partitions:
+                faults.append(fault)
+    return [_add_effects(fault, effects[fault.position]) for fault in faults]
+
+
+def _list_cuts_behind(fault: Fault) -> list[Link]:
+    """Return the cut links that account for a missed deadline or a false report."""
+    move = fault.move
+    if fault.kind == "timing":
+        late = [breach for breach in move.breaches if breach.assumption == "synchrony"]
+        if all(breach.by_cuts for breach in late):
+            return [link for breach in late for link in breach.by_cuts]
+    if fault.kind == "detector" and isinstance(move.action, Ask):
+        pid = move.action.pid
+        cuts = move.before.world.cuts
+        return [(src, dst) for src, dst in cuts if dst == pid and _is_report_about(src, move)]
+    return []
+
+
+def _add_effects(fault: Fault, effects: list[Fault]) -> Fault:
+    undo = combine(each.undo for each in (fault, *effects))
+    return fault._replace(undo=undo, effects=tuple(each.position for each in effects))
+
+
+def _list_moves(faults: list[Fault]) -> set[int]:
+    return {index for fault in faults for index in (fault.position, *fault.effects)}
 
 
 def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
@@ -211,7 +249,7 @@ def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> C
     ended before they arrived, the replay would have late messages in place of that fault.
     """
     moves = replayer.run.moves
-    kept_positions = {fault.position for fault in kept}
+    kept_positions = _list_moves(kept)
     undone_positions = {fault.position for fault in faults} - kept_positions
     first = min(undone_positions, default=len(moves))
     ordered = (
@@ -229,12 +267,12 @@ def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> boo
     """
     # It may break the same assumptions as the run, but those on order only as a kept fault does.
     broken_by_run = {each.breach.assumption for each in run.last.outside}
-    broken_by_kept = {breach.assumption for fault in kept for breach in fault.move.breaches}
+    positions = _list_moves(kept)
+    broken_by_kept = {each.assumption for index in positions for each in run.moves[index].breaches}
     allowed = (broken_by_run - ORDER_ASSUMPTIONS) | broken_by_kept
     if any(each.breach.assumption not in allowed for each in outcome.outside):
         return True
     # Before its continuation, no ordinary step may have turned into a fault.
-    positions = {fault.position for fault in kept}
     steps = [taken for taken in outcome.steps if taken.move < len(run.moves)]
     if any(_find_hidden_fault(taken) and taken.move not in positions for taken in steps):
         return True

@@ -67,19 +67,20 @@ def examine_unanswered(session: Session) -> Slices[tuple[list[Row], list[Fault]]
     requests = _list_open(r for r in state.requests if can_be_answered(r, state.world))
     is_program = any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes)
     if not unanswered or not requests or is_program or state.step > MAX_STEPS:
-        return _list_inputs(unanswered), []
+        return _list_inputs(unanswered, unanswered), []
     run = yield from read_run(session, state.step)
     found = yield from _replay(_RequestReplayer(run, requests))
     if found is None:
         subject = "It" if len(unanswered) == 1 else "The pending requests"
         outlook = make_row(f"{subject} will be answered if the run goes on fairly.")
-        return [*_list_inputs(unanswered, is_coming=True), outlook], []
-    return _list_inputs(unanswered) + found.rows(verdict=False), found.needed or []
+        return [*_list_inputs(unanswered, []), outlook], []
+    lasting = list_unanswered(found.stalled.last, event_text) if found.stalled else unanswered
+    return _list_inputs(unanswered, lasting) + found.rows(verdict=False), found.needed or []
 
 
-def _list_inputs(unanswered: list[Unanswered], is_coming: bool = False) -> list[Row]:
-    """Describe the inputs. `is_coming` says that the pending ones will get their answers."""
-    notes = ((each, " yet" if is_coming and not each.why else "") for each in unanswered)
+def _list_inputs(unanswered: list[Unanswered], lasting: list[Unanswered]) -> list[Row]:
+    """Describe the inputs. Those that are pending get their answers, unless they are `lasting`."""
+    notes = ((each, "" if each.why or each in lasting else " yet") for each in unanswered)
     return [make_row((sentence, "warn")) for sentence in summarize_unanswered(notes)]
 
 

@@ -50,7 +50,7 @@ from playground.why.rows import (
 )
 from playground.why.rules import Rule
 from playground.why.run import Move
-from playground.why.waiting.wording import describe_stall
+from playground.why.waiting.wording import describe_further_inputs, describe_stall
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation
@@ -105,9 +105,12 @@ def describe_verdict(found: Explanation, shows_code: bool) -> Iterator[Row]:
     verdict = make_verdict(found, title)
     if found.ended:
         verdict = verdict._replace(scope=f"earlier (at event {found.step}) {verdict.scope}")
+    elif found.row:
+        verdict = found.row.add_partition(verdict)
     claim = verdict.format_claim()
     rest = add_full_stop(verdict.format_detail()) if verdict.detail else "."
-    yield make_row((claim, "bad"), rest, step=found.step)
+    tag = "warn" if found.row and found.row.tag == "warn" else "bad"
+    yield make_row((claim, tag), rest, step=found.step)
     # `blame.lost` says that a goal was reached, and then became false again.
     if found.blame and (not found.blame.bug or found.blame.lost):
         yield make_row((found.blame.sentence(), "dim"))
@@ -115,6 +118,9 @@ def describe_verdict(found: Explanation, shows_code: bool) -> Iterator[Row]:
 
 def describe_causes(found: Explanation) -> Iterator[Row]:
     """Yield all findings that follow the verdict."""
+    if found.lacks_request:
+        yield from describe_further_inputs(found)
+        return
     moves = {move.step: move for move in found.run.moves}
     yield from _describe_facts(found, moves)
     if found.cycle and not found.waits:

@@ -165,4 +165,4 @@ def test_a_side_that_can_no_longer_answer_is_not_said_to_answer():
     state, properties = lesson.session.state, lesson.session.properties
     outlook = run_to_end(foresee_from(state, properties))
     notes = [text for text, _ in list_notes(state, outlook)]
-    assert notes == ["the majority answers requests; r3,c3 are cut off"]
+    assert notes == ["r3 and c3 are cut off; the majority answers requests"]

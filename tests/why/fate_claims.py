@@ -8,16 +8,11 @@ from __future__ import annotations
 from collections import defaultdict
 
 from playground.core import Ask, Crash, Cut, Deliver, Fire, Heal, Recover, Tick
-from playground.core.step import perform
-from playground.protocol import Map
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Send
-from playground.protocol.execution import reset_all
 from playground.session.schedule import why_not_deliverable
 from playground.session.transitions import EditInFlight, MessageAction
-from playground.text.layer_names import name_variable
 from playground.values import replace
-from playground.views.node_view import node_view
 from playground.why.survival import findings as f
 from tests.why.fresh_run import record
 from tests.why.reenactment import Reenactment
@@ -38,16 +33,6 @@ def list_false_findings(session, fates):
 def _list_outputs(result):
     steps = result.node_steps
     return [(s.pid, e.output) for s in steps for e in s.effects if isinstance(e, Emit)]
-
-
-def _compare(state, pid, old, new):
-    """Return the rows that the screen marks on a card if the node goes from `old` to `new`."""
-    before, after = (
-        replace(state, world=replace(state.world, nodes=Map({**state.world.nodes, pid: node})))
-        for node in (old, new)
-    )
-    rows = node_view(pid, before, after).rows
-    return tuple(name_variable(new, row.name) for row in rows if row.was is not None)
 
 
 def _read_flight(event):
@@ -108,8 +93,6 @@ class _Check:
             f.Produced: self.check_produced,
             f.Answered: self.check_answered,
             f.Reached: self.check_reached,
-            f.Lacking: self.check_lacking,
-            f.Obsolete: lambda _: self.try_lost() == (False, (), (), ()),
             f.Reaction: self.check_reaction,
             f.Rejected: self.check_rejected,
             f.Discarded: lambda each: self.look_up(each.arrival).result.step.discarded,
@@ -121,7 +104,6 @@ class _Check:
             f.Unsent: self.check_unsent,
             f.Ended: self.check_ended,
             f.Lasting: lambda _: all(map(self.is_out, self.list_outage(len(self.events)))),
-            f.Forgot: self.check_forgot,
             f.Dormant: self.check_dormant,
             f.Unnoticed: self.check_unnoticed,
             f.TooEarly: lambda _: not self.is_at_rest(),
@@ -226,21 +208,6 @@ class _Check:
             and kinds == {(lost.dst, type(lost.message))}
             and self.is_all_heard(heard, self.place(root), lost.src)
         )
-
-    def try_lost(self):
-        """Return whether the lost message would now change its receiver, and the rows, the
-        messages and the outputs.
-        """
-        envelope = self.lost.envelope
-        world = replace(self.state.world, cuts=frozenset(), crash_points=Map())
-        result = perform(replace(world, network=world.network.put(envelope)), Deliver(envelope))
-        old, new = world.nodes[envelope.dst], result.world.nodes[envelope.dst]
-        outputs = tuple(output for _, output in _list_outputs(result))
-        return old != new, _compare(self.state, envelope.dst, old, new), result.sent, outputs
-
-    def check_lacking(self, finding):
-        claim = finding.is_changed, finding.rows, finding.sent, finding.outputs
-        return not self.list_arrivals(self.lost.number) and self.try_lost() == claim
 
     def check_unsent(self, finding):
         maker = self.find_sender(self.lost)
@@ -350,7 +317,6 @@ class _Check:
         return (
             event is subject
             and finding.is_changed in (None, old != new)
-            and finding.rows == _compare(event.after, finding.pid, old, new)
             and [*finding.outputs] == [output for _, output in _list_outputs(event.result.step)]
             and (finding.has_set_timers or keeps_timers or has_crashed)
             and (not finding.is_repeat or self.repeats_first(event))
@@ -431,11 +397,6 @@ class _Check:
         if isinstance(action, Cut):
             return has_lasted and isinstance(event.action, Heal) and not self.is_out(event)
         return has_lasted and isinstance(event.action, Recover) and event.action.pid == action.pid
-
-    def check_forgot(self, finding):
-        node = self.fault.before.world.nodes[finding.pid]
-        rows = _compare(self.fault.before, finding.pid, node, reset_all(node))
-        return (finding.is_changed, finding.rows) == (node != reset_all(node), rows)
 
     def check_dormant(self, finding):
         if isinstance(self.fault.action, Crash):

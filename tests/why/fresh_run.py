@@ -27,6 +27,7 @@ from playground.core import (
 )
 from playground.protocol import Property
 from playground.protocol.detector import Accuse
+from playground.protocol.membership import NewView
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import (
@@ -136,6 +137,26 @@ class Run:
                 return count
         return None
 
+    def find_partitions(self, event: Event) -> set[int]:
+        """Return the steps of the partitions that account for a late message or a false report."""
+        cuts = event.before.world.cuts
+        match event.action:
+            case Ask(pid, Accuse(who)):
+                links = cuts & {(who, pid)}
+            case Ask(pid, NewView(members=members)):
+                links = {(src, dst) for src, dst in cuts if dst == pid and src not in members}
+            case _:
+                new = [each.breach for each in event.after.outside[len(event.before.outside) :]]
+                causes = [each.by_cuts for each in new if each.assumption == "synchrony"]
+                links = set().union(*causes) if all(causes) else set()
+        if not (links and _classify(event)):
+            return set()
+        earlier = [e for e in self.events if e.before.step < event.before.step]
+        cut_at = {
+            link: e.step for e in earlier for link in e.after.world.cuts - e.before.world.cuts
+        }
+        return {cut_at[link] for link in links if link in cut_at}
+
     def list_faults(self, events: int | None = None) -> dict[int, str]:
         """Return the kind of each fault among the first events, by step."""
         faults, armed, sent = {}, {}, {f.envelope for f in self.first.in_flight()}
@@ -145,7 +166,7 @@ class Run:
                 faults[event.step] = "crash point"
             for pid in event.after.world.down - event.before.world.down:
                 faults[armed[pid]] = "crash"
-            if kind := _classify(event):
+            if (kind := _classify(event)) and not self.find_partitions(event):
                 faults[event.step] = kind
             if kind == "replay" and not _was_sent(event.action, sent):
                 faults[event.step] = "forge"

@@ -55,6 +55,11 @@ class Reenactment:
         self.known = {*script.names.values()}
         self.owed: list[tuple[Callable[[Name], bool], bool]] = []
         self.faults = script.list_faults()
+        for event in script.events:  # a partition's effects are kept or undone with it
+            if partitions := script.find_partitions(event):
+                self.faults[event.step] = "effect"
+                if not partitions.isdisjoint(without):
+                    self.without = {*self.without, event.step}
         self.rest = [*script.events]
 
     def play(self) -> Run:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from itertools import combinations, product
 
-from playground.core import CannotStep, Deliver, Heal, Recover
+from playground.core import Deliver, Heal
 from playground.core.client_programs import is_answered, required_inputs
 from playground.protocol.events import Emit
 from playground.protocol.replies import reply_rule
@@ -132,26 +132,17 @@ def list_waiting_clients(state):
     return {r.pid for r in requests if is_answered(r.input)} - state.world.down
 
 
-def assert_undecided_nodes_are_named(stalled, found):
-    """A node that decides once the network heals and the others recover has been waiting, unless
-    it is cut off from a waiting client, or keeps receiving messages.
-    """
-    busy = {envelope.dst for envelope in list_arrivals(watch(stalled))}
-    history, mark, before = stalled.history, stalled.history.mark(), stalled.state
-    with suppress(CannotStep):
-        if before.world.cuts:
-            history.do(Heal())
-        for pid in sorted(before.world.down):
-            history.do(Recover(pid))
-        stalled.run(FairRun(lambda state: found.failed.name in state.goals), 500)
-    deciders = {*stalled.state.decisions} - {*before.decisions} - before.world.down
-    history.roll_back(mark)
-    named = {pid for wait in found.waits for pid in wait.pids} | found.standstill.clients
-    cuts = before.world.cuts
-    apart = {dst for src, dst in cuts if src in list_waiting_clients(before)}
-    if found.release and before.world.down.difference(found.release.recovers):
-        return  # a wait is left out if it is only for nodes that need not recover
-    assert deciders - before.world.corrupt - apart - busy <= named
+def assert_senders_owe_something(stalled, found):
+    """A sender is away, or has sent such a message, or the waiting node has written to it."""
+    world = stalled.world
+    sent = [*stalled.first_world.network]
+    sent += [e for result in (*list_steps(stalled), *watch(stalled)) for e in result.step.sent]
+    routes = {*map(route_of, sent)}
+    links = {route.link for route in routes}
+    for e in (envelope for wait in found.waits for envelope in wait.messages):
+        is_cut = not world.cuts.isdisjoint({(e.src, e.dst), (e.dst, e.src)})
+        is_away = is_cut or e.src in world.down | world.corrupt
+        assert is_away or route_of(e) in routes or (e.dst, e.src) in links, e
 
 
 def assert_no_finished_node_is_named(stalled, found):
@@ -203,7 +194,7 @@ def assert_claims_are_true(session, found):
     stalled = repeat(session, actions + [taken.action for taken in found.stalled.steps])
     assert_waits_are_true(stalled, found)
     assert found.standstill.clients == list_waiting_clients(stalled.state)
-    assert_undecided_nodes_are_named(stalled, found)
+    assert_senders_owe_something(stalled, found)
     assert_no_finished_node_is_named(stalled, found)
     assert_standstill_is_as_described(stalled, found)
     for ask in found.missing_inputs:

@@ -181,8 +181,9 @@ def _draw_goals(group: Sequence[PropertyRow], verdict: Verdict) -> Line:
 
 def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:
     """State a verdict in one line, without the detail or further goals if need be, or wrap it."""
-    verdict = merge_verdicts(group)
-    for text in (verdict.format_line(), verdict.format_claim(), group[0].verdict.format_claim()):
+    verdict = group[0].add_partition(merge_verdicts(group))
+    first_goal = verdict._replace(subjects=verdict.subjects[:1])
+    for text in (verdict.format_line(), verdict.format_claim(), first_goal.format_claim()):
         cells = line((f" {verdict.sign} {make_visible(text)} ", group[0].tag))
         if line_width(cells) <= columns:
             return [cells]

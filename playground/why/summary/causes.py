@@ -156,7 +156,7 @@ def _describe_waits(found: Explanation) -> Point:
     clauses = []
     for wait in found.waits:
         verb = "wait" if len(wait.pids) > 1 else "waits"
-        awaited = join_words(wait.kinds) + describe_senders(wait)
+        awaited = wait.kind + describe_senders(wait)
         clauses.append(f"{name_nodes(wait.pids)} {verb} for {awaited}")
     return make_point("The symptom", ["; ".join(clauses), clauses[0]])
 

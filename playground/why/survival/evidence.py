@@ -10,14 +10,11 @@ from collections.abc import Callable
 
 from playground.core import Fire, Tick, World
 from playground.core.requests import ClientRequest
-from playground.protocol import Output, Pid, Role
-from playground.protocol.display import pane_of
+from playground.protocol import Output, Pid
 from playground.session.events import has_changed_timers
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.transitions import is_choice
-from playground.text.layer_names import name_variable
-from playground.views.node_rows import headline_rows
 from playground.why.faults import Fault
 from playground.why.run import START, Move
 from playground.why.survival.findings import (
@@ -31,15 +28,6 @@ from playground.why.survival.findings import (
     Unnoticed,
 )
 from playground.why.survival.ledger import Ledger, list_after, list_outputs, list_until
-
-
-def name_changed_rows(world: World, pid: Pid, old: Role, new: Role) -> tuple[str, ...]:
-    """Name the rows in which the cards of two states of a node differ, at the time of `world`."""
-    if old == new:
-        return ()
-    clock = world.time.local(pid) if world.time else None
-    rows = headline_rows(pane_of(new, clock), pane_of(old, clock))
-    return tuple(name_variable(new, row.name) for row in rows if row.was is not None)
 
 
 def _find_answerer(move: Move, request: ClientRequest) -> Pid:
@@ -76,7 +64,6 @@ class Evidence:
             move.step,
             move,
             pid,
-            name_changed_rows(move.after.world, pid, old, new),
             is_changed=None if self.is_program(pid) else old != new,
             has_set_timers=has_changed_timers(move.before, move.after),
             outputs=tuple(output for _, output in list_outputs(move)),

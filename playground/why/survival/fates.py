@@ -54,15 +54,13 @@ def _follow(evidence: Evidence, fault: Fault, duplicates: Counter[int]) -> Fate:
             return arrivals.follow_arrival(evidence, fault, fault.position)
         case "crash" | "crash point":
             return outages.follow_crash(evidence, fault)
-        case "amnesia":
-            return outages.follow_amnesia(evidence, fault)
         case "partition":
             return outages.follow_partition(evidence, fault)
         case "corrupt":
             return outages.follow_corruption(evidence, fault)
         case "detector":
             return outages.follow_report(evidence, fault)
-        case "clock" | "timing":
+        case "amnesia" | "clock" | "timing":
             return outages.follow_disturbance(evidence, fault)
         case _:
             assert_never(fault.kind)

@@ -1,7 +1,7 @@
 """The facts that can be stated about a fault. Each becomes one clause of its sentence.
 
 An *arrival* is a move that delivers a message. `step` is the event at which a finding can be seen,
-or None if it is about the end of the run. `rows` names the rows of a node's card that change.
+or None if it is about the end of the run.
 """
 
 from __future__ import annotations
@@ -21,7 +21,6 @@ Outcome = Literal[
     "relayed",
     "followed",
     "bypassed",
-    "lacking",
     "rejected",
     "ignored",
     "answered",
@@ -113,22 +112,6 @@ class Reached(Finding):
     label: str
 
 
-class Lacking(Finding):
-    """A lost message would still cause a change of state, messages or outputs if it came now."""
-
-    pid: Pid
-    is_changed: bool
-    rows: tuple[str, ...]
-    sent: tuple[Envelope, ...]
-    outputs: tuple[Output, ...]
-
-
-class Obsolete(Finding):
-    """A lost message would change at most its receiver's timers if it came now."""
-
-    pid: Pid
-
-
 class Reaction(Finding):
     """What a node did on a message or a report.
 
@@ -138,7 +121,6 @@ class Reaction(Finding):
 
     move: Move
     pid: Pid
-    rows: tuple[str, ...]
     is_changed: bool | None
     has_set_timers: bool
     outputs: tuple[Output, ...]
@@ -209,14 +191,6 @@ class Lasting(Finding):
     """A node is still down, or a partition has not healed."""
 
 
-class Forgot(Finding):
-    """A node lost its disk."""
-
-    pid: Pid
-    is_changed: bool
-    rows: tuple[str, ...]
-
-
 class Dormant(Finding):
     """A crash point was not reached, or a traitor was given no strategy."""
 
@@ -242,8 +216,6 @@ AnyFinding = (
     | Produced
     | Answered
     | Reached
-    | Lacking
-    | Obsolete
     | Reaction
     | Rejected
     | Discarded
@@ -255,7 +227,6 @@ AnyFinding = (
     | Unsent
     | Ended
     | Lasting
-    | Forgot
     | Dormant
     | Unnoticed
     | TooEarly

@@ -2,30 +2,23 @@
 
 A loss is *made up for* if an equal message arrives, from its sender or through another node. It is
 *bypassed* if the run goes on before that: other nodes answer in time, or its request is answered.
-A later message of the same kind may or may not replace the lost one. So unless an equal one has
-arrived, the lost one is tried on the last state, which shows whether its receiver lacks something.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.core import CannotStep, Deliver, Envelope
+from playground.core import Envelope
 from playground.core.requests import ClientRequest
-from playground.core.step import perform
-from playground.protocol import Decision, Map, Output, Pid
-from playground.protocol.events import Emit, Send
+from playground.protocol import Decision, Output, Pid
+from playground.protocol.events import Send
 from playground.session.state import InFlightMessage
-from playground.values import replace
 from playground.why.faults import Fault
 from playground.why.run import START, Move, route_of
-from playground.why.survival.evidence import Evidence, name_changed_rows
+from playground.why.survival.evidence import Evidence
 from playground.why.survival.findings import (
     Answered,
-    AnyFinding,
     Fate,
-    Lacking,
-    Obsolete,
     OthersAnswered,
     OthersSent,
     Produced,
@@ -68,43 +61,19 @@ def follow_loss(evidence: Evidence, fault: Fault) -> Fate:
 
 
 def _follow_lasting_loss(evidence: Evidence, fault: Fault, lost: InFlightMessage) -> Fate:
-    """Follow a message that has reached its receiver neither by a resending nor by a relay.
-
-    A server answers even an outdated request. So if the message would only make its receiver send,
-    it counts as lacking only if the run shows nothing else.
-    """
-    trial = _try_on_last_state(evidence, lost.envelope)
-    if isinstance(trial, Lacking) and (trial.is_changed or trial.outputs):
-        return _follow_lack(evidence, fault, lost, trial)
-    tried = (trial,) if trial else ()
+    """Follow a message that has reached its receiver neither by a resending nor by a relay."""
     later = _find_later(evidence.ledger, lost)
     if bypass := _find_bypass(evidence, fault, lost, evidence.end if later is None else later):
         return Fate(fault, "bypassed", (bypass,))
     if later is not None:
-        return Fate(fault, "followed", (_read_replacement(evidence.ledger, lost, later), *tried))
+        return Fate(fault, "followed", (_read_replacement(evidence.ledger, lost, later),))
     if earlier := evidence.ledger.repeats[lost.envelope.src, read_content(lost.envelope)]:
         arrival = evidence.moves[earlier[-1]]
-        return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=False), *tried))
+        return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=False),))
     progress = _find_progress(evidence, fault, lost)
     if progress := progress or evidence.find_output(fault.position, lost.envelope.dst, Output):
-        return Fate(fault, "bypassed", (progress, *tried))
-    if isinstance(trial, Lacking):
-        return _follow_lack(evidence, fault, lost, trial)
-    return evidence.conclude(fault, *tried)
-
-
-def _follow_lack(evidence: Evidence, fault: Fault, lost: InFlightMessage, lack: Lacking) -> Fate:
-    """Follow a message that its receiver could still use."""
-    sequel: AnyFinding | None = _find_bypass(evidence, fault, lost, evidence.end)
-    later = _find_later(evidence.ledger, lost)
-    if sequel is None and later is not None:
-        sequel = _read_replacement(evidence.ledger, lost, later)
-    if sequel := sequel or _find_progress(evidence, fault, lost):
-        return Fate(fault, "lacking", (sequel, lack))
-    fate = evidence.conclude(fault)
-    if fate.outcome == "too early":  # so soon after a loss, a lack says nothing
-        return fate
-    return Fate(fault, "lacking", (lack, *fate.findings))
+        return Fate(fault, "bypassed", (progress,))
+    return evidence.conclude(fault)
 
 
 def _find_equal(ledger: Ledger, lost: InFlightMessage) -> int | None:
@@ -256,31 +225,3 @@ def _find_other_senders(ledger: Ledger, lost: InFlightMessage, until: int) -> Ot
         if heard := _list_heard_without(ledger, lost.envelope.src, enough, since=root):
             return OthersSent(heard[-1].step, heard)
     return None
-
-
-def _try_on_last_state(evidence: Evidence, envelope: Envelope) -> Lacking | Obsolete | None:
-    """Return what a message would change if it arrived now, or None if that is unknown.
-
-    A program cannot be tried. With rounds, a late message would count for the wrong round.
-    """
-    world = evidence.world
-    pid = envelope.dst
-    if evidence.is_program(pid) or world.rules.model.timing == "rounds":
-        return None
-    network = world.network.put(envelope)
-    try:
-        step = perform(
-            replace(world, network=network, cuts=frozenset(), crash_points=Map()), Deliver(envelope)
-        )
-    except CannotStep:  # such as a receiver that is down
-        return None
-    if step.discarded:
-        return None
-    old = world.nodes[pid]
-    new = step.world.nodes[pid]
-    effects = (effect for each in step.node_steps for effect in each.effects)
-    outputs = tuple(effect.output for effect in effects if isinstance(effect, Emit))
-    if old == new and not step.sent and not outputs:
-        return Obsolete(None, pid)
-    rows = name_changed_rows(world, pid, old, new)
-    return Lacking(None, pid, old != new, rows, step.sent, outputs)

@@ -13,16 +13,14 @@ from itertools import islice
 from playground.core import Ask, Corrupt, Crash, Cut, Recover
 from playground.protocol import Pid
 from playground.protocol.detector import Accuse, Clear
-from playground.protocol.execution import reset_all
 from playground.why.faults import Fault, find_crash
 from playground.why.run import Move
-from playground.why.survival.evidence import Evidence, name_changed_rows
+from playground.why.survival.evidence import Evidence
 from playground.why.survival.findings import (
     AnyFinding,
     Dormant,
     Ended,
     Fate,
-    Forgot,
     Lasting,
     OthersAnswered,
 )
@@ -93,16 +91,6 @@ def _follow_outage(evidence: Evidence, fault: Fault, since: int, until: int) -> 
     if progress := evidence.find_progress(until - 1, evidence.end):
         return Fate(fault, "ended", (end, progress))
     return evidence.conclude(fault, end)
-
-
-def follow_amnesia(evidence: Evidence, fault: Fault) -> Fate:
-    assert isinstance(fault.move.action, Recover)
-    pid = fault.move.action.pid
-    node = fault.move.before.world.nodes[pid]
-    blank = reset_all(node)
-    rows = name_changed_rows(fault.move.before.world, pid, node, blank)
-    forgot = Forgot(fault.move.step, pid, node != blank, rows)
-    return follow_disturbance(evidence, fault, forgot)
 
 
 def follow_corruption(evidence: Evidence, fault: Fault) -> Fate:

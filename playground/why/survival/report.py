@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.views.grouping import group_by
+from playground.views.progress import describe_cut_off
 from playground.why.analysis import MAX_STEPS
 from playground.why.phrases import describe_faults
 from playground.why.rows import MARGIN, Row, cite, make_heading, make_row
@@ -66,12 +67,15 @@ def explain_survival(session: Session) -> Slices[Survival]:
 
 
 def _add_verdict(session: Session, rows: list[Row]) -> list[Row]:
-    """Begin an answer, unless it is empty, by saying that nothing has failed."""
+    """Begin an answer, unless it is empty, with who is cut off, and that nothing has failed."""
     if not rows:
         return []
+    cut_off = describe_cut_off(session.state)
+    opening = (f"{cut_off}. " if cut_off else "", "warn")
     if unknown := describe_unknown(session):
-        return [make_row(("No property is violated.", "good")), make_row((unknown, "warn")), *rows]
-    return [make_row((NO_FAILURE, "good")), *rows]
+        safe = make_row(opening, ("No property is violated.", "good"))
+        return [safe, make_row((unknown, "warn")), *rows]
+    return [make_row(opening, (NO_FAILURE, "good")), *rows]
 
 
 def _describe_fates(fates: list[Fate], are_others: bool) -> Iterator[Row]:

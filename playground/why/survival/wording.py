@@ -12,20 +12,13 @@ from playground.session.events import describe_rejection
 from playground.session.transitions import EditInFlight, is_choice
 from playground.text.english import capitalise, join_words
 from playground.text.property_names import caption, quote_title
+from playground.views.facts import OUTPUT_VERBS
 from playground.views.grouping import group_by
 from playground.why.faults import Fault
 from playground.why.phrases import MAX_STEP_NUMBERS, format_value, name_nodes, name_steps
 from playground.why.run import Move
 from playground.why.survival import findings as f
 from playground.why.survival.ledger import list_outputs, read_envelope
-
-MAX_ROWS = 3
-"""The most rows of a card that a clause names."""
-
-MAX_OUTPUTS = 2
-"""The most outputs that a clause names."""
-
-NO_VIOLATION = "no property is violated"
 
 MESSAGE_NOUNS = {
     "duplicate": "the extra copy",
@@ -45,7 +38,6 @@ SHARED_OUTCOMES: dict[f.Outcome, str] = {
     "relayed": "another node relayed the message",
     "followed": "a later message of the same kind arrived",
     "bypassed": "the run went on",
-    "lacking": "the receiver still lacks the message",
     "rejected": "the message was rejected",
     "ignored": "no variable changed, and nothing was sent",
     "answered": "the receiver sent messages, and its state did not change",
@@ -53,7 +45,7 @@ SHARED_OUTCOMES: dict[f.Outcome, str] = {
     "took effect": "the message was handled",
     "never arrived": "the adversary's message or copy never arrived",
     "ended": "the run went on once the fault had ended",
-    "unnoticed": NO_VIOLATION,
+    "unnoticed": "no property is violated",
     "too early": "it is too early to tell",
 }
 """What is true of every fate with an outcome."""
@@ -71,8 +63,6 @@ def describe_others(fates: Sequence[f.Fate]) -> str:
 def describe_fate(fate: f.Fate) -> str:
     """Say in one sentence what became of a fault."""
     first, *rest = (_describe(fate, finding) for finding in fate.findings)
-    if fate.outcome == "took effect":
-        rest.append(NO_VIOLATION)
     return "; ".join([_begin_sentence(first, fate.fault.move.after.world.nodes), *rest]) + "."
 
 
@@ -97,13 +87,10 @@ def _describe(fate: f.Fate, finding: f.AnyFinding) -> str:
             return _describe_miss(fate.fault, finding)
         case f.AnswersIgnored() | f.Contradicted() | f.SameOutputs():
             return _describe_aftermath(finding)
-        case f.Lacking() | f.Obsolete():
-            return _describe_trial(finding)
-        case f.Ended() | f.Lasting() | f.Forgot() | f.Dormant():
+        case f.Ended() | f.Lasting() | f.Dormant():
             return _describe_outage(fate.fault, finding)
         case f.Unnoticed(is_at_rest=is_at_rest):
-            now = "the run has come to rest" if is_at_rest else "every goal holds"
-            return f"{now}, and {NO_VIOLATION}"
+            return "the run has come to rest" if is_at_rest else "every goal holds"
         case f.TooEarly():
             more = "" if finding is fate.findings[0] else " more"
             return f"it is too early to tell{more}"
@@ -168,26 +155,27 @@ def _describe_stand_ins(fate: f.Fate, finding: f.OthersAnswered | f.OthersSent) 
     """Begin a sentence with the nodes that stood in for a message or for its receiver."""
     envelopes = [*map(read_envelope, finding.heard)]
     pid = envelopes[0].dst
-    got = f"got {_name_kinds(envelopes)} from {_name_senders(finding.heard)}"
+    got = f"{pid} got {_name_kinds(envelopes)} from {_name_senders(finding.heard)}"
     story = f"{got}, and {_describe_next(finding.heard[-1])}"
     if isinstance(finding, f.OthersSent):
-        return f"{pid} did without it: it {story}"
+        return f"without it, {story}"
+    absent = "it" if fate.fault.kind == "drop" else finding.absent
     if len({read_envelope(each).src for each in finding.answers}) * 2 > finding.asked:
-        absent = "it" if fate.fault.kind == "drop" else finding.absent
-        return f"A majority answered without {absent}: {pid} {story}"
-    return f"{pid} did not wait for {finding.absent}: it {story}"
+        return f"A majority answered without {absent}: {story}"
+    return f"without {absent}, {story}"
 
 
 def _describe_next(arrival: Move) -> str:
     if outputs := [output for _, output in list_outputs(arrival)]:
-        return f"went on to output {_name_outputs(outputs)}"
-    return f"went on to send {_name_kinds(arrival.result.step.sent)}"
+        return _describe_output(outputs[0])
+    return f"sent {_name_kinds(arrival.result.step.sent)}"
 
 
-def _name_outputs(outputs: Sequence[Output]) -> str:
-    names = [*map(format_value, outputs[:MAX_OUTPUTS])]
-    rest = len(outputs) - MAX_OUTPUTS
-    return join_words([*names, f"{rest} more"] if rest > 0 else names)
+def _describe_output(output: Output) -> str:
+    """Say "decided A" if the output's name is such a verb, and else "output Elected p3"."""
+    name, space, rest = format_value(output).partition(" ")
+    verb = name.lower() if rest and name.lower() in OUTPUT_VERBS else f"output {name}"
+    return verb + space + rest
 
 
 def _describe_progress(fate: f.Fate, finding: f.Produced | f.Answered | f.Reached) -> str:
@@ -196,7 +184,7 @@ def _describe_progress(fate: f.Fate, finding: f.Produced | f.Answered | f.Reache
     elif isinstance(finding, f.Answered):
         progress = f"{_describe_answer(finding)}, {_name_cause(finding)}"
     else:
-        progress = f"{finding.pid} output {format_value(finding.output)}, {_name_cause(finding)}"
+        progress = f"{finding.pid} {_describe_output(finding.output)}, {_name_cause(finding)}"
     if finding is not fate.findings[0]:
         return f"then {progress}" if fate.outcome == "ended" else f"the run went on, and {progress}"
     return f"the run went on {_name_circumstance(fate.fault)}: {progress}"
@@ -204,10 +192,10 @@ def _describe_progress(fate: f.Fate, finding: f.Produced | f.Answered | f.Reache
 
 def _describe_answer(finding: f.Answered) -> str:
     request = finding.request
-    asked = f"{request.pid}'s request {format_value(request.input)}"
-    if finding.pid == request.pid:
-        return f"{asked} was answered with {format_value(request.reply)}"
-    return f"{finding.pid} output {format_value(request.reply)} in answer to {asked}"
+    assert request.reply is not None
+    whose = "its" if finding.pid == request.pid else f"{request.pid}'s"
+    asked = f"{whose} request {format_value(request.input)}"
+    return f"{finding.pid} {_describe_output(request.reply)} in answer to {asked}"
 
 
 def _name_cause(finding: f.Produced | f.Answered) -> str:
@@ -237,50 +225,27 @@ def _name_circumstance(fault: Fault) -> str:
     return "without it" if fault.kind == "drop" else "all the same"
 
 
-def _name_change(rows: Sequence[str]) -> str:
-    """Name what changes at a node, as in "term and vote on its card"."""
-    return f"{join_words(rows)} on its card" if 0 < len(rows) <= MAX_ROWS else "its state"
-
-
 def _describe_reaction(reaction: f.Reaction, noun: str) -> str:
     """Say what a node did on a message. Without a `noun`, that is the answer to another one."""
     pid = reaction.pid
     noun = noun or f"that {_name_kind(read_envelope(reaction.move).message)}"
     if pid in reaction.move.after.world.down:
         return f"{pid} crashed while it handled {noun}"
-    deeds = _list_deeds(reaction)
-    if reaction.is_changed is None:  # the state of a program is unknown
-        return f"on {noun}, {pid} {join_words(deeds) or 'sent nothing'}"
-    if reaction.is_changed or reaction.outputs:
-        return f"on {noun}, {pid} {_join_deeds(deeds)}"
-    if deeds:
-        return f"on {noun}, {pid} {deeds[0]}, and its state did not change"
+    actions = [_describe_sends(reaction)] if reaction.move.result.step.sent else []
+    if reaction.outputs:
+        actions.append(_describe_output(reaction.outputs[0]))
+    if actions:
+        return f"on {noun}, {pid} {', and '.join(actions)}"
+    if reaction.is_changed is not False:  # the state of a program is unknown
+        return f"{pid} handled {noun}, and sent nothing"
     if reaction.has_set_timers:
         return f"on {noun}, {pid} only updated its timers"
     return f"{pid} ignored {noun}: nothing changed"
 
 
-def _list_deeds(reaction: f.Reaction) -> list[str]:
-    deeds = [f"changed {_name_change(reaction.rows)}"] if reaction.is_changed else []
-    if reaction.move.result.step.sent:
-        deeds.append(_describe_sends(reaction))
-    if reaction.outputs:
-        deeds.append(f"output {_name_outputs(reaction.outputs)}")
-    return deeds
-
-
-def _join_deeds(deeds: list[str]) -> str:
-    """Join clauses with commas, since each may contain an "and"."""
-    *earlier, last = deeds
-    return ", ".join([*earlier, f"and {last}"]) if earlier else last
-
-
 def _describe_sends(reaction: f.Reaction) -> str:
     sent = reaction.move.result.step.sent
     again = " again" if reaction.is_repeat else ""
-    received = reaction.move.delivered
-    if received and all(each.dst == received.src for each in sent):
-        return f"answered with {_name_kinds(sent)}{again}"
     kinds = group_by(lambda each: _name_kind(each.message), sent)
     parts = (f"{kind} to {name_nodes(e.dst for e in group)}" for kind, group in kinds.items())
     return f"sent {join_words(parts)}{again}"
@@ -326,22 +291,7 @@ def _describe_aftermath(finding: f.AnswersIgnored | f.Contradicted | f.SameOutpu
     return f"a replay without the fault gives the {nodes} the same outputs, such as {example}"
 
 
-def _describe_trial(finding: f.Lacking | f.Obsolete) -> str:
-    pid = finding.pid
-    if isinstance(finding, f.Obsolete):
-        return f"the lost message would now neither change {pid}'s state nor make it send anything"
-    lacks = f"{pid} still lacks the lost message, which would"
-    if finding.outputs:
-        return f"{lacks} make it output {_name_outputs(finding.outputs)}"
-    if not finding.sent:
-        return f"{lacks} change {_name_change(finding.rows)}"
-    send = f"send {_name_kinds(finding.sent)}"
-    if finding.is_changed:
-        return f"{lacks} change {_name_change(finding.rows)}, and make it {send}"
-    return f"the lost message would still make {pid} {send}"
-
-
-def _describe_outage(fault: Fault, finding: f.Ended | f.Lasting | f.Forgot | f.Dormant) -> str:
+def _describe_outage(fault: Fault, finding: f.Ended | f.Lasting | f.Dormant) -> str:
     action = fault.move.action
     match finding:
         case f.Ended(move=move):
@@ -349,10 +299,7 @@ def _describe_outage(fault: Fault, finding: f.Ended | f.Lasting | f.Forgot | f.D
         case f.Lasting() if isinstance(action, Crash):
             return f"{action.pid} is still down"
         case f.Lasting():
-            return "the partition has not fully healed"
-        case f.Forgot(pid=pid, is_changed=is_changed, rows=rows):
-            changed = _name_change(rows) if is_changed else "nothing"
-            return f"{pid} lost its disk, which changed {changed}"
+            return "links are still cut"
     if isinstance(action, Crash):
         return f"{finding.pid} has not reached this crash point"
     return (

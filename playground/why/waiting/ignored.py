@@ -13,11 +13,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.core import Envelope, World
-from playground.protocol import Pid
+from playground.core import Envelope
 from playground.session.long_run import Slices
 from playground.values import naturally, replace
 from playground.why.run import route_of
+from playground.why.waiting.owed import is_absent
 from playground.why.waiting.standstill import Standstill
 from playground.why.waiting.trial import Trial
 
@@ -30,7 +30,7 @@ def find_ignored(
     """
     world = standstill.state.world
     pid = awaited[0].dst
-    are_absent = all(_is_absent(envelope.src, pid, world) for envelope in awaited)
+    are_absent = all(is_absent(envelope.src, pid, world) for envelope in awaited)
     if not (are_absent and trial.has_asked_for(awaited)):
         return ()
     absent = awaited[0].src
@@ -43,13 +43,9 @@ def find_ignored(
     peers = [
         peer
         for peer in naturally(ignored)
-        if type(world.nodes[peer]) is type(world.nodes[absent]) and not _is_absent(peer, pid, world)
+        if type(world.nodes[peer]) is type(world.nodes[absent]) and not is_absent(peer, pid, world)
     ]
     forged = [replace(e, src=peer) for peer in peers for e in awaited if e.src == absent]
     if forged and (yield from trial.goes_on(forged)):
         return tuple(ignored[peer] for peer in peers)
     return ()
-
-
-def _is_absent(other: Pid, pid: Pid, world: World) -> bool:
-    return other in world.down or not world.cuts.isdisjoint({(other, pid), (pid, other)})

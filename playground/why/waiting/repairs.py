@@ -21,7 +21,6 @@ from typing import NamedTuple
 
 from playground.core import CannotStep, Crash, Cut, Envelope, Heal, Recover, World
 from playground.core.repairs import Release, list_fault_ends
-from playground.protocol import Pid
 from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.long_run import Slices
 from playground.session.state import State
@@ -120,16 +119,14 @@ def continue_after(
 def list_missing(repair: Repair, standstill: Standstill) -> list[Envelope]:
     """Return the messages that arrive in a repaired run but not in the blocked one.
 
-    A message is not missing if others of its kind still arrive on its link at the standstill, or if
-    it is only the echo of the receiver's own broadcast.
+    A message is not missing if others of its kind still arrive on its link at the standstill.
     """
     if not repair.steps:
         return []
     last_shared = repair.steps[0].before.step
     received = [envelope for step, envelope in standstill.received.items() if step > last_shared]
     extra = _subtract([taken.delivered for taken in repair.steps if taken.delivered], received)
-    echoes = {*_list_echoes(repair, standstill)}
-    return [e for e in extra if e not in echoes and route_of(e) not in standstill.arriving]
+    return [e for e in extra if route_of(e) not in standstill.arriving]
 
 
 def _subtract(messages: list[Envelope], others: list[Envelope]) -> list[Envelope]:
@@ -147,22 +144,6 @@ def _subtract(messages: list[Envelope], others: list[Envelope]) -> list[Envelope
         else:
             rest.append(envelope)
     return [*dict.fromkeys(rest)]
-
-
-def _list_echoes(repair: Repair, standstill: Standstill) -> Iterator[Envelope]:
-    """Yield the relays that return to a node a kind of message that it has yet to send.
-
-    A node does not wait for the echo of its own broadcast while it has not made that broadcast.
-    """
-    already_sent = {(envelope.src, type(envelope.message)) for envelope in standstill.sent}
-    sources: dict[Envelope, Pid] = {}  # for each relayed message, the node that sent it first
-    for taken in repair.steps:
-        if envelope := taken.delivered:
-            source = sources.get(envelope, envelope.src)
-            kind = type(envelope.message)
-            sources |= {e: source for e in taken.result.step.sent if type(e.message) is kind}
-            if source == envelope.dst and (source, kind) not in already_sent:
-                yield envelope
 
 
 def _lasts(fault: Fault, state: State) -> bool:

@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from playground.core import Deliver, Envelope, FaultAction, Step, World
 from playground.core.client_programs import is_answered
+from playground.core.network import Link
 from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid, Property
 from playground.protocol.events import Emit
@@ -43,6 +44,7 @@ class Standstill(NamedTuple):
     sending   the routes on which messages are still sent
     arriving  the routes on which they still arrive
     ignored   the latest message of each route since the last fault, if it has had no effect
+    unanswered  the links whose sender has received nothing back since it made a request
     stuck     a minimal set of nodes without which the goal would hold; [] if only all will do
     accepted  the nodes that are fine as they are: those that are not stuck, except any without
               which alone the goal would hold too. Empty if no node is stuck
@@ -55,6 +57,7 @@ class Standstill(NamedTuple):
     sending: frozenset[Route]
     arriving: frozenset[Route]
     ignored: tuple[Envelope, ...]
+    unanswered: frozenset[Link]
     stuck: list[Pid]
     accepted: frozenset[Pid]
 
@@ -100,6 +103,7 @@ def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]
         sending=frozenset(route_of(e) for result in later for e in result.step.sent),
         arriving=frozenset(map(route_of, _index_deliveries(later).values())),
         ignored=_list_ignored(run.first.world, past + later),
+        unanswered=_list_unanswered(past),
         stuck=stuck,
         # Of two replicas that differ, either could be left out, so neither is accepted.
         accepted=frozenset(pid for pid in others if not _holds_without(goal, world, {pid})),
@@ -108,6 +112,21 @@ def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]
 
 def _index_deliveries(results: list[Transition]) -> dict[int, Envelope]:
     return {r.state.step: r.action.envelope for r in results if isinstance(r.action, Deliver)}
+
+
+def _list_unanswered(results: list[Transition]) -> frozenset[Link]:
+    """Any message counts as a request, except the reply of a node that awaits no result."""
+    links = set[Link]()
+    for result in results:
+        sent = {(each.src, each.dst) for each in result.step.sent}
+        if isinstance(result.action, Deliver):
+            pid = result.action.envelope.dst
+            back = pid, result.action.envelope.src
+            links.discard(back)
+            if not any(each.pending and each.pid == pid for each in result.state.requests):
+                sent.discard(back)
+        links |= sent
+    return frozenset(links)
 
 
 def _list_ignored(world: World, results: list[Transition]) -> tuple[Envelope, ...]:

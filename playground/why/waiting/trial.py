@@ -117,10 +117,6 @@ class Trial:
             return bool((yield from self.drop_ignored([envelope])))
         return (yield from self.goes_on([envelope]))
 
-    def finishes(self, messages: Sequence[Envelope]) -> Slices[bool]:
-        """Check whether these messages let the node finish. Raises OutOfSteps."""
-        return self._has_finished((yield from self._deliver(messages)))
-
     def drop_ignored(self, messages: Sequence[Envelope]) -> Slices[list[Envelope]]:
         """Keep the first few messages of each kind and sender that have an effect, such as the
         answer to the current ballot among those to all earlier ones. Raises OutOfSteps.
@@ -172,8 +168,11 @@ class Trial:
             return False
         if self._is_unfinished and self._has_changed_timers(steps[-1].world, is_answer):
             return True
-        # What a client sends back to the server that has answered it is its next phase.
-        return self._has_sent_new_kind(messages, steps, counts_replies=is_client and is_answer)
+        # What a client sends back to the server that has answered it is its next phase, unless its
+        # state stays the same, as when it refuses an outdated message.
+        has_changed = steps[-1].world.nodes[self._pid] != self._world.nodes[self._pid]
+        is_next_phase = is_client and is_answer and has_changed
+        return self._has_sent_new_kind(messages, steps, counts_replies=is_next_phase)
 
     def _has_changed_timers(self, world: World, is_answer: bool) -> bool:
         """Check whether the node has started a timer, or an answer has made it stop one."""

@@ -4,7 +4,7 @@ The *standstill* is the state in which the blocked run ends, and a *repaired* ru
 cause of the block. A correct node that is up *waits* for some messages if
 
 1. it receives them in a repaired run, but not in the blocked one (see `repairs`),
-2. at the standstill of the blocked run, none of their kind arrives from their senders any more, and
+2. their senders owe them in the blocked run (see `owed`), and
 3. delivering them at the standstill, as sent in the repaired run, lets it go on (see `trial`).
 
 A node *finishes* if it gets out of the goal's way or makes a new output. It *goes on* if it
@@ -31,27 +31,23 @@ from playground.core import Envelope
 from playground.protocol import Pid
 from playground.session.long_run import Slices
 from playground.values import naturally
+from playground.views.grouping import group_by
 from playground.why.replay import Replayer
 from playground.why.run import route_of
-from playground.why.subsets import shrink
 from playground.why.waiting.ignored import find_ignored
-from playground.why.waiting.repairs import Repair, list_missing
+from playground.why.waiting.owed import list_owed
+from playground.why.waiting.repairs import Repair
 from playground.why.waiting.standstill import Standstill
 from playground.why.waiting.trial import Trial
 
 MAX_TRIES = 64
 """The number of sets of senders that are tried for one node: enough for all subsets of six."""
 
-MAX_MIXED_MESSAGES = 40
-"""The number of messages that are tried together if no single kind lets a node go on. Each
-trial delivers up to that many.
-"""
-
 Senders = tuple[Pid, ...]
 
 
 class Wait(NamedTuple):
-    """Nodes that wait for messages of one kind, or of several together.
+    """Nodes that wait for messages of one kind.
 
     messages   those that let the nodes go on; for each node in the order of the repaired run
     enough     minimal sets of senders that are enough; () if there are too many sets to try
@@ -68,12 +64,8 @@ class Wait(NamedTuple):
     ignored: tuple[Envelope, ...] = ()
 
     @property
-    def kinds(self) -> tuple[str, ...]:
-        return _list_kinds(self.messages)
-
-    @property
     def kind(self) -> str:
-        return self.kinds[0]
+        return route_of(self.messages[0]).kind
 
     @property
     def senders(self) -> Senders:
@@ -94,40 +86,25 @@ def find_waits(
         settled = {pid for pid, wait in waits.items() if wait.is_answer or pid not in replaceable}
         found = yield from _find_waits_ended_by(replayer, standstill, repair, pids - settled)
         for pid, wait in found.items():
-            if pid not in waits or _replaces_earlier(wait, repair):
+            if pid not in waits or wait.is_answer:
                 waits[pid] = wait
-    return _join_equal(_prefer_sources(wait, waits) for wait in waits.values())
+    return _join_equal(waits.values())
 
 
 def _join_equal(waits: Iterable[Wait]) -> list[Wait]:
-    """Join the waits for the same kinds of messages from the same senders."""
+    """Join the waits for the same kind of message from the same senders."""
     joined: dict[object, Wait] = {}
     for wait in waits:
-        key = wait.kinds, wait.senders, wait.enough, wait.ignored
+        key = wait.kind, wait.senders, wait.enough, wait.ignored
         joined[key] = _join(joined[key], wait) if key in joined else wait
     return [*joined.values()]
-
-
-def _replaces_earlier(wait: Wait, repair: Repair) -> bool:
-    """Check whether a wait replaces one that was found earlier, because it is for an answer.
-
-    In a replay, which is further from the standstill than a late repair, the answer must also be
-    for this node alone: a peer's broadcast only happens to follow the node's own.
-    """
-    if not wait.is_answer:
-        return False
-    if repair.is_late:
-        return True
-    sent = (envelope for taken in repair.steps for envelope in taken.result.step.sent)
-    to_others = {(e.src, e.message) for e in sent if e.dst not in wait.pids}
-    return to_others.isdisjoint((e.src, e.message) for e in wait.messages)
 
 
 def _find_waits_ended_by(
     replayer: Replayer, standstill: Standstill, repair: Repair, pids: Collection[Pid]
 ) -> Slices[dict[Pid, Wait]]:
     """Return the waits of these nodes that one repaired run ends, in the order in which it does."""
-    missing = list_missing(repair, standstill)
+    missing = list_owed(repair, standstill)
     waits = []
     for pid in naturally({envelope.dst for envelope in missing}.intersection(pids)):
         trial = Trial(replayer, standstill, repair, pid)
@@ -145,32 +122,18 @@ def _find_waits_ended_by(
 
 
 def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope]]:
-    """Return the messages of the first kind that lets the node go on. If none does, return
-    those of a minimal set of kinds that let it finish, or [].
-    """
+    """Return the messages of the first kind that lets the node go on, or []."""
     heeded = yield from trial.drop_ignored(missing)  # those that have an effect on the node
-    for kind in sorted(_list_kinds(heeded), key=trial.rank):
-        messages = _select(heeded, [kind])
-        if (yield from trial.goes_on(messages)):
-            return messages
-    # No one kind will do. Try all kinds together, and then leave out as many as possible.
-    mixed = missing[:MAX_MIXED_MESSAGES]
-    kinds = _list_kinds(mixed)
-    if len(kinds) < 2 or not (yield from trial.finishes(mixed)):
-        return []
-
-    def select(indices: list[int]) -> list[Envelope]:
-        return _select(mixed, [kinds[index] for index in indices])
-
-    needed = yield from shrink(len(kinds), lambda indices: trial.finishes(select(indices)))
-    return select(needed)
+    by_kind = group_by(lambda envelope: route_of(envelope).kind, heeded)
+    for kind in sorted(by_kind, key=trial.rank):
+        if (yield from trial.goes_on(by_kind[kind])):
+            return by_kind[kind]
+    return []
 
 
 def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
     """Return the minimal sets of senders that are enough, or [] if there are too many to try."""
     senders = wait.senders
-    # For one kind, the node's next step counts as going on. Several kinds must let it finish.
-    suffices = trial.finishes if len(wait.kinds) > 1 else trial.goes_on
     enough: list[Senders] = []
     tries = 0
     for size in range(1, len(senders) + 1):
@@ -180,7 +143,7 @@ def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
             if tries == MAX_TRIES:
                 return []
             tries += 1
-            if (yield from suffices([e for e in wait.messages if e.src in subset])):
+            if (yield from trial.goes_on([e for e in wait.messages if e.src in subset])):
                 enough.append(subset)
     return enough
 
@@ -196,12 +159,6 @@ def _locate_end(wait: Wait, order: list[Envelope]) -> int:
     return min(max(first_from[pid] for pid in senders) for senders in sufficient)
 
 
-def _prefer_sources(wait: Wait, waits: dict[Pid, Wait]) -> Wait:
-    """Leave out senders that wait for the same kind and could only relay it, if others will do."""
-    relays = {pid for pid, other in waits.items() if other.kinds == wait.kinds}
-    return _restrict(wait, [each for each in wait.enough if relays.isdisjoint(each)])
-
-
 def _restrict(wait: Wait, enough: Sequence[Senders]) -> Wait:
     """Keep only these sets of senders and their messages, unless there are none."""
     senders = {pid for each in enough for pid in each}
@@ -215,11 +172,3 @@ def _join(one: Wait, other: Wait) -> Wait:
     messages = one.messages + other.messages
     is_answer = one.is_answer and other.is_answer
     return Wait(tuple(pids), messages, one.enough, tuple(steps), is_answer)
-
-
-def _list_kinds(messages: Iterable[Envelope]) -> tuple[str, ...]:
-    return tuple(dict.fromkeys(route_of(envelope).kind for envelope in messages))
-
-
-def _select(messages: Iterable[Envelope], kinds: Collection[str]) -> list[Envelope]:
-    return [envelope for envelope in messages if route_of(envelope).kind in kinds]

@@ -46,16 +46,21 @@ def describe_stall(found: Explanation) -> Iterator[Row]:
         yield from _describe_deadlock(found.deadlock)
         yield from _describe_nodes(standstill.state, found.deadlock.cycle)
     yield from _describe_waits(found.waits, standstill)
-    if not (found.waits or found.deadlock):
+    needs_no_fault = not found.faults or found.needed == []
+    if needs_no_fault and not (found.waits or found.deadlock):
         yield from _describe_standstill(found, standstill)
     yield from _describe_forgotten(standstill)
+    yield from describe_further_inputs(found)
+
+
+def describe_further_inputs(found: Explanation) -> Iterator[Row]:
     if found.further_inputs:
         yield make_heading("The goal is reached after further inputs:")
         yield from limit_rows([*map(_describe_input, found.further_inputs)], MAX_NODES)
 
 
 def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator[Row]:
-    """Show the nodes' states where no missing message explains the block."""
+    """Show the nodes' states where neither a missing message nor a fault explains the block."""
     kinds = join_words(sorted({route.kind for route in standstill.sending}))
     traffic = f"keep sending {kinds}" if standstill.sending else "fall silent"
     yield make_heading(f"In a fair continuation, the nodes {traffic}.")
@@ -77,7 +82,7 @@ def _describe_waits(waits: list[Wait], standstill: Standstill) -> Iterator[Row]:
     """Yield a row for each awaited message or result, with all nodes that wait for it."""
     waiting = defaultdict[str, set[str]](set)
     for wait in waits:
-        waiting[join_words(wait.kinds) + describe_senders(wait)].update(wait.pids)
+        waiting[wait.kind + describe_senders(wait)].update(wait.pids)
     for request in standstill.awaited:
         if can_be_answered(request, standstill.state.world):
             waiting[f"the result of {format_value(request.input)}"].add(request.pid)
@@ -131,8 +136,6 @@ def describe_senders(wait: Wait) -> str:
     """
     if wait.ignored:
         return f", but {join_words([*_describe_ignored(wait.pids[0], wait.ignored)])}"
-    if len(wait.kinds) > 1 and len(wait.senders) > 1:  # a list could not say who must send which
-        return ""
     quorum = _find_quorum_size(wait)
     if quorum == 1:
         return f" from {join_words(wait.senders, 'or')}"
