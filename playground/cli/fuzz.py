@@ -32,8 +32,8 @@ from playground.cli.out import (
     print_json,
     print_text,
 )
-from playground.text.english import join_words
 from playground.text.errors import BadInput
+from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.fuzz.result import FuzzResult
@@ -109,6 +109,7 @@ def command(
     as_json: JSON = False,
     force: flags.Force = False,
     verbose: Verbose = False,
+    details: flags.Details = False,
     bin_: maelstrom.Bin = "",
     time_limit: maelstrom.TimeLimit = None,
     rate: maelstrom.Rate = None,
@@ -171,20 +172,17 @@ def command(
         has_run = bool(result.violation) or not is_save_given
         shared.warn_if_unsaved(save, force, has_run)
         reported += result.remarks
-        return _report(result, target, save, verbose, as_json)
+        return _report(ctx, result, target, save)
 
 
-def _report(
-    result: FuzzResult, target: str, save: Path | None, verbose: bool, as_json: bool
-) -> int:
+def _report(ctx: typer.Context, result: FuzzResult, target: str, save: Path | None) -> int:
     """Save and print the result, and return the exit status."""
     has_violation = bool(result.violation)
     saving_failed = has_violation and not shared.try_saving(result.save, save)
-    if as_json:
+    if ctx.params["as_json"]:
         print_json(result.report())
     else:
-        _print_result(result, None if saving_failed else save, verbose)
-        shared.print_given(result.session, is_clean=not has_violation)
+        _print_result(ctx, result, None if saving_failed else save)
         shared.print_mask(result.session, target)
     return _choose_status(result, saving_failed)
 
@@ -250,25 +248,35 @@ def _count_cores() -> int:
     return len(affinity(0)) if affinity else os.cpu_count() or 1
 
 
-def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
+def _write_next_command(ctx: typer.Context, result: FuzzResult) -> str:
+    if result.undecided:
+        search = shared.write_other_command(ctx, "search", "ask")
+        return f"{search} --property {quote(result.undecided[0])}"
+    if result.change:  # a search chooses the faults that reach it, and checks its lemmas too
+        return shared.write_other_command(ctx, "search", "ask", "property_")
+    if result.stopped == "steps" and ctx.params["steps"]:
+        return shared.write_command(ctx, steps=shared.LONGER * ctx.params["steps"])
+    return shared.write_command(ctx, time=shared.LONGER * (ctx.params["time"] or DEFAULT_SECONDS))
+
+
+def _print_result(ctx: typer.Context, result: FuzzResult, save: Path | None) -> None:
     from playground.cli.counterexample_text import print_counterexample
     from playground.fuzz.report import describe_verdict
-    from playground.search.change_verdict import name_subject
+    from playground.search.sentences import Sentence
     from playground.search.syntax import SHELL
 
-    faults = f" with {join_words(result.faults)}" if result.faults else ""
-    print_text(f"{name_subject(result.session)}, random runs{faults}.", "bold")
-    print_text(result.summary())
-    print_text()
-    shared.print_sentences(describe_verdict(result, SHELL))
+    verdict = describe_verdict(result, SHELL)
+    verbose = ctx.params["verbose"]
     found = result.violation
     if found is None:
-        if outside := result.outside:
-            print_text()
-            for sentence in outside.describe():
-                print_text(sentence, "warn", hang=2)
-            print_counterexample("The run outside the model", outside.run, verbose)
+        verdict.append(Sentence(result.summary(), is_detail=True))
+        shared.print_answer(ctx, result.session, verdict, _write_next_command(ctx, result))
+        if result.outside and shared.shows_details(ctx):
+            print_counterexample("The run outside the model", result.outside.run, verbose)
         return
+    print_text(result.summary())
+    print_text()
+    shared.print_sentences(verdict)
     for hint in found.hints():
         print_text(hint, hang=2)
     # A program's replay may not show the failure, and then the original run's timeline is printed.
@@ -290,3 +298,4 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
         print_text(f"Saved as {save}, with the events of that replay, which may not show the bug.")
     else:
         shared.print_saved(save)
+    shared.print_given(result.session)

@@ -29,7 +29,7 @@ from playground.session.playback.playback import Playback, PlayedStep
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.waiting import list_unanswered, summarize_unanswered
-from playground.text.english import add_full_stop, capitalise, join_words
+from playground.text.english import add_full_stop, capitalise, format_count, join_words
 from playground.text.property_names import full_title, quote_full_title
 from playground.text.shell import quote
 from playground.text.styled_text import line, make_visible, plain_text
@@ -195,7 +195,7 @@ class PlaybackPrinter:
     def _summarize(self) -> Iterator[tuple[str, str]]:
         """Yield sentences on the verdicts, requests, assumptions and cost, each with its style."""
         session = self._playback.session
-        yield from _describe_verdicts(session)
+        yield from _describe_verdicts(session, is_brief=is_terminal() and not self._verbose)
         unanswered = [(each, "") for each in list_unanswered(session.state, event_text)]
         yield from ((sentence, "warn") for sentence in summarize_unanswered(unanswered))
         if breaches := session.outside():
@@ -205,9 +205,10 @@ class PlaybackPrinter:
         yield describe_cost(cost(session.state)), ""
 
 
-def _describe_verdicts(session: Session) -> Iterator[tuple[str, str]]:
+def _describe_verdicts(session: Session, is_brief: bool = False) -> Iterator[tuple[str, str]]:
     """Yield sentences with their styles, the failures first. Properties with the same verdict share
-    a sentence, except that each violation has its own, which says what is to blame.
+    a sentence, except that each violation has its own, which says what is to blame. If `is_brief`,
+    those that hold or are reached are only counted.
     """
     rows = judge_rows(session)
     for row in lead_with_violation(rows, session.state):
@@ -217,7 +218,11 @@ def _describe_verdicts(session: Session) -> Iterator[tuple[str, str]]:
     for group in sorted(groups, key=lambda group: not group[0].is_missed):
         first = group[0]
         name = full_title if first.tag == "good" else quote_full_title
-        verdict = first.make_verdict([name(row.name, row.label) for row in group])
+        names = [name(row.name, row.label) for row in group]
+        if is_brief and first.tag == "good":
+            nouns = ("goal", "goals") if first.goal else ("safety property", "safety properties")
+            names = [format_count(len(group), *nouns)]
+        verdict = first.make_verdict(names)
         yield f"{verdict.format_claim()}.", "warn" if first.is_missed else ""
     if waived := [row.title for row in rows if row.waived]:
         yield f"{capitalise(WAIVED_VERDICT)}: {join_words(waived)}.", ""

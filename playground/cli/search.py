@@ -8,7 +8,7 @@ violation is the fuzzer's. For --auto, the report ends with a command that repea
 from __future__ import annotations
 
 import sys
-from collections.abc import Collection, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import redirect_stdout
 from dataclasses import replace
 from pathlib import Path
@@ -30,7 +30,7 @@ from playground.cli.out import (
 )
 from playground.search.option_table import OPTIONS
 from playground.text.errors import BadInput
-from playground.text.shell import join, quote
+from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.portfolio.outcome import PortfolioOutcome
@@ -54,6 +54,7 @@ def command(
     force: flags.Force = False,
     as_json: JSON = False,
     verbose: Verbose = False,
+    details: flags.Details = False,
     **given: Any,
 ) -> int:
     """Look for a bug in a protocol. Start with --auto, which needs no other option:
@@ -76,7 +77,7 @@ def command(
     if do and way is None:
         raise BadInput("--do needs --way; otherwise put the commands in a scenario")
     # Without --until, a search begins before the script (0), and --way after it (None).
-    start = until if way is None or _is_typed(ctx, "until") else None
+    start = until if way is None or shared.is_typed(ctx, "until") else None
     # `spent` is the seconds of the time limit that the set-up has used.
     with options.choose_clock():
         session, asked, spent = shared.starting_point(
@@ -89,13 +90,12 @@ def command(
     with options.choose_clock(), keep_deadline(remaining.given_seconds):
         try:
             if way is not None:
-                question = search_way.Question(target, way, tuple(do or ()), remaining)
-                return search_way.answer(session, question, save, verbose, as_json)
+                return search_way.answer(ctx, session, remaining, save)
             found = _check(session, options, spent)
         except FailingRun as failing:
             return shared.print_exception(failing, save, verbose, as_json)
         reported += found.result.remarks
-        return _report(ctx, found, save, verbose, as_json)
+        return _report(ctx, found, save)
 
 
 def _check(session: Session, options: SearchOptions, spent: float) -> PortfolioOutcome:
@@ -113,22 +113,20 @@ def _read_options(
     from playground.search.options import GIVEN_INPUTS, SearchOptions
 
     values = {name: OPTIONS[name].read(value) for name, value in given.items()}
-    typed = frozenset(name for name in given if _is_typed(ctx, name))
+    typed = frozenset(name for name in given if shared.is_typed(ctx, name))
     if has_inputs:
         typed |= {GIVEN_INPUTS}
     return SearchOptions.of(values, properties=properties, given=typed)
 
 
-def _report(
-    ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None, verbose: bool, as_json: bool
-) -> int:
+def _report(ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None) -> int:
     """Save and print the outcome, and return the exit status."""
     session = outcome.search.session
     has_violation = outcome.result.violation is not None
     saving_failed = has_violation and not shared.try_saving(outcome.save, save)
     shared.warn_if_unsaved(save, ctx.params["force"], has_run=has_violation)
     repeating_command = _write_repeating_command(ctx, outcome)
-    if as_json:
+    if ctx.params["as_json"]:
         report = outcome.report()
         if repeating_command:
             report["auto"]["command"] = repeating_command
@@ -136,12 +134,11 @@ def _report(
             report["odds_of_a_miss"] = 0.0
         print_json(report)
     else:
-        _print_result(outcome, None if saving_failed else save, _write_fuzz_command(ctx), verbose)
+        _print_result(ctx, outcome, None if saving_failed else save)
         if repeating_command and has_violation:
             print_text()
             print_text("To repeat this search:")
             print(f"  {repeating_command}")  # unwrapped, so that it can be pasted
-        shared.print_given(session, is_clean=not has_violation)
         shared.print_mask(session, ctx.params["target"])
     return _choose_status(outcome, saving_failed)
 
@@ -154,33 +151,21 @@ def _choose_status(outcome: PortfolioOutcome, saving_failed: bool) -> int:
     return EXIT_OK if outcome.result.violation is None else EXIT_FAILED
 
 
-def _is_typed(ctx: typer.Context, name: str) -> bool:
-    source = ctx.get_parameter_source(name)
-    return source is not None and source.name == "COMMANDLINE"
+def _write_next_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
+    """Return the command that looks further than a clean answer."""
+    from playground.search.assumed import includes_goal
 
-
-def _list_typed_flags(ctx: typer.Context, names: Collection[str]) -> list[str]:
-    """Return those of these flags that the user has typed, with their values."""
-    words = []
-    for flag in ctx.command.params:
-        if flag.name and flag.name in names and _is_typed(ctx, flag.name):
-            value = ctx.params[flag.name]
-            repetitions = value if isinstance(value, list | tuple) else [value]
-            for each in repetitions:
-                words += _list_flag_words(flag.opts[0], each)
-    return words
-
-
-def _list_flag_words(flag: str, value: object) -> list[str]:
-    if value is True:
-        return [flag]
-    return [flag, f"{value:g}" if isinstance(value, float) else str(value)]
-
-
-def _write_fuzz_command(ctx: typer.Context, *further: str) -> str:
-    """Return the command that fuzzes from the same state, with some further flags if typed."""
-    typed = _list_typed_flags(ctx, ("set_", "until", *further))
-    return join(["playground", "fuzz", ctx.params["target"], *typed])
+    search = outcome.search
+    options = search.options
+    stopped = (search.auto or search.result).stopped
+    if (options.auto or options.given) and (longer := shared.write_longer_search(ctx, stopped)):
+        return longer
+    if outcome.undecided or options.auto or options.walks or options.cluster:
+        return shared.write_other_command(ctx, "fuzz", "ask", "property_", "seed", "cluster")
+    has_goals = includes_goal(search.session, search.result.checked)
+    if has_goals and options.recoveries is None and options.count_recoveries(search.session.world):
+        return shared.write_command(ctx, recoveries=0)
+    return shared.write_command(ctx, auto=True)
 
 
 def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
@@ -198,60 +183,56 @@ def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> s
         return ""
     has_leads = outcome.random and outcome.random.has_leads
     if outcome.finding and not (ctx.params["auth"] or has_leads):
-        fuzz = _write_fuzz_command(ctx, "ask", "property_", "time", "seed", "verbose")
+        fuzz = shared.write_other_command(
+            ctx, "fuzz", "ask", "property_", "time", "seed", "verbose"
+        )
         chosen = () if ctx.params["property_"] else search.options.properties
         return " ".join([fuzz, *(f"--property {quote(name)}" for name in chosen)])
-    repeated = ctx.params.keys() - {"target", "save", "force", "as_json"}
+    changes: dict[str, object] = dict.fromkeys(("save", "force", "as_json"), ())
     omits_all_inputs = search.options.asks == () and search.auto.inputs > 0
-    if outcome.finding or omits_all_inputs:
-        options = _list_typed_flags(ctx, repeated)
-    else:
-        options = _list_reported_flags(ctx, search, repeated - {"auto"})
-    return join(["playground", "search", ctx.params["target"], *options])
+    if not (outcome.finding or omits_all_inputs):
+        changes.update(_list_chosen_flags(search), auto=())
+    return shared.write_command(ctx, **changes)
 
 
-def _list_reported_flags(ctx: typer.Context, search: SearchOutcome, kept: set[str]) -> list[str]:
-    """Return the `kept` flags as they were typed, and flags for what --auto has chosen."""
+def _list_chosen_flags(search: SearchOutcome) -> Iterator[tuple[str, object]]:
+    """Yield the flags for what --auto has chosen, with their values."""
     from playground.search.counterexample import spell_input
 
     assert search.auto is not None
     reported = search.auto.reported
-    # That search may have had other inputs than the user's, or only the first few.
-    has_own_inputs = bool(reported.asks) or reported.inputs < search.auto.inputs
-    words = _list_typed_flags(ctx, kept - {"ask"} if has_own_inputs else kept)
-    for name, value in reported.list_options():
-        words += [f"--{name}", value]
+    yield from reported.list_options()
     # `only_owed` marks the search for dead ends that --auto adds, which needs its goal named.
     if search.options.only_owed and (broken := search.result.violation):
-        words += ["--property", broken.property.name]
-    if has_own_inputs:
-        for ask in search.options.asks:
-            words += ["--ask", spell_input(ask)]
-    return words
+        yield "property", broken.property.name
+    # That search may have had other inputs than the user's, or only the first few.
+    if reported.asks or reported.inputs < search.auto.inputs:
+        yield "ask", [*map(spell_input, search.options.asks)]
 
 
-def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbose: bool) -> None:
+def _print_result(ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None) -> None:
     from playground.cli.counterexample_text import print_counterexample
     from playground.portfolio.report import describe_verdict
     from playground.search import sentences
-    from playground.search.change_verdict import name_subject
-    from playground.search.syntax import Syntax
+    from playground.search.syntax import SHELL
 
     search = outcome.search
-    scope = sentences.describe_scope(search)
-    if outcome.finding:
-        scope += ", then random runs"
-    print_text(f"{name_subject(search.session)}, {scope}.", "bold")
-    shared.print_sentences(sentences.describe_effort(search))
-    print_text()
+    effort = sentences.describe_effort(search)
     with redirect_stdout(sys.stderr):  # tracing the lines that never ran calls handlers
-        verdict = describe_verdict(outcome, Syntax(is_shell=True, fuzz=fuzz))
+        verdict = describe_verdict(outcome, SHELL)
+    broken = outcome.result.violation
+    if broken is None:
+        report = [*verdict, *sentences.mark_details(effort)]
+        shared.print_answer(ctx, search.session, report, _write_next_command(ctx, outcome))
+        return
+    shared.print_sentences(effort)
+    print_text()
     shared.print_sentences(verdict)
-    if broken := outcome.result.violation:
-        with redirect_stdout(sys.stderr):
-            run = (outcome.finding or search).counterexample
-        # A padded run has had steps added so that it folds better, and is no longer the shortest.
-        is_shrunk = outcome.finding.minimal if outcome.finding else run.padded
-        heading = "Shrunk counterexample" if is_shrunk else broken.heading()
-        print_counterexample(heading, run, verbose)
-        shared.print_saved(save)
+    with redirect_stdout(sys.stderr):
+        run = (outcome.finding or search).counterexample
+    # A padded run has had steps added so that it folds better, and is no longer the shortest.
+    is_shrunk = outcome.finding.minimal if outcome.finding else run.padded
+    heading = "Shrunk counterexample" if is_shrunk else broken.heading()
+    print_counterexample(heading, run, ctx.params["verbose"])
+    shared.print_saved(save)
+    shared.print_given(search.session)

@@ -56,6 +56,7 @@ Auth = Annotated[
     str, option("--auth none|channel|mac|sig", "Override the protocol's message authentication.")
 ]
 Cluster = Annotated[str, make_flag(OPTIONS["cluster"])]
+Details = Annotated[bool, typer.Option("--details", help="Print the whole report, as in a pipe.")]
 Force = Annotated[
     bool, typer.Option("--force", help="Let --save replace a file that is not a saved run.")
 ]

@@ -5,12 +5,14 @@ from __future__ import annotations
 import os
 import sys
 import warnings
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, redirect_stdout
 from dataclasses import replace
 from math import isnan
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
+
+import typer
 
 from playground.catalog import scenarios
 from playground.catalog.parts import Until
@@ -18,6 +20,7 @@ from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import report_exception
 from playground.cli.out import (
     are_streams_merged,
+    escape_controls,
     is_terminal,
     print_error,
     print_json,
@@ -26,12 +29,12 @@ from playground.cli.out import (
 )
 from playground.model_checker.timekeeping import read_clock
 from playground.text.errors import BadInput
-from playground.text.shell import quote
+from playground.text.shell import join, quote
 from playground.text.writing import refuse_overwrite
 
 if TYPE_CHECKING:
     from playground.core import Ask
-    from playground.model_checker.result import Bounds, Progress
+    from playground.model_checker.result import Bound, Bounds, Progress
     from playground.protocol import Model
     from playground.protocol.remarks import Remark
     from playground.search.failing_run import FailingRun
@@ -39,6 +42,9 @@ if TYPE_CHECKING:
     from playground.session.session import Session
 
 P = TypeVar("P")
+
+LONGER = 5
+"""The factor by which a suggested command raises a limit, since twice as much finds little more."""
 
 
 def check_options(time: float, save: Path | None, force: bool) -> None:
@@ -209,9 +215,72 @@ def format_progress(p: Progress) -> str:
     return f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} queued"
 
 
+def is_typed(ctx: typer.Context, name: str) -> bool:
+    source = ctx.get_parameter_source(name)
+    return source is not None and source.name == "COMMANDLINE"
+
+
+def _list_typed_flags(ctx: typer.Context, names: Collection[str]) -> list[str]:
+    """Return those of these flags that the user has typed, with their values."""
+    words = []
+    for flag in ctx.command.params:
+        if flag.name and flag.name in names and is_typed(ctx, flag.name):
+            words += _list_flag_words(flag.opts[0], ctx.params[flag.name])
+    return words
+
+
+def _list_flag_words(flag: str, value: object) -> list[str]:
+    if isinstance(value, list | tuple):
+        return [word for each in value for word in (flag, str(each))]
+    if value is True:
+        return [flag]
+    return [flag, f"{value:g}" if isinstance(value, float) else str(value)]
+
+
+def write_command(ctx: typer.Context, **changes: object) -> str:
+    """Return the command as it was typed, but with these values of some flags. () omits one."""
+    target = [ctx.params["target"]] if ctx.params["target"] else []
+    flags = _list_typed_flags(ctx, ctx.params.keys() - {"target", "arguments", *changes})
+    for name, value in changes.items():
+        flags += _list_flag_words(f"--{name}", value)
+    arguments = ["--", *ctx.params["arguments"]] if ctx.params.get("arguments") else []
+    return join(["playground", str(ctx.info_name), *target, *flags, *arguments])
+
+
+def write_other_command(ctx: typer.Context, name: str, *further: str) -> str:
+    """Return another command that begins in the same state, with some further flags if typed."""
+    typed = _list_typed_flags(ctx, ("set_", "until", *further))
+    return join(["playground", name, ctx.params["target"], *typed])
+
+
+def write_longer_search(ctx: typer.Context, stopped: Bound | None) -> str:
+    """Return the command that raises the limit which has stopped a search, or "" if none has."""
+    if stopped == "seconds":
+        return write_command(ctx, time=LONGER * (ctx.params["time"] or 1))
+    if stopped in ("states", "depth") and ctx.params[stopped]:
+        return write_command(ctx, **{stopped: LONGER * ctx.params[stopped]})
+    return ""
+
+
 def print_sentences(sentences: Iterable[Sentence]) -> None:
-    for text, tone, indent in sentences:
-        print_text(text, tone, indent, hang=2)
+    for each in sentences:
+        print_text(each.text, each.tone, each.indent, hang=2)
+
+
+def shows_details(ctx: typer.Context) -> bool:
+    return ctx.params["details"] or not is_terminal()
+
+
+def print_answer(
+    ctx: typer.Context, session: Session, report: Sequence[Sentence], next_command: str
+) -> None:
+    """Print a report that has no run to show."""
+    print_sentences(each for each in report if not each.is_detail)
+    print(f"Next: {escape_controls(next_command)}")  # unwrapped, so that it can be pasted
+    if shows_details(ctx):
+        print_text()
+        print_sentences(each for each in report if each.is_detail)
+        print_given(session)
 
 
 def print_mask(session: Session, target: str) -> None:
@@ -223,21 +292,14 @@ def print_mask(session: Session, target: str) -> None:
         print_text(session.mask.describe("file" if scenarios.exists(target) else "shell"), "warn")
 
 
-def print_given(session: Session, is_clean: bool) -> None:
-    """If the set-up states the nodes' variables, say that the report is about that state.
-
-    If `is_clean`, no violation was found, so it adds what that result assumes.
-    """
-    from playground.session.given import NO_OLD_MESSAGES
-
+def print_given(session: Session) -> None:
+    """If the set-up states the nodes' variables, say that the report is about that state."""
     if session.given is None:
         return
     print_text()
     for sentence in session.given.describe():
         print_text(sentence, hang=2)
     print_text(session.given.describe_reachability(), hang=2)
-    if is_clean:
-        print_text(NO_OLD_MESSAGES, "warn", hang=2)
 
 
 def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_json: bool) -> int:

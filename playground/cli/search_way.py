@@ -5,7 +5,9 @@ from __future__ import annotations
 import sys
 from contextlib import redirect_stdout
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
+
+import typer
 
 from playground.catalog import scenarios
 from playground.cli import search_shared as shared
@@ -29,30 +31,21 @@ if TYPE_CHECKING:
 STATUS = {"possible": EXIT_OK, "impossible": EXIT_FAILED, "unknown": EXIT_UNDECIDED}
 
 
-class Question(NamedTuple):
-    """Whether `condition` can hold after the script of `target` and these `commands`."""
-
-    target: str
-    condition: str
-    commands: tuple[str, ...]
-    options: SearchOptions
-
-
-def answer(
-    session: Session, question: Question, save: Path | None, verbose: bool, as_json: bool
-) -> int:
+def answer(ctx: typer.Context, session: Session, options: SearchOptions, save: Path | None) -> int:
     """Print the answer and return the exit status. Raises BadInput, and FailingRun."""
     from playground.portfolio.way.answer import find_way
     from playground.search.options import GIVEN_INPUTS
     from playground.session.playback.save import write
 
+    target = ctx.params["target"]
+    commands = tuple(ctx.params["do"] or ())
     if save is not None and save.suffix.lower() != ".toml":
         raise BadInput("a run to a condition can't be saved as a test; use a .toml file")
-    has_state = scenarios.exists(question.target) or session.given or question.commands
-    is_bare = not has_state and GIVEN_INPUTS not in question.options.given
+    has_state = scenarios.exists(target) or session.given or commands
+    is_bare = not has_state and GIVEN_INPUTS not in options.given
     with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
-        _run_commands(session, question.commands)
-        way = find_way(session, question.condition, question.options, progress, is_bare=is_bare)
+        _run_commands(session, commands)
+        way = find_way(session, ctx.params["way"], options, progress, is_bare=is_bare)
         report = way.report()  # replays the run, whose handlers may print
     is_possible = way.answer == "possible"
     saving_failed = False
@@ -60,13 +53,13 @@ def answer(
         saving_failed = not shared.try_saving(lambda path: write(way.scenario(), path), save)
     elif save is not None:
         print_warning(f"--save has no effect: there is no run to write to {save}")
-    if as_json:
+    if ctx.params["as_json"]:
         print_json(report)
     else:
-        _print_answer(way, verbose)
+        _print_answer(ctx, way)
         if is_possible and not saving_failed:
             shared.print_saved(save)
-        shared.print_mask(session, question.target)
+        shared.print_mask(session, target)
     if way.stopped == "interrupt":
         return EXIT_INTERRUPTED
     return EXIT_BAD_INPUT if saving_failed else STATUS[way.answer]
@@ -80,18 +73,41 @@ def _run_commands(session: Session, commands: tuple[str, ...]) -> None:
             raise BadInput(f"--do {line!r}: {error.sentence}") from None
 
 
-def _print_answer(way: Possibility, verbose: bool) -> None:
+def _write_next_command(ctx: typer.Context, way: Possibility) -> str:
+    """Return the command that gets a definite answer, or else one that looks further."""
+    from playground.core.crash_bounds import total_crashes
+
+    if way.largest:
+        bounds = way.largest.bounds
+        asks = bounds.asks or ctx.params["ask"] or ()
+        return shared.write_command(ctx, **dict(bounds.list_options()), ask=asks)
+    if longer := shared.write_longer_search(ctx, way.stopped):
+        return longer
+    highest = vars(way.plain.options) | dict(way.beyond.highest if way.beyond else {})
+    world = way.plain.session.world
+    has_timer_bound = world.rules.model.timing == "async" and highest["timers"] is not None
+    # A further crash would bring a recovery, also for a node that the question has crashed.
+    if has_timer_bound and (way.answer == "unknown" or world.down):
+        return shared.write_command(ctx, timers=highest["timers"] + 1)
+    return shared.write_command(ctx, crashes=total_crashes(highest["crashes"]) + 1)
+
+
+def _print_answer(ctx: typer.Context, way: Possibility) -> None:
     from playground.cli.counterexample_text import print_trace
     from playground.model_checker.result import HEADINGS
-    from playground.search.sentences import describe_effort
+    from playground.search.sentences import describe_effort, mark_details
     from playground.search.syntax import SHELL
 
     search = way.found
-    shared.print_sentences([*way.describe(SHELL), *describe_effort(search)])
+    report = [*way.describe(SHELL), *mark_details(describe_effort(search))]
     reached = search.result.violation  # the search takes the condition for a violation
-    shared.print_given(search.session, is_clean=reached is None)
-    if reached and way.run.script:
+    if reached is None:
+        shared.print_answer(ctx, search.session, report, _write_next_command(ctx, way))
+        return
+    shared.print_sentences(s for s in report if shared.shows_details(ctx) or not s.is_detail)
+    shared.print_given(search.session)
+    if way.run.script:
         print_text()
         heading = HEADINGS[reached.minimal].format("run")
         print_text(f"{heading}, {way.run.describe_length()}:", "bold")
-        print_trace(way.run, verbose)
+        print_trace(way.run, ctx.params["verbose"])

@@ -146,14 +146,14 @@ OPTION_GROUPS = {
         "Clocks": "--drifts --horizon --grain",
         "Limits": "--depth --states --memory",
         "Method": "--exact --symmetry --seed --cluster",
-        "Output": "--force --json --verbose",
+        "Output": "--force --details --json --verbose",
         "Other options": "--help",
         OLDER_HEADING: "--walks --fast",
     },
     "fuzz": {
         "What to test": "--set --ask --until --property",
         "Runs": "--time --steps --seed --jobs --cluster",
-        "Output": "--save --force --json --verbose",
+        "Output": "--save --force --details --json --verbose",
         MAELSTROM_HEADING: "--workload --nodes --bin --time-limit --rate --concurrency --latency "
         "--availability --topology --nemesis --consistency-models",
     },

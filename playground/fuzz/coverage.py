@@ -17,10 +17,6 @@ from playground.search.sentences import Sentence, describe_unrun_lines
 from playground.session.session import Session
 from playground.text.english import join_words
 
-MAX_ROLES = 5
-MAX_RANGES = 12
-"""The number of roles, and of ranges for each, that the text shows. JSON has them all."""
-
 
 @dataclass(frozen=True)
 class Reached:
@@ -38,16 +34,10 @@ class Reached:
     unrun: tuple[Line, ...] = ()
 
     def describe(self) -> Iterator[Sentence]:
-        roles = [(role, [*each]) for role, each in groupby(self.ranges, attrgetter("role"))]
-        if roles:
+        if self.ranges:
             yield Sentence("Values reached:")
-        for role, ranges in roles[:MAX_ROLES]:
-            shown = [*map(_format_range, ranges[:MAX_RANGES])]
-            if hidden := ranges[MAX_RANGES:]:
-                shown.append(f"and {len(hidden)} more")
-            yield Sentence(f"{role}: {', '.join(shown)}", indent=2)
-        if others := [role for role, _ in roles[MAX_ROLES:]]:
-            yield Sentence(f"and those of {join_words(others)}", indent=2)
+        for role, ranges in groupby(self.ranges, attrgetter("role")):
+            yield Sentence(f"{role}: {', '.join(map(_format_range, ranges))}", indent=2)
         if self.handlers:
             yield Sentence(f"Handlers that never ran: {join_words(self.handlers)}.")
         yield from describe_unrun_lines(self.lines)

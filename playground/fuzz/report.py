@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from playground.audit.audit import is_audited
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress
 from playground.fuzz.check import check_by_fuzzing
@@ -17,15 +18,19 @@ from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
+from playground.search import sentences
+from playground.search.assumed import describe_random_recovery, list_fixed
 from playground.search.change_verdict import describe_open_safety
 from playground.search.failing_run import FailingRun
 from playground.search.folding import Counterexample, ScriptLine
 from playground.search.lemmas import describe_lemma, is_only_lemma
+from playground.search.options import SearchOptions
 from playground.search.report import SearchReport, exception_report, list_warnings
 from playground.search.request import SearchRequest, default_limits
 from playground.search.sentences import Sentence, describe_cluster, describe_failure, insert_remarks
 from playground.search.syntax import SCREEN, Syntax
 from playground.session.session import Session
+from playground.text.english import format_total, join_words
 
 MAX_SHOWN_STEPS = 60
 """Steps of the live schedule that the screen lists for a run without progress."""
@@ -43,34 +48,50 @@ def _describe_result(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     if found := result.violation:
         scope = describe_open_safety(session, found.property, syntax) if session.changes else ()
         return [*describe_finding(found, syntax), *scope, *problems]
-    sentences = [*_describe_runs(result, syntax)]
-    sentences += problems
-    sentences += result.describe_goals()
-    sentences += map(Sentence, result.coverage(syntax))
-    if result.reached:
-        sentences += result.reached.describe()
+    return [*_describe_runs(result), *problems, *_describe_coverage(result, syntax)]
+
+
+def _describe_runs(result: FuzzResult) -> Iterator[Sentence]:
+    """Give the verdict on runs without a counterexample, and what they tried and assumed."""
+    if result.change and not (result.change.is_exercised or result.undecided):
+        yield from result.change.describe()
+    else:
+        yield Sentence(result.headline(), "bad" if result.complaints else "warn")
+    runs = format_total(result.effort.runs, "random run")
+    if result.faults:
+        runs += f" with {join_words(result.faults)}"
+    tried = [f"{sentences.name_checked(result.checked)}, in {runs}"]
+    if result.unchecked:
+        tried.append(f"{sentences.name_checked(result.unchecked)} not checked")
+    if result.workload_goals:
+        tried.append(f"{join_words(result.workload_goals)} only with the workload")
+    yield sentences.join_clauses("Tried", [*tried, "that is no proof"])
+    has_goals = bool(result.effort.liveness_checks)
+    # The runs may reboot a node although the model tolerates none that is down.
+    options = SearchOptions(crashes=1 if "crashes" in result.faults else 0)
+    assumed = [*list_fixed(result.session, options, has_goals)]
+    assumed.append(describe_random_recovery(result.session.world, has_goals))
+    if has_goals:
+        assumed.append("for goals, faults stop")
+    if result.goal_notes:
+        assumed.append("clients make further requests")
+    yield sentences.join_clauses("Assumed", assumed)
+
+
+def _describe_coverage(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
+    if result.outside:
+        yield from (Sentence(text, "warn") for text in result.outside.describe())
+    yield from sentences.mark_details(result.describe_goals())
+    for text in result.coverage(syntax):
+        yield Sentence(text, is_detail=not any(result.gave_up.values()))
+    if reached := result.reached:
+        if is_audited(result.session.protocol) and not result.change:
+            yield from sentences.count_unrun(reached.handlers, reached.lines, "these runs")
+        yield from sentences.mark_details(reached.describe())
     if result.timed:
         heading, *figures = result.timed.describe()
-        sentences.append(Sentence(heading))
-        sentences += [Sentence(figure, indent=2) for figure in figures]
-    return sentences
-
-
-def _describe_runs(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
-    """Give the verdict on runs without a counterexample."""
-    session = result.session
-    if result.verdict != "bounded":
-        yield Sentence(result.headline(), "bad" if result.complaints else "warn")
-        return
-    if result.change and not result.change.is_exercised:
-        yield from result.change.describe()
-    elif result.untested:
-        yield Sentence(result.headline(), "warn")
-    else:
-        yield Sentence(f"{result.headline()} Random runs do not prove that there is none.", "warn")
-    if session.changes:
-        search = "playground search" if syntax.is_shell else ":search"
-        yield Sentence(f"To check a change more thoroughly, and its lemmas too, use {search}.")
+        yield Sentence(heading)
+        yield from (Sentence(figure, indent=2) for figure in figures)
 
 
 def describe_finding(found: Finding, syntax: Syntax) -> list[Sentence]:
@@ -127,7 +148,6 @@ def _report_no_violation(
 ) -> SearchReport:
     """Return a clean result, with the run of a failure outside the model or of a note, if any."""
     if outside := result.outside:
-        grounds = (*map(Sentence, outside.describe()), *grounds)
         return SearchReport("outside-the-model", head.text, grounds).with_run(outside.run)
     if result.goal_notes:
         note = result.goal_notes[0]

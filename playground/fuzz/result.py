@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from os import PathLike
@@ -13,7 +13,7 @@ from playground.catalog.program_names import is_program
 from playground.core import Action
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
-from playground.fuzz.goal_notes import GoalNote, describe_notes, describe_skipped
+from playground.fuzz.goal_notes import GoalNote, describe_notes
 from playground.fuzz.planning import find_unprepared
 from playground.model_checker.packed.dispatches import Dispatch
 from playground.model_checker.result import NO_PROPERTIES_WARNING
@@ -33,7 +33,7 @@ from playground.session.blame import UNDECLARED_CRASH
 from playground.session.given import report_given
 from playground.session.playback.save import write
 from playground.session.session import Session
-from playground.text.english import format_count, join_words
+from playground.text.english import format_count, format_total, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_titles, title_counterexample
 from playground.text.verdict import Verdict
@@ -122,7 +122,14 @@ class FuzzResult:
 
     def describe_goals(self) -> list[Sentence]:
         """Describe the runs that reached a goal only after further requests."""
-        return [*describe_notes(self.goal_notes), *describe_skipped(self.unexamined)]
+        return describe_notes(self.goal_notes)
+
+    @property
+    def undecided(self) -> tuple[str, ...]:
+        """The goals that some run has missed, if it is unknown whether that is a bug."""
+        reasons = ("unproved", "turned_down", "other_inputs")
+        noted = [note.property.name for note in self.goal_notes if note.reason in reasons]
+        return tuple(dict.fromkeys([*noted, *self.unexamined]))
 
     @property
     def verdict(self) -> str:
@@ -161,6 +168,8 @@ class FuzzResult:
         """Return the verdict on runs that gave no counterexample."""
         if self.complaints:
             return Verdict("violated", ("Availability",))
+        if self.verdict == "bounded" and self.undecided:
+            return doubt_goals(self.undecided)
         if self.change and not self.change.is_exercised:
             return self.change.verdict
         if self.verdict == "bounded" and self.untested:
@@ -212,9 +221,7 @@ class FuzzResult:
             "event": effort.steps,
             "liveness check": effort.liveness_checks,
         }
-        work = join_words(
-            [f"1 {noun}" if n == 1 else f"{n:,} {noun}s" for noun, n in counts.items()]
-        )
+        work = join_words(format_total(count, noun) for noun, count in counts.items())
         workers = f" on {self.busy_workers} workers" if self.busy_workers > 1 else ""
         if self.at_once > 1:
             workers = f", up to {self.at_once} runs at once"
@@ -316,6 +323,11 @@ class FuzzResult:
         if not found.is_shown:  # its steps do not end in the violation, but it is still expected
             scenario.end = {name: "violated"}
         write(scenario, path)
+
+
+def doubt_goals(goals: Sequence[str]) -> Verdict:
+    missed = f"a random run missed {join_words(goals)}"
+    return Verdict("unknown", scope=f"whether it is a bug that {missed}")
 
 
 def _list_by_runs(runs: Mapping[str, int], titles: Mapping[str, str]) -> str:

@@ -130,7 +130,7 @@ class _Plan(NamedTuple):
 
     def list_skipped_checks(self) -> Iterator[str]:
         if self.are_goals_named:
-            yield "only a short search for livelocks"
+            yield SkippedCheck.LONG_LIVELOCKS
         elif self.checks_liveness:
             yield SkippedCheck.LIVELOCKS
         if not self.properties:
@@ -419,7 +419,7 @@ class Driver:
             if is_final(part):
                 return Finding(merge_results(result, part), start.prefix)
             if named and not part.complete:
-                notes["only short runs checked for a goal that is lost again"] = None
+                notes[SkippedCheck.LATE_LOSSES] = None
             if part.stopped == "seconds":
                 result = mark_cut(result, "the search for a goal that is lost again")
                 break

@@ -84,6 +84,8 @@ class SkippedCheck(StrEnum):
     LIVENESS = "liveness not checked"
     DEAD_ENDS = "dead ends sought only in random runs"
     LIVELOCKS = "livelocks not checked"
+    LONG_LIVELOCKS = "only a short search for livelocks"
+    LATE_LOSSES = "only short runs checked for a goal that is lost again"
 
     __repr__ = str.__repr__  # users print `untried` as a list of texts
 

@@ -7,9 +7,6 @@ from typing import NamedTuple
 
 from playground.protocol.accidents.sources import name_place
 
-MAX_NAMED_FIELDS = 6
-"""The number of fields that a sentence names. JSON has them all."""
-
 REMEDIES = {
     True: "To try other values, list them in the protocol's forgeries().",
     False: "A message is forged only if a command can write it: check that each annotation fits "
@@ -40,8 +37,6 @@ def describe_unvaried(
     """Return the line that names these fields and the remedy, if there are any."""
     if not fields:
         return []
-    names = ", ".join(map(str, fields[:MAX_NAMED_FIELDS]))
-    if others := fields[MAX_NAMED_FIELDS:]:
-        names += f" and {len(others)} more"
+    names = ", ".join(map(str, fields))
     remedies = dict.fromkeys(REMEDIES[field.writable] for field in fields)
     return [f"{heading}: {names}. {' '.join(remedies)}"]

@@ -17,9 +17,6 @@ from playground.search.sentences import Sentence, describe_series
 from playground.search.syntax import Syntax
 from playground.session.session import Session
 
-SUGGESTED_SECONDS = 120
-"""The time limit to recommend for a closer look: several times the default for a change."""
-
 
 def frame_verdict(
     found: PortfolioOutcome, verdict: Sequence[Sentence], syntax: Syntax
@@ -51,20 +48,10 @@ def _describe_safety(safety: PortfolioOutcome, syntax: Syntax) -> Iterator[Sente
 
 
 def _describe_clean(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
-    session = found.search.session
     change = found.change
     assert change is not None
     yield from change.describe()
-    longer = f"Try {syntax.spell_option('time', SUGGESTED_SECONDS)}."
-    is_bounded = not found.search.options.allows_random_runs  # so more time would not help
-    if change.breaks_lemma:
-        doubt = "Either a longer run breaks a promise, or the change needs another proof"
-        advice = "Leave out the bounds to look for such a run." if is_bounded else longer
-        yield Sentence(f"{doubt}. {advice}", "warn")
-    elif not change.is_exercised:
-        unbounded = "A search without bounds chooses the faults and inputs that reach the change."
-        yield Sentence(unbounded if is_bounded else longer, "warn")
-    yield from _describe_related_bugs(session, syntax)
+    yield from _describe_related_bugs(found.search.session, syntax)
 
 
 def _describe_related_bugs(session: Session, syntax: Syntax) -> Iterator[Sentence]:

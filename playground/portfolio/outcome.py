@@ -90,6 +90,11 @@ class PortfolioOutcome:
         return [name for name in dict.fromkeys([*searched, *sampled]) if name not in excused]
 
     @property
+    def undecided(self) -> tuple[str, ...]:
+        """The goals that a random run has missed, if it is unknown whether that is a bug."""
+        return self.random.result.undecided if self.random and self.random.result else ()
+
+    @property
     def severity(self) -> Severity:
         broken = self.result.violation
         if broken is None:

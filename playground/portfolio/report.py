@@ -10,18 +10,19 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
+from playground.audit.audit import is_audited
 from playground.core import Ask
+from playground.core.crash_bounds import total_crashes
 from playground.fuzz.campaign import keep_time
-from playground.fuzz.finding import Finding
 from playground.fuzz.report import describe_finding, fuzz_report, report_finding
-from playground.model_checker.result import Progress
+from playground.fuzz.result import doubt_goals
+from playground.model_checker.result import Progress, SkippedCheck
 from playground.portfolio.change_report import frame_verdict
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.way.answer import find_way
 from playground.search import sentences
-from playground.search.options import RUN_BOUNDS
-from playground.search.outcome import SearchOutcome
+from playground.search.assumed import describe_random_recovery, describe_recovery, includes_goal
 from playground.search.report import (
     SearchReport,
     list_warnings,
@@ -42,17 +43,77 @@ def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     verdict = _describe_outcome(found, syntax)
     if found.search.session.changes:
         verdict = frame_verdict(found, verdict, syntax)
+    if found.undecided and not found.result.violation:
+        verdict.insert(0, Sentence(doubt_goals(found.undecided).format_sentence(), "warn"))
     return sentences.insert_remarks(verdict, found.result.remarks, bool(found.result.violation))
 
 
 def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     if found.finding:
         verdict = describe_finding(found.finding, syntax)
-        return [*verdict, Sentence(_describe_origin(found, syntax)), *_list_hints(found.finding)]
-    beyond = [*_describe_clean_runs(found, syntax), *_recommend(found, syntax)]
-    return sentences.describe_verdict(
-        found.search, syntax, _describe_checked(found, syntax), beyond
-    )
+        hints = replace(found.finding, varied=False).hints()  # the origin names the inputs
+        return [*verdict, Sentence(_describe_origin(found, syntax)), *map(Sentence, hints)]
+    search = found.search
+    passed = sentences.describe_passed_violations(search)
+    notes = [*passed, *sentences.describe_warnings(search, syntax)]
+    series = sentences.describe_series(search, syntax)
+    if broken := search.result.violation:
+        return [*sentences.describe_violation(search, broken, syntax), *notes, *series]
+    has_goals = includes_goal(search.session, found.checked)
+    details = [*_describe_checked(found, syntax), *sentences.describe_shortcuts(search), *series]
+    return [
+        sentences.describe_clean_result(search, syntax),
+        sentences.join_clauses("Tried", [*_list_tried(found), *_list_unchecked(found)]),
+        sentences.describe_assumed(search, syntax, [*_list_recoveries(found)], has_goals),
+        *sentences.mark_details(details),
+        *notes,
+        *sentences.describe_coverage(search, is_audited(search.session.protocol)),
+        *_describe_clean_runs(found),
+    ]
+
+
+def _list_tried(found: PortfolioOutcome) -> Iterator[str]:
+    search = found.search
+    work = format_total(search.result.states, "state")
+    if search.options.walks:
+        work = format_total(search.result.walks, "random walk")
+    elif not search.result.complete:  # otherwise the verdict has the bounds
+        work += f" {sentences.describe_bounds(search)}"
+    if search.auto and search.auto.searches > 1:
+        work += ", and in searches with other bounds"
+    yield f"{sentences.name_checked(search.result.checked)}, in {work}"
+    if found.random and found.random.result:
+        yield f"{format_total(found.random.result.effort.steps, 'random event')} beyond the bounds"
+
+
+def _list_unchecked(found: PortfolioOutcome) -> Iterator[str]:
+    """Yield the checks that were left out, and the failures that do not count."""
+    skipped = [each for each in found.result.untried if isinstance(each, SkippedCheck)]
+    is_unsearched = SkippedCheck.LIVENESS in skipped or SkippedCheck.DEAD_ENDS in skipped
+    if is_unsearched and found.random and found.random.has_checked_goals:
+        yield "goals only in random runs"
+    else:
+        yield from skipped
+    if excused := [each.property.name for each in found.search.given_up if not each.property.lemma]:
+        yield f"{join_words(excused)} can fail where not promised"
+
+
+def _list_recoveries(found: PortfolioOutcome) -> Iterator[str]:
+    """Say what becomes of crashed nodes in the searches, and in the random runs if that differs."""
+    search = found.search
+    world = search.session.world
+    options = search.options
+    has_goals = includes_goal(search.session, search.result.checked)
+    if search.auto:
+        series = search.auto.goals if has_goals and search.auto.goals else search.auto
+        raised = [each.bounds.get("crashes", 0) for each in series.completed]
+        options = replace(options, crashes=max([options.crashes, *raised], key=total_crashes))
+    searched = describe_recovery(world, options, has_goals)
+    yield searched
+    if found.random and found.random.result:
+        sampled = describe_random_recovery(world, found.random.has_checked_goals)
+        if sampled and sampled != searched:
+            yield f"in random runs, {sampled}"
 
 
 def _describe_checked(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
@@ -102,6 +163,8 @@ def _answer_in_time(
     if found.lesson:  # its run belongs to another session, so the screen can't walk it
         events = (Sentence(line, indent=2) for line in found.search.trace)
         return SearchReport("", verdict[0].text, (*verdict[1:], *events), bug=True)
+    if not (found.result.violation or found.search.auto):
+        verdict.append(Sentence(f"Use {SCREEN.auto} to look further, with rising bounds."))
     if found.finding is None:
         return report_search(session, request, found.search, verdict)
     grounds = (*list_warnings(session, request), *verdict[1:])
@@ -119,46 +182,14 @@ def _describe_origin(found: PortfolioOutcome, syntax: Syntax) -> str:
     return f"A random run found it. The search, {sentences.describe_bounds(found.search)}, did not."
 
 
-def _list_hints(finding: Finding) -> Iterator[Sentence]:
-    return map(Sentence, replace(finding, varied=False).hints())  # the origin names the inputs
-
-
-def _describe_clean_runs(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
+def _describe_clean_runs(found: PortfolioOutcome) -> Iterator[Sentence]:
     runs = found.random
     if runs is None:
         return
     if runs.result is None or runs.obstacle:
         yield Sentence(f"Random runs beyond these bounds did not finish: {runs.obstacle}.", "warn")
         return
-    work = f"random runs of {format_total(runs.result.effort.steps, 'event')} in all"
-    early = ", until they were interrupted" if runs.is_interrupted else ""
-    yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:
         yield from (Sentence(text, "warn") for text in outside.describe())
-    if runs.result.session.changes:  # a hang would seem to be a result of the change
-        return
-    if found.search.auto:
-        yield from runs.result.describe_goals()
-    elif goals := runs.result.unexamined:
-        doubt = f"Unknown whether it is a bug that a random run missed {join_words(goals)}"
-        yield Sentence(f"{doubt}. To examine that: {syntax.fuzz}", "warn")
-
-
-def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
-    """Say how to look further after a clean verdict."""
-    options = found.search.options
-    if not (options.auto or options.walks or options.cluster):
-        verb = "Add" if syntax.is_shell else "Use"
-        yield Sentence(f"{verb} {syntax.auto} to look further, with rising bounds.")
-    if options.auto and (given := sorted(options.given & RUN_BOUNDS)):
-        names = join_words(map(syntax.name_option, given))
-        yield Sentence(f"It made no random runs, because those do not keep to {names}.")
-    if _skips_instants(found.search) and syntax.is_shell:
-        yield Sentence("Add --grain for events between deadlines.")
-    if not (found.random and found.random.result):
-        yield Sentence(f"For longer runs with every fault of the model: {syntax.fuzz}")
-
-
-def _skips_instants(found: SearchOutcome) -> bool:
-    """Check whether time only jumped from deadline to deadline in a model with clocks."""
-    return found.session.world.time is not None and not found.options.grain
+    if not runs.result.session.changes:  # a hang would seem to be a result of the change
+        yield from sentences.mark_details(runs.result.describe_goals())

@@ -33,7 +33,7 @@ class AutoAttempt(NamedTuple):
     def list_options(self) -> list[tuple[str, str]]:
         """Return each option with its value as it is typed, except those left at a default 0."""
         return [
-            (name, _format_value(value))
+            (name, format_value(value))
             for name, value in self.bounds.items()
             if value != 0 or OPTIONS[name].default not in (0, "0")
         ]
@@ -48,10 +48,10 @@ class AutoAttempt(NamedTuple):
 
 def _to_json_value(value: Any) -> int | str:
     is_whole_number = isinstance(value, int | Fraction) and value.denominator == 1
-    return int(value) if is_whole_number else _format_value(value)
+    return int(value) if is_whole_number else format_value(value)
 
 
-def _format_value(value: Any) -> str:
+def format_value(value: Any) -> str:
     if isinstance(value, Mapping):
         return ",".join(f"{role}={most}" for role, most in value.items())
     if isinstance(value, tuple):

@@ -16,23 +16,13 @@ from playground.model_checker.result import Result
 from playground.protocol import Property
 from playground.search.exercise import DIFFERENCE, Exercise
 from playground.search.lemmas import list_promises
-from playground.search.sentences import MAX_UNEXECUTED_LINES, Sentence
+from playground.search.sentences import Sentence, describe_unrun_lines, mark_details
 from playground.search.syntax import Syntax
 from playground.search.verdicts import doubt_change, name_changes
 from playground.session.session import Session
-from playground.text.english import format_count, join_words
+from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.verdict import Verdict
-
-
-def name_subject(session: Session) -> str:
-    """Name the protocol in a report's heading, which must not suggest that an unused change ran."""
-    protocol = session.protocol
-    if session.changes:
-        return f"{protocol.name} with {join_words(change.name for change in session.changes)}"
-    if unused := [protocol.changes[name].name for name in session.mask.unused]:
-        return f"{protocol.name} WITHOUT {join_words(unused)}"
-    return protocol.name
 
 
 @dataclass(frozen=True)
@@ -94,17 +84,10 @@ class ChangeCheck:
         return f"{runs} had an event that the original handles differently"
 
     def describe(self) -> Iterator[Sentence]:
-        headline = self.verdict.format_sentence()
-        if self.verdict.word != "unknown":
-            headline += " That is no proof: it covers only the runs below."
-        yield Sentence(headline, "warn")
-        yield from (Sentence(str(line), indent=2) for line in self.unrun[:MAX_UNEXECUTED_LINES])
+        yield Sentence(self.verdict.format_sentence(), "warn")
+        yield from mark_details(describe_unrun_lines(self.unrun))
         if self.is_copy:
             yield Sentence("The change has the same code as the original.", "warn")
-        if sizes := _list_sizes(self.session):
-            tried = join_words(f"{name}={value}" for name, value in sizes.items())
-            limit = f"All runs have {tried}. Some changes fail only with more nodes."
-            yield Sentence(limit, "warn")
 
     def report(self) -> dict[str, Any]:
         """Return the key `change` of the JSON."""

@@ -177,10 +177,11 @@ class Possibility:
             )
         if self.answer == "possible":
             return [*head, *self._describe_needs(syntax), *self._describe_run()]
-        if self.beyond:
-            return [*head, *self._describe_beyond(self.beyond, syntax)]
-        stop = [self._describe_stop(syntax)] if self.answer == "unknown" else []
-        return [*head, *stop, *self._describe_bounds(syntax), *self._describe_largest(syntax)]
+        head += self._describe_doubt(syntax)
+        tried = sentences.join_clauses("Tried", self._list_tried())
+        details = self._describe_beyond(self.beyond, syntax) if self.beyond else ()
+        assumed = sentences.describe_assumed(self._widen(), syntax)
+        return [*head, tried, assumed, *sentences.mark_details(details)]
 
     def _name_assumption(self) -> str:
         if self.dependence:
@@ -229,53 +230,50 @@ class Possibility:
     def _describe_needs(self, syntax: Syntax) -> Iterator[Sentence]:
         if self._path is None:
             return
-        yield self._describe_plain()
+        if self.plain.result.complete:
+            yield Sentence(f"It is impossible {sentences.describe_bounds(self.plain)}.")
         if self._path.bounds.asks and self.plain.options.asks:  # as many others may be enough
-            yield Sentence(f"That search had {sentences.name_inputs(self.plain)}.")
+            yield Sentence(f"The first search had {sentences.name_inputs(self.plain)}.")
         options = _spell_options(self._path.bounds, syntax)
         if options and self._path.is_repeated:
             yield Sentence(f"To repeat the search that found it, add: {options}")
         elif options:
             yield Sentence(f"The run keeps to these bounds, but a search may miss it: {options}")
 
-    def _describe_plain(self) -> Sentence:
-        """Give the answer within the default bounds."""
-        bounds = sentences.describe_bounds(self.plain)
-        if self.plain.result.complete:
-            return Sentence(f"It is impossible {bounds}.")
-        states = format_total(self.plain.result.states, "state")
-        return Sentence(f"The search {bounds} found no run, but ended unfinished after {states}.")
+    def _list_tried(self) -> Iterator[str]:
+        beyond = self.beyond or Beyond()
+        search = self.largest.found if self.largest else beyond.fitted or self.plain
+        bounds = sentences.describe_bounds(search)
+        if not search.result.complete:
+            yield f"some runs {bounds}"
+        elif self.largest:
+            yield f"all runs {bounds}, where it is impossible"
+        else:
+            yield f"all runs {bounds}"
+        if 0 < len(search.options.asks) <= 3 and not self.beyond:
+            yield sentences.name_inputs(search)
+        if beyond.highest:
+            yield "searches with higher bounds"
+        if beyond.steps:
+            yield format_total(beyond.steps, "random event")
+
+    def _widen(self) -> SearchOutcome:
+        """Return the plain search without the limits that later searches have raised."""
+        if not (self.beyond and self.beyond.highest):
+            return self.plain
+        options = self.plain.options
+        if not self.plain.session.world.down:  # the question's crashed nodes stay as they are
+            options = replace(options, **self.beyond.highest)
+        return replace(self.plain, options=options, result=replace(self.plain.result, untried=()))
 
     def _describe_beyond(self, beyond: Beyond, syntax: Syntax) -> Iterator[Sentence]:
-        if beyond.stopped:
-            cut = replace(self.plain, result=replace(self.plain.result, stopped=beyond.stopped))
-            yield Sentence(f"The work was cut short: {sentences.describe_stop(cut, syntax)}.")
-        elif beyond.doubt:
-            yield Sentence(f"{capitalise(beyond.doubt)}.")
-        if not self.largest:
-            yield self._describe_plain()
-        completed = beyond.completed[: sentences.MAX_COMPLETED_BOUNDS] if beyond.highest else ()
-        if completed:
+        if beyond.completed:
             yield Sentence("These searches are complete, and found none:")
-        for attempt in completed:
-            yield Sentence(_spell_completed(attempt, beyond, syntax), indent=2)
+        for attempt in beyond.completed:
+            yield sentences.describe_attempt(attempt, len(beyond.highest.get("asks", ())), syntax)
         if beyond.unusual:
-            further = _quote_inputs(beyond.unusual)
+            further = join_words(f'"{spell_input(ask)}"' for ask in beyond.unusual)
             yield Sentence(f"A random run that also has {further} reaches it.", "warn")
-        elif beyond.steps:
-            events = format_total(beyond.steps, "event")
-            runs = f"Random runs of {events} in all, with the model's faults"
-            yield Sentence(f"{runs}, found none inside the model.")
-        yield from self._describe_largest(syntax)
-        for assumption in self.plain.result.assumed:
-            yield Sentence(f"This assumes that {assumption}.", "warn")
-
-    def _describe_largest(self, syntax: Syntax) -> Iterator[Sentence]:
-        if self.largest is None:
-            return
-        yield Sentence(f"It is impossible {sentences.describe_bounds(self.largest.found)}.")
-        if options := _spell_options(self.largest.bounds, syntax):
-            yield Sentence(f"For that answer, use: {options}")
 
     def _describe_run(self) -> Iterator[Sentence]:
         if not self.found.actions:
@@ -289,23 +287,14 @@ class Possibility:
             name = name_in_sentence(violated, short=True)
             yield Sentence(f"The run violates the {name}: {broken.why}. {cause}", "warn")
 
-    def _describe_stop(self, syntax: Syntax) -> Sentence:
-        if self._is_idle:
-            give = "Give an input with --ask" if syntax.is_shell else "Submit a request"
-            advice = f"{give}, or allow a timer; a heartbeat is a timer too."
-            return Sentence(f"Nothing can happen within these bounds. {advice}")
-        if self.plain.options.walks:
-            return Sentence("Random walks do not cover every run.")
-        advice = "Raise that limit"
-        if syntax.is_shell and not self.largest:
-            advice += ", or fire the timers that matter with --do and add --timers 0"
-        return Sentence(f"{sentences.describe_stop(self.plain, syntax)}. {advice}.")
-
-    def _describe_bounds(self, syntax: Syntax) -> Iterator[Sentence]:
-        yield Sentence(f"Bounds: runs {sentences.describe_bounds(self.plain)}.")
-        advice = "; --ask chooses the inputs" if syntax.is_shell else ""
-        yield Sentence(f"It tried {sentences.name_inputs(self.plain)}{advice}.")
-        yield from sentences.describe_caveats(self.plain)
+    def _describe_doubt(self, syntax: Syntax) -> Iterator[Sentence]:
+        if self.beyond and self.beyond.doubt and not self.beyond.stopped:
+            yield Sentence(f"{capitalise(self.beyond.doubt)}.")
+        elif self.stopped not in (None, "walks"):
+            stop = sentences.describe_stop(self.stopped, self.plain.options.bounds, syntax)
+            yield Sentence(f"The work was cut short: {stop}.")
+        elif self._is_idle and not self.beyond:
+            yield Sentence("Nothing can happen within these bounds without an input or a timeout.")
 
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --way CONDITION --json`."""
@@ -366,16 +355,6 @@ def _count_raised(name: str, most: Any) -> str:
     if isinstance(most, Map):
         return f"{spell_count(total_crashes(most), one, many)} of {join_words(most)}"
     return spell_count(int(most), one, many)
-
-
-def _quote_inputs(asks: Sequence[Ask]) -> str:
-    return join_words(f'"{spell_input(ask)}"' for ask in asks)
-
-
-def _spell_completed(attempt: AutoAttempt, beyond: Beyond, syntax: Syntax) -> str:
-    asks = beyond.highest.get("asks", beyond.asks)[: attempt.inputs]
-    inputs = f"with {_quote_inputs(asks)}" if asks else "without inputs"
-    return ", ".join(filter(None, [_spell_options(attempt, syntax), inputs]))
 
 
 def _spell_options(attempt: AutoAttempt, syntax: Syntax) -> str:

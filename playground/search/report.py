@@ -14,15 +14,13 @@ from playground.search import sentences
 from playground.search.counterexample import narrate_steps
 from playground.search.failing_run import FailingRun
 from playground.search.folding import HURRIED, Counterexample
-from playground.search.option_table import BUDGETS, SCREEN_OPTIONS
 from playground.search.outcome import SearchOutcome
 from playground.search.possibility import Possibility
-from playground.search.request import SearchRequest, default_limits, format_limit, goal
+from playground.search.request import SearchRequest, goal
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN
 from playground.search.verdicts import answer_path, judge_path
 from playground.session.branch import Branch
-from playground.session.given import NO_OLD_MESSAGES
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.english import format_count, format_total, join_words
@@ -108,18 +106,14 @@ def report_way(request: SearchRequest, way: Possibility) -> SearchReport:
     """Arrange the answer to `way`, which may come from other searches than the requested one."""
     found = way.found
     session = found.session
-    if not (way.beyond or way.dependence):
+    if not (way.beyond or way.dependence or way.ballots):
         return report_path(session, request, found)
-    head, *grounds = way.describe(SCREEN)
+    verdict = way.describe(SCREEN)
     reached = found.result.violation
     if reached:
         heading = HEADINGS[reached.minimal].format("path")
-        grounds.append(Sentence(f"{heading}: {format_count(len(found.trace), 'event')}."))
-    elif session.given:
-        grounds.append(Sentence(NO_OLD_MESSAGES, "warn"))
-    grounds = [*list_warnings(session, request), *grounds, *sentences.describe_effort(found)]
-    report = SearchReport("way" if reached else "", head.text, tuple(grounds))
-    return replace(report, lines=found.trace, sentences=found.sentences, first=session.state.step)
+        verdict.append(Sentence(f"{heading}: {format_count(len(found.trace), 'event')}."))
+    return replace(_assemble(session, request, found, "way" if reached else "", verdict), bug=False)
 
 
 def _assemble(
@@ -129,16 +123,8 @@ def _assemble(
     name: str,
     verdict: Sequence[Sentence],
 ) -> SearchReport:
-    """Make the report whose head is the first sentence of `verdict`. `name` is its bookmark.
-
-    If the search has found nothing, the grounds also state the bounds within which that holds.
-    """
+    """Make the report whose head is the first sentence of `verdict`. `name` is its bookmark."""
     head, *grounds = verdict
-    if found.result.violation is None:
-        bounds = sentences.describe_scope(found) if found.auto else _list_limits(session, request)
-        grounds.insert(0, Sentence(f"Bounds: {bounds}."))
-        if session.given:
-            grounds.insert(0, Sentence(NO_OLD_MESSAGES, "warn"))
     grounds = [*list_warnings(session, request), *grounds, *sentences.describe_effort(found)]
     first = session.state.step
     return SearchReport(
@@ -149,18 +135,6 @@ def _assemble(
 def list_warnings(session: Session, request: SearchRequest) -> list[Sentence]:
     warnings = session.mask.describe("screen"), *request.describe_repeats()
     return [Sentence(warning, "warn") for warning in warnings if warning]
-
-
-def _list_limits(session: Session, request: SearchRequest) -> str:
-    """List the faults that a request allows and the limits on its effort, as they are typed."""
-    limits = default_limits(session, request) | request.given
-    budgets = {option.screen_name for option in BUDGETS}
-    names = [name for name in SCREEN_OPTIONS if name in limits]
-    unlimited_faults = {name for name in names if limits[name] is None and name in budgets}
-    # A budget of 0 and an effort without a limit go without saying.
-    shown = [name for name in names if limits[name] or name in unlimited_faults]
-    words = [SCREEN.spell_option(name, format_limit(limits[name])) for name in shown]
-    return " ".join(words) or "none"
 
 
 def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]:
@@ -180,11 +154,10 @@ def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]
             yield Sentence(f"The run is outside the model: {join_words(found.blame.left)}.")
         return
     yield Sentence(judge_path(answer, wanted.name, found.session).format_sentence())
-    if answer == "impossible":
-        yield Sentence("The search from here is complete, so this is a proof within the bounds.")
-    else:
+    if answer == "unknown":
         yield Sentence(f"The search is incomplete: {sentences.describe_unfinished(found, SCREEN)}.")
-    yield from sentences.describe_caveats(found)
+    yield Sentence(f"Tried: runs {sentences.describe_bounds(found)}.")
+    yield sentences.describe_assumed(found, SCREEN)
 
 
 def _was_guided(session: Session, piece: Showpiece, found: SearchOutcome) -> bool:

@@ -9,13 +9,9 @@ from playground.text.shell import quote
 
 
 class Syntax(NamedTuple):
-    """The syntax of the shell or of the screen, which has no flags.
-
-    fuzz  the command that fuzzes from the same state
-    """
+    """The syntax of the shell or of the screen, which has no flags."""
 
     is_shell: bool
-    fuzz: str = "playground fuzz"
 
     def name_option(self, name: str) -> str:
         return f"--{name}" if self.is_shell else name
@@ -36,4 +32,4 @@ class Syntax(NamedTuple):
 
 SHELL = Syntax(is_shell=True)
 
-SCREEN = Syntax(is_shell=False, fuzz=":fuzz")
+SCREEN = Syntax(is_shell=False)

@@ -91,7 +91,7 @@ def test_a_remark_stands_below_the_verdict_and_in_the_json(command, tmp_path, na
     assert remark["remedy"]
 
     ran = command(name, file)
-    verdict, below = ran.out.split("\n\n")[1].splitlines()[:2]
+    verdict, below = ran.out.splitlines()[:2]
     assert ran.status == 0
     assert verdict.startswith(("Complete", "No violation found"))
     assert f": counter.py:{remark['line']}: {remark['problem']}; {remark['remedy']}." in below

@@ -84,7 +84,7 @@ REPORTS = {
     "search mine.py --set participants=2 --set bug=same --timers 1": "Unknown whether the change ",
     "search mine.py --set participants=2 --set bug=idle --timers 1": "Unknown whether the change ",
     "search mine.py --set participants=2 --set bug=hopeful --timers 1": "unanimity is violated (",
-    f"fuzz {COMMIT} --steps 200 --jobs 1": "No violation found. ",
+    f"fuzz {COMMIT} --steps 200 --jobs 1": "No violation found.\n",
     "fuzz mine.py --set bug=idle --steps 500 --jobs 1": "Unknown whether the change Idle is safe: ",
     "fuzz mine.py --set bug=hopeful --property unanimity --jobs 1": "unanimity is violated (",
     "fuzz waiting.py --steps 200 --jobs 1": "served may never be reached: blocked",
@@ -108,8 +108,8 @@ def marked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(("command", "opening"), REPORTS.items())
 def test_a_report_opens_with_a_verdict_and_counts_events(cli, command: str, opening: str) -> None:
     printed = cli(*shlex.split(command)).out
-    # But for an answer to --way, a paragraph on the bounds and the effort precedes the verdict.
-    verdict = printed if "--way" in command else printed.partition("\n\n")[2]
+    # Only before a counterexample does a paragraph on the effort precede the verdict.
+    verdict = printed if "--way" in command or "Next: " in printed else printed.partition("\n\n")[2]
     assert verdict.startswith(MARK + opening)
     assert not STEP.search(printed) and "But " not in printed
 

@@ -14,7 +14,7 @@ def test_finding_nothing_is_no_proof(cli):
     ran = cli("fuzz", "abd_regular", "--steps", "300")
     assert (
         ran.status == 0
-        and "do not prove" in ran.out
+        and "no proof" in ran.out
         and "Not checked: Linearizability (atomic)." in ran.out
     )
 

@@ -67,12 +67,13 @@ def counter(tmp_path):
 
 def test_the_text_names_ranges_and_only_the_lines_that_nothing_ran(cli, counter):
     out = " ".join(cli("fuzz", counter, "--steps", "300").out.split())
-    assert out.endswith(
+    assert (
         "Values reached: Counter: era 0..3, len(journal) 0..3, claim[0] 5..8, "
         "stamp.epoch -1..3, view always 0 "
         "Handlers that never ran: Counter.listen on Unsent. "
         "Lines that never ran: counter.py:36 bump: self.view = 1"
-    )
+    ) in out
+    assert "Never exercised in these runs: 1 handler and 1 line." in out
 
 
 def test_json_has_the_same_facts(cli, counter):

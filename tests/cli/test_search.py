@@ -372,7 +372,7 @@ def test_a_terminal_shows_progress_and_ctrl_c_reports_what_was_covered() -> None
     screen.expect("states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ queued")
     screen.sendintr()
     screen.expect("it was interrupted, with [0-9,]+ states unexplored".replace(" ", r"\s+"))
-    screen.expect("No violation in the explored states.")
+    screen.expect("Tried: ")
     screen.expect(pexpect.EOF)
     screen.close()
     assert screen.exitstatus == 130

@@ -105,8 +105,8 @@ def test_the_run_to_a_failing_handler_is_reported(
 def test_coverage_gaps_are_reported_from_a_cluster(cli: Cli, cluster: str) -> None:
     small = ("consensus/paxos", "--set", "acceptors=2", *TWO)
     here, there = cli("search", *small), cli("search", *small, "--cluster", cluster)
-    local = [line for line in here.out.splitlines()[2:] if "--auto" not in line]
-    assert local == there.out.splitlines()[2:]
+    local = [line for line in here.out.splitlines()[4:-1] if "--auto" not in line]
+    assert local == there.out.splitlines()[4:-1]
 
 
 @pytest.mark.parametrize(

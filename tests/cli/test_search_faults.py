@@ -81,7 +81,7 @@ def test_where_there_is_time_it_is_part_of_a_run(cli: Cli, tmp_path: Path) -> No
 def test_a_lease_is_safe_within_a_short_time(cli: Cli) -> None:
     ran = cli("search", "leases/lease_service", "--horizon", "8", "--set", "holders=1", "--json")
     assert ran.status == 0 and ran.json["complete"]
-    assert "at most 8 time units" in cli("search", "leases/lease_service", "--horizon", "8").out
+    assert "time up to 8" in cli("search", "leases/lease_service", "--horizon", "8").out
 
 
 def test_where_no_time_passes_it_has_no_bound(cli: Cli) -> None:

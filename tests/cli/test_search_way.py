@@ -3,7 +3,6 @@
 import pytest
 
 from playground.catalog import catalog
-from playground.session.given import NO_OLD_MESSAGES
 from playground.testing import search
 
 LOGS = """\
@@ -74,8 +73,8 @@ def test_impossible_names_its_bounds_and_its_assumption(cli, logs):
     for words in (
         "no recoveries",
         "at most one timeout",
-        "without further inputs",
-        NO_OLD_MESSAGES,
+        "no inputs",
+        "no old messages, and no ballot or election under way",
     ):
         assert words in unwrap(ran.out)
 

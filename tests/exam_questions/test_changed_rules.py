@@ -154,7 +154,7 @@ def test_a_broken_lemma_is_no_bug() -> None:
     assert found.result.complete
     assert read_verdict(found).startswith("Unknown whether the change Mine is safe: a lemma fails")
     assert '"Safe proposals (P2c)" is violated after 3 events' in read_verdict(found)
-    assert "All runs have proposers=2 and acceptors=2." in read_verdict(found)
+    assert "Assumed: 4 nodes;" in read_verdict(found)
 
 
 def start_with_quorums(promises: int, accepts: int) -> Session:

@@ -175,7 +175,7 @@ def test_the_verdict_names_what_the_model_allows_beyond_the_bounds(capsys):
     run(["search", "paxos", "--set", "proposers=1"])
     out = " ".join(capsys.readouterr().out.split())
     assert "one proposal, no crashes, no duplicates and at most one timeout." in out
-    assert "dead ends sought only in random runs" in out and "Add --auto to look further" in out
+    assert "goals only in random runs" in out and " --auto " in out
 
 
 def test_the_verdict_names_the_bound_on_crashes_if_only_clients_may_crash(capsys):

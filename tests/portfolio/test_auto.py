@@ -42,7 +42,7 @@ def test_each_kind_is_raised_and_the_printed_command_repeats_the_search(
     cli, tmp_path, bug, model, options
 ):
     path = counter(tmp_path, bug, model)
-    assert "Add --auto" in cli("search", path, "--timers", "1").out
+    assert " --auto\n" in cli("search", path, "--timers", "1").out
     ran = cli("search", path, "--auto")
     command = ran.out.splitlines()[-1].strip()
     assert ran.status == 1 and "BUG" in ran.out and options in command
@@ -54,7 +54,7 @@ def test_each_kind_is_raised_and_the_printed_command_repeats_the_search(
 
 def test_faults_that_the_model_excludes_are_not_tried(cli, tmp_path):
     ran = cli("search", counter(tmp_path, "n.boots or n.pings > 1"), "--auto", "--ask", "a Go")
-    assert ran.status == 0 and "Add --auto" not in ran.out
+    assert ran.status == 0 and "Next: playground fuzz" in ran.out
     assert "that it completed:\n  --timers 32 (" in ran.out and "no bound further" in ran.out
 
 
@@ -62,7 +62,7 @@ def test_a_violation_with_too_many_nodes_down_is_not_reported(cli, tmp_path):
     source = CLUSTER.replace("bool(s.up(Controller)) and ", "")
     path = write(tmp_path, source, "crashes=1, among=Broker")
     ran = cli("search", path, "--auto", "--property", "available")
-    assert ran.status == 0 and "Not raised beyond --crashes 2" in ran.out
+    assert ran.status == 0 and "the model allows:\n  --crashes 2" in ran.out
 
 
 def test_a_given_bound_stays(cli, tmp_path):
@@ -75,7 +75,7 @@ def test_a_given_bound_stays(cli, tmp_path):
 def test_a_limit_ends_the_series_with_what_was_completed(cli, tmp_path):
     path = counter(tmp_path, "False", "crashes=1")
     ran = cli("search", path, "--auto", "--states", "100")
-    assert ran.status == 0 and "--states 100 stopped it while trying --timers" in ran.out
+    assert ran.status == 0 and "--states 100 stopped it" in ran.out
     report = cli("search", path, "--auto", "--time", "0", "--json").json
     assert (report["verdict"], report["auto"]["stopped"]) == ("bounded", "seconds")
     assert report["auto"]["searches"] <= 2
@@ -129,7 +129,7 @@ def test_the_screen_spells_the_limit_that_stopped_the_series_as_it_is_typed(tmp_
     session = Session(load(counter(tmp_path, "False")))
     request = read(session, "search --auto states=1")
     report = answer_request(session, request, parse_inputs(session))
-    assert any(each.text.startswith("states=1 stopped it") for each in report.grounds)
+    assert any("states=1 stopped it" in each.text for each in report.grounds)
 
 
 def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
@@ -198,7 +198,7 @@ def test_given_inputs_bind_the_fuzzer_and_a_given_bound_leaves_it_out(cli, tmp_p
     assert report["verdict"] == "complete" and report["fuzz"]["steps"] > 0
     assert search(load(path), asks=["a Go"], auto=True).violation is None
     ran = cli("search", path, "--auto", "--timers", "1")
-    assert ran.status == 0 and "no random runs, because those do not keep to --timers" in ran.out
+    assert ran.status == 0 and "random event" not in ran.out
 
 
 def test_a_variant_is_searched_with_the_bounds_of_the_known_bugs(cli, tmp_path, monkeypatch):
@@ -260,6 +260,6 @@ def test_it_raises_no_alarm_from_the_screens_first_state(name, brief_auto):
 def test_a_search_that_met_the_depth_proves_no_goal(cli):
     command = ["search", "2pc", "--set=participants=1", "--auto", "--depth=1", "--crashes=0"]
     said = cli(*command).out
-    assert "The largest bounds that it completed up to --depth 1:" in said
-    assert "No search of the goals was complete" in said and "liveness not checked" in said
+    assert " --depth 1.\n" in said
+    assert "without a dead end" not in said and "liveness not checked" in said
     assert cli(*command, "--json").json["auto"]["goals"]["completed"] == []

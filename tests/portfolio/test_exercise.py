@@ -160,11 +160,10 @@ def test_a_change_is_unknown_if_its_inputs_never_let_it_differ() -> None:
     assert read_headline(found) == UNKNOWN + gap
 
 
-def test_a_failed_lemma_within_given_bounds_advises_to_leave_them_out() -> None:
+def test_a_failed_lemma_within_given_bounds_leaves_the_change_unknown() -> None:
     found = search_within(start(DECIDES_EARLY), timers=0)
     text = " ".join(each.text for each in describe_verdict(found, SCREEN))
-    assert text.startswith(f"{UNKNOWN}a lemma fails") and "Leave out the bounds" in text
-    assert "120" not in text
+    assert text.startswith(f"{UNKNOWN}a lemma fails")
 
 
 def test_a_lemma_that_fails_in_a_search_is_followed_to_a_broken_promise() -> None:

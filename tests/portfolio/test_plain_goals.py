@@ -109,7 +109,7 @@ def test_the_screen_finds_it_and_can_walk_the_run(tmp_path):
 
 def test_clean_runs_do_not_make_the_goals_complete(cli, tmp_path):
     path = notice(tmp_path, hangs=False)
-    assert f"Further limits: {SAMPLED}, livelocks not checked." in cli("search", path).out
+    assert "; goals only in random runs." in cli("search", path).out
     report = cli("search", path, "--json").json
     assert report["complete"] and "liveness not checked" not in report["untried"]
 
@@ -194,10 +194,10 @@ UNDECLARED = PERMIT.replace("@answers(Take, refusal=True)", "")
     ids=["other inputs", "refused for good", "undeclared refusal", "nothing declared"],
 )
 @pytest.mark.filterwarnings("ignore:the property calm is never checked")  # PAIRS has one too
-def test_a_hang_that_the_runs_cannot_decide_is_mentioned(cli, tmp_path, source):
+def test_a_hang_that_the_runs_cannot_decide_is_the_first_line(cli, tmp_path, source):
     path = write(tmp_path, source + ALWAYS_CALM)
     ran = cli("search", path)
-    assert ran.status == 0 and DOUBT in ran.out and "playground fuzz" in ran.out
+    assert ran.status == 0 and ran.out.startswith(DOUBT) and "Next: playground fuzz" in ran.out
     assert cli("search", path, "--json").json["fuzz"]["unexamined"]
 
 

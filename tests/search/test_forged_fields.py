@@ -197,6 +197,6 @@ def test_rising_bounds_and_the_fuzzer_name_the_field_too(tmp_path: Path) -> None
     assert "No prepared forgery has a new value for: Offer.amount" in str(fuzzed)
 
 
-def test_a_long_list_of_fields_is_cut_short() -> None:
+def test_a_long_list_of_fields_names_them_all() -> None:
     (line,) = describe_unvaried([UnvariedField(f"Offer.{name}") for name in "abcdefgh"])
-    assert "Offer.e, Offer.f and 2 more." in line
+    assert "Offer.g, Offer.h." in line

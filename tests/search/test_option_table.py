@@ -49,8 +49,8 @@ def test_both_spellings_work_in_both_places(cli: Cli, names: tuple[str, str]) ->
     one, other = (read(session(), f"search {name}=1") for name in names)
     assert one == other and [*one.given.values()] == [1]
     small = ("search", "om", "--set", "n=3", "--depth", "1")
-    scopes = {cli(*small, f"--{name}", "1").out.splitlines()[0] for name in names}
-    assert len(scopes) == 1 and "at most 1" in scopes.pop()
+    scopes = {cli(*small, f"--{name}", "1").out.splitlines()[2] for name in names}
+    assert len(scopes) == 1 and f"--{names[0]} 1" in scopes.pop()
 
 
 @pytest.mark.parametrize("bug", [{}, {"bug": "decide_on_accept"}], ids=["clean", "violation"])
@@ -61,7 +61,7 @@ def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict
     run = played("paxos", setup=setup)
     request = read(run, "search crashes=0 timers=0")
     report = answer_request(run, request, parse_inputs(run))
-    own = ("Bounds: ", "For longer runs", "Use :search auto", "Shortest counterexample: ")
+    own = ("Assumed: ", "Use :search auto", "Shortest counterexample: ")
     own += ("Checked: ",)  # the screen has labels, and the command names
     shared = [each.text for each in report.grounds[:-1] if not each.text.startswith(own)]
     head = report.head.rpartition(": ")[2]  # the command begins with the property's name
@@ -71,8 +71,8 @@ def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict
 def test_the_screen_lists_the_bounds_of_a_search_that_found_nothing() -> None:
     run = session()
     request = read(run, "reach chosen depth=1")
-    bounds = answer_request(run, request).grounds[0].text
-    assert bounds == "Bounds: crashes=1 recoveries=1 timers=any depth=1 time=20 memory=500."
+    tried, assumed = answer_request(run, request).grounds[1:3]
+    assert "at most one crash" in tried.text and assumed.text.endswith("may recover; depth=1.")
 
 
 def test_the_library_accepts_fast_and_misses_no_state() -> None:

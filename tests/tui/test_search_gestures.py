@@ -169,7 +169,7 @@ async def test_a_search_without_a_result_reports_its_bounds() -> None:
         await answered(d)
         text = d.text()
         assert "Complete: no violation from here with no inputs, no crashes" in text
-        assert "The model allows more than was tried." in text and "states" in text
+        assert "Assumed: " in text and "states" in text
         await d.press("enter", "escape")
         assert d.where == "Play" and d.step == 1
 

@@ -99,7 +99,7 @@ async def test_the_screen_names_the_settings_that_a_masked_bug_needs():
         fix = ":setup bug=count_old_terms noop=false"
         await d.until(lambda: fix in d.notices())
         await d.command("search states=20")
-        await d.until(lambda: "Bounds:" in d.text())
+        await d.until(lambda: "Tried:" in d.text())
         assert f"Completeness with noop=true; use {fix}." in d.text()
         await d.press("escape")
         await d.command(fix[1:])

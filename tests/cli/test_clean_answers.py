@@ -1,0 +1,75 @@
+"""A clean answer has four parts, and its details follow on request."""
+
+from __future__ import annotations
+
+import shlex
+
+import pytest
+
+from tests.cli.running import Cli, Ran
+
+COMMIT = "two_phase_commit --set participants=1"
+GOAL = f"search {COMMIT} --property decided --crashes 1"
+SPLIT = "--way 'p1 decided commit and p2 decided abort'"
+
+
+@pytest.fixture
+def terminal(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> Cli:
+    for name, value in {"COLUMNS": "80", "NO_COLOR": "1", "TERM": "xterm"}.items():
+        monkeypatch.setenv(name, value)
+
+    def run(*arguments: str) -> Ran:
+        monkeypatch.setattr("sys.stdout.isatty", lambda: True)
+        return cli(*arguments)
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("command", "following", "status"),
+    [
+        (GOAL, f"{GOAL} --recoveries 0", 1),
+        ("search raft --states 20", "search raft --states 100", 0),
+        ("fuzz paxos --steps 100 --seed 3", "fuzz paxos --seed 3 --steps 500", 0),
+        (
+            f"search three_phase_commit {SPLIT} --drops 1",
+            f"search three_phase_commit {SPLIT} --drops 1 --crashes 1",
+            1,
+        ),
+    ],
+)
+def test_a_terminal_gets_four_parts_and_the_last_works(terminal, command, following, status):
+    short = terminal(*shlex.split(command)).out
+    _, tried, assumed, last = (row for row in short.splitlines() if not row.startswith(" "))
+    assert tried.startswith("Tried: ") and assumed.startswith("Assumed: ")
+    assert last.replace(" --time 150", "") == f"Next: playground {following}"  # `cli` adds it
+    assert short.count("\n") < 10
+    assert terminal(*shlex.split(following)).status == status
+    parts, details = terminal(*shlex.split(command), "--details").out.split("\n\n")
+    assert parts.replace(" --details", "") == short.strip() and details
+
+
+@pytest.mark.parametrize(
+    ("command", "assumed"),
+    [
+        (GOAL, "2 nodes; no traitors; crashed nodes recover; --crashes 1"),
+        (f"search {COMMIT} --timers 0", "2 nodes; no traitors; --timers 0"),
+        (
+            f"search {COMMIT} --crashes 1 --recoveries 0",
+            "2 nodes; no traitors; crashed nodes stay down; --crashes 1 --recoveries 0",
+        ),
+        (
+            "search sm --set n=3 --corrupt 1",
+            "3 nodes; messages arrive on time; no losses or duplicates; --corrupt 1",
+        ),
+        ("fuzz paxos --set acceptors=2 --property agreement --steps 50", "4 nodes; no traitors"),
+        ("search paxos", "5 nodes; no traitors; in random runs, a crashed p1 or p2 recovers"),
+    ],
+)
+def test_it_assumes_only_what_was_held_fixed(cli: Cli, command: str, assumed: str) -> None:
+    assert cli(*command.split()).out.splitlines()[2] == f"Assumed: {assumed}."
+
+
+def test_play_names_what_has_failed_and_counts_what_holds(terminal: Cli) -> None:
+    closing = "Termination (decided) not reached.\n  Holds: 6 safety properties.\n"
+    assert closing in terminal("play", "tpc_block", "--until", "4").out
