@@ -15,7 +15,7 @@ from playground.catalog.scenario import Scenario
 from playground.core import Ask
 from playground.core.crash_bounds import total_crashes
 from playground.model_checker.result import Bound
-from playground.model_checker.scope import limit_inputs, name_input, spell_count
+from playground.model_checker.scope import limit_inputs, list_scope, name_input, spell_count
 from playground.protocol import Map
 from playground.protocol.detector import Oracle
 from playground.protocol.given import Alternative
@@ -106,7 +106,7 @@ class Possibility:
 
     plain    the search within the typed bounds, or else the default ones
     beyond   None if that search has found a path, or if the user has limited it
-    largest  for an unknown answer, the largest complete search within the bounds of `plain`
+    largest  the largest complete search within the bounds of `plain`, if there is a doubt
     ballots  each plain number in the condition that was read as a ballot, with that ballot
     """
 
@@ -197,6 +197,8 @@ class Possibility:
             return ""
         if self.beyond.path:
             return self._name_needs(self.beyond.path)
+        if self.largest:
+            return join_words(list_scope(self.largest.found.result.untried))
         highest = self.beyond.highest
         parts = [] if "asks" in highest else [_count_inputs(self.beyond.asks)]
         if raised := sorted(highest.items(), key=lambda item: item[1] is None):
@@ -246,7 +248,7 @@ class Possibility:
         bounds = sentences.describe_bounds(search)
         if not search.result.complete:
             yield f"some runs {bounds}"
-        elif self.largest:
+        elif self.largest and self.answer == "unknown":
             yield f"all runs {bounds}, where it is impossible"
         else:
             yield f"all runs {bounds}"

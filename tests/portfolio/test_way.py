@@ -317,11 +317,11 @@ def test_a_misspelt_value_is_not_fitted_within_a_typed_bound():
         ask_bare("p1 decided a", timers=0)
 
 
-def test_an_unknown_answer_names_a_complete_search_that_can_be_typed(monkeypatch):
+def test_inputs_that_make_the_search_too_large_get_an_answer_with_fewer_timeouts(monkeypatch):
     monkeypatch.setattr(answer, "SEARCH_STATES", 1_000)
     condition = "p1 decided A and p2 decided B"
     way = ask_bare(condition)
-    assert way.answer == "unknown"
+    assert way.answer == "impossible" and "no timeouts)" in tell(way)[0]
     assert way.largest.bounds.bounds == {"timers": 0}
     assert ask_bare(condition, timers=0).answer == "impossible"
 

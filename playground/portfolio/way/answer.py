@@ -14,6 +14,8 @@ Each has a fixed amount of work, which only a typed time limit cuts.
 - No run reaches the condition with more faulty nodes than the model allows.
 
 An unknown answer names a search that is complete, with fewer timeouts or less time if need be.
+That search is the answer for a bare protocol which starts without a timeout, if the only doubt is
+that the fitted inputs have made the plain search too large.
 """
 
 from __future__ import annotations
@@ -55,6 +57,8 @@ SERIES_STATES = 15_000
 RANDOM_STEPS = 20_000
 FURTHER_STEPS = 8_000
 """The events of random runs: with the usual requests, and then with each further set of them."""
+
+TOO_LARGE = "a search with inputs that fit the condition is too large to complete"
 
 
 def find_way(
@@ -143,7 +147,10 @@ def _narrow(question: Question, way: Possibility, is_bare: bool) -> Possibility:
     typed = () if asks == implied else tuple(map(spell_input, asks))
     bounds = {bound: getattr(found.options, bound)}
     attempt = AutoAttempt(bounds, len(asks), result.states, result.depth, typed)
-    return replace(way, largest=CompleteSearch(found, attempt))
+    beyond = way.beyond
+    if is_bare and beyond and beyond.doubt == TOO_LARGE and not question.session.world.timers:
+        beyond = beyond._replace(doubt="")
+    return replace(way, beyond=beyond, largest=CompleteSearch(found, attempt))
 
 
 def _search_lower(question: Question, large: SearchOutcome, bound: str) -> SearchOutcome:
@@ -305,22 +312,21 @@ def _find_doubt(
     """Return why the searches do not earn "impossible", as a clause, or ""."""
     if series.excluded or _leaves_model(random):
         return "a run reaches it, but with more faulty nodes at once than the model allows"
-    if not series.plain.result.complete:
-        is_fitted = tuple(series.options.asks) != tuple(question.options.asks)
-        which = "inputs that fit the condition" if is_fitted else "higher bounds"
-        return f"a search with {which} is too large to complete"
+    is_large = not series.plain.result.complete
+    if is_large and tuple(series.options.asks) == tuple(question.options.asks):
+        return "a search with higher bounds is too large to complete"
     if not series.plain.result.transitions:
         return "nothing can happen without an input or a fault, so the question was hardly tested"
     if rising := counters.describe_rising():
         return rising
-    if unraised := series.list_unraised():
+    if not is_large and (unraised := series.list_unraised()):
         return f"a search with more {BOUND_NOUNS[unraised[0]][1]} is too large to complete"
     world = question.session.world
     if spared := sorted(question.casualties & reliable_nodes(world)):
         return f"{spared[0]} never fails in this model; crash it before you ask"
     if total_crashes(series.report_highest().get("crashes", 0)) < len(question.casualties):
         return "the condition needs more crashes than any search with higher bounds has completed"
-    return _name_untried_fault(world)
+    return _name_untried_fault(world) or (TOO_LARGE if is_large else "")
 
 
 def _name_untried_fault(world: World) -> str:
