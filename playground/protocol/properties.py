@@ -252,11 +252,20 @@ def _decorator(
             doc = cleandoc(check.__doc__ or "")
             name = check.__name__
             needed = frozenset(needs)
+            lasts = lasting is None or lasting
             made = Property(
-                name, kind, check, ids, tuple(sees), needed, doc, each=each, label=label,
-                lasting=True if lasting is None else lasting,
+                name,
+                kind,
+                check,
+                ids,
+                tuple(sees),
+                needed,
+                doc,
+                lasts,
+                each,
+                label=label,
                 lasts_by_default=kind == "eventually" and lasting is None,
-            )  # fmt: skip
+            )
             return made.as_lemma() if lemma else made
 
         return make

@@ -92,7 +92,7 @@ def test_a_simulation_reports_its_finished_runs(cli, press_at):
     "line", ["search", "search --walks 99", "search --property answered", "fuzz --jobs 1"]
 )
 def test_a_search_reports_how_far_it_came(cli, press_at, line):
-    press_at(3 if line.startswith("search") else 12)
+    press_at(3 if line.startswith("search") else 60)  # after the fuzzer's planning
     command, *more = line.split()
     found = interrupted(cli, command, "slow.py", "--set", "clients=9", *more)
     assert found["verdict"] == "bounded" and found.get("states", found.get("steps")) > 0
