@@ -60,9 +60,10 @@ def _judge_open_goal(
     row = replace(row, word=stall.word, scope=describe_cause(stall))
     waiting = list_unanswerable(state, outlook)
     cut_off = list_cut_off(state)
-    if cut_off and stall.until and stall.until.heals and not stall.until.recovers:
+    opening = describe_cut_off(state)
+    if opening and stall.until and stall.until.heals and not stall.until.recovers:
         is_local = _spares_others(state, waiting) and outlook.is_reached_without(goal, cut_off)
-        row = replace(row, cut_off=describe_cut_off(state), is_local=is_local)
+        row = replace(row, cut_off=opening, is_local=is_local)
     if waiting:
         return replace(row, why=f"no answer to {_name_requests(waiting)}")
     if row.is_local:
@@ -128,9 +129,13 @@ def list_notes(state: State, outlook: Outlook) -> list[Cell]:
 
 
 def describe_cut_off(state: State) -> str:
-    """Return "p3 is cut off", or "" if no running node is."""
+    """Return "p3 is cut off" if a majority of the servers runs on another side, or else ""."""
+    world = state.world
+    servers = list_servers(world)
+    running = servers - world.down
+    most = max(len(running.intersection(side)) for side in partition_of(world).sides)
     cut_off = list_cut_off(state)
-    return _state_that(cut_off, CUT_OFF_LABEL) if cut_off else ""
+    return _state_that(cut_off, CUT_OFF_LABEL) if cut_off and 2 * most > len(servers) else ""
 
 
 def list_cut_off(state: State) -> list[Pid]:

@@ -98,62 +98,48 @@ class Fault(NamedTuple):
 
     A "crash point" is a crash in the middle of a step that the run does not get to. A replay or a
     continuation may get there, so it must be possible to leave it out.
-
-    The `effects` of a partition are the later moves that are faulty only because of it: deadlines
-    that its messages miss, and suspicions across it. They are kept or undone with it.
     """
 
     kind: Kind
     position: int
     move: Move
     undo: Change
-    effects: tuple[int, ...] = ()
 
 
 def list_faults(run: RecordedRun, blocked: bool = False) -> list[Fault]:
     """Return the faults of a run. A timeout is none, because nearly every run needs its timeouts,
     unless it breaks the model's bound on drift.
 
+    The deadlines that are missed and the suspicions that arise because of a partition are its
+    effects, and no faults of their own. They are undone with it.
+
     If a goal is `blocked`, undoing a fault also undoes the changes of leader that it has caused.
     """
     faults = []
     cut_at: dict[Link, int] = {}
-    effects = defaultdict[int, list[Fault]](list)  # by the position of their partition
+    effects = defaultdict[int, list[Change]](list)  # by the position of their partition
     for index, move in enumerate(run.moves):
         if isinstance(move.action, Cut):
             cut_at |= dict.fromkeys(move.action.links - move.before.world.cuts, index)
         for kind, undo in _classify(run, index, move):
             successions = list_successions(run, index) if blocked else frozenset()
             fault = Fault(kind, index, move, combine([undo, Change(successions)]))
-            partitions = {cut_at[link] for link in _list_cuts_behind(fault) if link in cut_at}
+            partitions = {cut_at[link] for link in _list_cuts_behind(move) if link in cut_at}
             for position in partitions:
-                effects[position].append(fault)
+                effects[position].append(fault.undo)
             if not partitions:
                 faults.append(fault)
-    return [_add_effects(fault, effects[fault.position]) for fault in faults]
+    return [each._replace(undo=combine([each.undo, *effects[each.position]])) for each in faults]
 
 
-def _list_cuts_behind(fault: Fault) -> list[Link]:
+def _list_cuts_behind(step: Move | ReplayedStep) -> list[Link]:
     """Return the cut links that account for a missed deadline or a false report."""
-    move = fault.move
-    if fault.kind == "timing":
-        late = [breach for breach in move.breaches if breach.assumption == "synchrony"]
-        if all(breach.by_cuts for breach in late):
-            return [link for breach in late for link in breach.by_cuts]
-    if fault.kind == "detector" and isinstance(move.action, Ask):
-        pid = move.action.pid
-        cuts = move.before.world.cuts
-        return [(src, dst) for src, dst in cuts if dst == pid and _is_report_about(src, move)]
-    return []
-
-
-def _add_effects(fault: Fault, effects: list[Fault]) -> Fault:
-    undo = combine(each.undo for each in (fault, *effects))
-    return fault._replace(undo=undo, effects=tuple(each.position for each in effects))
-
-
-def _list_moves(faults: list[Fault]) -> set[int]:
-    return {index for fault in faults for index in (fault.position, *fault.effects)}
+    if isinstance(step.action, Ask):
+        inbound = ((src, dst) for src, dst in step.before.world.cuts if dst == step.action.pid)
+        return [(src, dst) for src, dst in inbound if _is_report_about(src, step)]
+    outside = step.result.state.outside[len(step.before.outside) :]
+    causes = [each.breach.by_cuts for each in outside if each.breach.assumption == "synchrony"]
+    return [link for links in causes for link in links] if all(causes) else []
 
 
 def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
@@ -249,7 +235,7 @@ def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> C
     ended before they arrived, the replay would have late messages in place of that fault.
     """
     moves = replayer.run.moves
-    kept_positions = _list_moves(kept)
+    kept_positions = {fault.position for fault in kept}
     undone_positions = {fault.position for fault in faults} - kept_positions
     first = min(undone_positions, default=len(moves))
     ordered = (
@@ -267,14 +253,15 @@ def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> boo
     """
     # It may break the same assumptions as the run, but those on order only as a kept fault does.
     broken_by_run = {each.breach.assumption for each in run.last.outside}
-    positions = _list_moves(kept)
-    broken_by_kept = {each.assumption for index in positions for each in run.moves[index].breaches}
+    broken_by_kept = {breach.assumption for fault in kept for breach in fault.move.breaches}
     allowed = (broken_by_run - ORDER_ASSUMPTIONS) | broken_by_kept
-    if any(each.breach.assumption not in allowed for each in outcome.outside):
+    if {each.breach.assumption for each in outcome.outside if not each.breach.by_cuts} - allowed:
         return True
     # Before its continuation, no ordinary step may have turned into a fault.
+    positions = {fault.position for fault in kept}
     steps = [taken for taken in outcome.steps if taken.move < len(run.moves)]
-    if any(_find_hidden_fault(taken) and taken.move not in positions for taken in steps):
+    faulty = (taken for taken in filter(_find_hidden_fault, steps) if not _list_cuts_behind(taken))
+    if any(taken.move not in positions for taken in faulty):
         return True
     # A replay's steps begin at its first change. Up to there, it shares the run's moves.
     shared = run.moves[: steps[0].before.step] if steps else []
@@ -423,7 +410,7 @@ def _undo_crash(run: RecordedRun, index: int, down_at: int, pid: Pid) -> Change:
     return Change(frozenset(omitted), owed=(Owed(down_at, is_missed, early),))
 
 
-def _is_report_about(pid: str, move: Move) -> bool:
+def _is_report_about(pid: str, move: Move | ReplayedStep) -> bool:
     """Check whether a move reports this node's crash, and would be a mistake without the crash."""
     match move.action:
         case Ask(_, Accuse(who=who)):

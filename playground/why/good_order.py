@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from playground.core import Elapse, Fire
-from playground.core.enabled import time_until_due
 from playground.core.monitor import Monitor
 from playground.session.schedule import enabled_timers, why_not_deliverable
 from playground.session.state import InFlightMessage, State
@@ -48,7 +47,7 @@ def _find_due_step(state: State, action: SessionAction) -> SessionAction | None:
     """Return a step that must come before a delivery or the passing of time, or None.
 
     Before a delivery come the older messages on its link. Before time passes come all messages,
-    then the timers that are due, and then the time up to the next deadline.
+    then the timers that are due, and then the time up to the next timer.
     """
     if isinstance(action, MessageAction):
         own = state.flights[action.key]
@@ -63,7 +62,7 @@ def _find_due_step(state: State, action: SessionAction) -> SessionAction | None:
         return None
     if timers := enabled_timers(state):
         return Fire(*timers[0])
-    by = time_until_due(state.world)
+    by = state.world.time.next() if state.world.time else None
     return Elapse(by) if by and by < action.by else None
 
 

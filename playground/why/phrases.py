@@ -339,7 +339,8 @@ def describe_faults(faults: Sequence[Fault]) -> str:
                 return f"{pid} wrongly suspects {who}"
         return f"{describe_move(move)}, which the model excludes"
     if kind == "timing":
-        return f"the run has {join_words(name_breaches(move.breaches))}"
+        own = [breach for breach in move.breaches if not breach.by_cuts]
+        return f"the run has {join_words(name_breaches(own or move.breaches))}"
     if kind == "crash point" and isinstance(move.action, Crash | CrashInStep):
         return f"{move.action.pid} is set to crash the next time that it acts"
     return describe_move(move)

@@ -55,11 +55,8 @@ class Reenactment:
         self.known = {*script.names.values()}
         self.owed: list[tuple[Callable[[Name], bool], bool]] = []
         self.faults = script.list_faults()
-        for event in script.events:  # a partition's effects are kept or undone with it
-            if partitions := script.find_partitions(event):
-                self.faults[event.step] = "effect"
-                if not partitions.isdisjoint(without):
-                    self.without = {*self.without, event.step}
+        effects = (e.step for e in script.events if script.find_partitions(e).intersection(without))
+        self.without = {*without, *effects}  # a partition's effects are undone with it
         self.rest = [*script.events]
 
     def play(self) -> Run:

@@ -51,6 +51,12 @@ def test_a_block_is_not_local_if_the_others_lack_something(name, pid):
     assert explain(isolate(name, pid, 1)).lines[0].startswith(f"{pid} is cut off. Blocked until")
 
 
+def test_the_others_are_not_said_to_go_on_without_a_majority():
+    session = isolate("raft", "p3", 4)
+    session.say("crash p2")
+    assert explain(session).lines[0].startswith("Blocked until")
+
+
 def test_the_messages_that_a_partition_makes_late_are_no_further_faults():
     lines = explain(isolate("three_phase_commit", "p3", 8)).lines
     assert lines[1] == "Not a bug: the model excludes a partition."
