@@ -33,7 +33,6 @@ from playground.cli.out import (
     print_text,
 )
 from playground.text.errors import BadInput
-from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.fuzz.result import FuzzResult
@@ -249,9 +248,10 @@ def _count_cores() -> int:
 
 
 def _write_next_command(ctx: typer.Context, result: FuzzResult) -> str:
-    if result.undecided:
-        search = shared.write_other_command(ctx, "search", "ask")
-        return f"{search} --property {quote(result.undecided[0])}"
+    if result.undecided and result.goal_notes and not ctx.params["details"]:
+        return shared.write_command(ctx, details=True)  # which shows the run
+    if result.workload_goals:
+        return shared.write_command(ctx, property=result.workload_goals[0])
     if result.change:  # a search chooses the faults that reach it, and checks its lemmas too
         return shared.write_other_command(ctx, "search", "ask", "property_")
     if result.stopped == "steps" and ctx.params["steps"]:

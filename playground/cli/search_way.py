@@ -80,7 +80,8 @@ def _write_next_command(ctx: typer.Context, way: Possibility) -> str:
     if way.largest:
         bounds = way.largest.bounds
         asks = bounds.asks or ctx.params["ask"] or ()
-        further = {"crashes": 1} if way.answer == "impossible" else {}
+        crashes = total_crashes(way.plain.options.crashes)
+        further = {"crashes": crashes + 1} if way.answer == "impossible" else {}
         return shared.write_command(ctx, **dict(bounds.list_options()), **further, ask=asks)
     if longer := shared.write_longer_search(ctx, way.stopped):
         return longer

@@ -63,8 +63,7 @@ def _describe_runs(result: FuzzResult) -> Iterator[Sentence]:
     tried = [f"{sentences.name_checked(result.checked)}, in {runs}"]
     if result.unchecked:
         tried.append(f"{sentences.name_checked(result.unchecked)} not checked")
-    if result.workload_goals:
-        tried.append(f"{join_words(result.workload_goals)} only with the workload")
+    tried += describe_workload_goals(result)
     yield sentences.join_clauses("Tried", [*tried, "that is no proof"])
     has_goals = bool(result.effort.liveness_checks)
     # The runs may reboot a node although the model tolerates none that is down.
@@ -76,6 +75,12 @@ def _describe_runs(result: FuzzResult) -> Iterator[Sentence]:
     if result.goal_notes:
         assumed.append("clients make further requests")
     yield sentences.join_clauses("Assumed", assumed)
+
+
+def describe_workload_goals(result: FuzzResult) -> Iterator[str]:
+    """Own up to the goals that were set aside, since only their author can tell that from a bug."""
+    if goals := result.workload_goals:
+        yield f"{join_words(goals)} only with the workload, as further requests cause a failure"
 
 
 def _describe_coverage(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:

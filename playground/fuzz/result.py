@@ -129,7 +129,10 @@ class FuzzResult:
         """The goals that some run has missed, if it is unknown whether that is a bug."""
         reasons = ("unproved", "turned_down", "other_inputs")
         noted = [note.property.name for note in self.goal_notes if note.reason in reasons]
-        return tuple(dict.fromkeys([*noted, *self.unexamined]))
+        # A goal that may reopen is usually about any requests, and not only the workload's.
+        reopening = {p.name for p in self.session.properties if not p.lasting}
+        set_aside = [name for name in self.workload_goals if name in reopening]
+        return tuple(dict.fromkeys([*noted, *self.unexamined, *set_aside]))
 
     @property
     def verdict(self) -> str:
@@ -326,7 +329,7 @@ class FuzzResult:
 
 
 def doubt_goals(goals: Sequence[str]) -> Verdict:
-    missed = f"a random run missed {join_words(goals)}"
+    missed = f"a random run missed the {'goals' if goals[1:] else 'goal'} {join_words(goals)}"
     return Verdict("unknown", scope=f"whether it is a bug that {missed}")
 
 

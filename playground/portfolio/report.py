@@ -14,7 +14,12 @@ from playground.audit.audit import is_audited
 from playground.core import Ask
 from playground.core.crash_bounds import total_crashes
 from playground.fuzz.campaign import keep_time
-from playground.fuzz.report import describe_finding, fuzz_report, report_finding
+from playground.fuzz.report import (
+    describe_finding,
+    describe_workload_goals,
+    fuzz_report,
+    report_finding,
+)
 from playground.fuzz.result import doubt_goals
 from playground.model_checker.result import Progress, SkippedCheck
 from playground.portfolio.change_report import frame_verdict
@@ -81,9 +86,11 @@ def _list_tried(found: PortfolioOutcome) -> Iterator[str]:
         work += f" {sentences.describe_bounds(search)}"
     if search.auto and search.auto.searches > 1:
         work += ", and in searches with other bounds"
-    yield f"{sentences.name_checked(search.result.checked)}, in {work}"
+    checked = search.result.checked
+    yield f"{sentences.name_checked(checked)}, in {work}" if checked else work
     if found.random and found.random.result:
         yield f"{format_total(found.random.result.effort.steps, 'random event')} beyond the bounds"
+        yield from describe_workload_goals(found.random.result)
 
 
 def _list_unchecked(found: PortfolioOutcome) -> Iterator[str]:
@@ -94,7 +101,8 @@ def _list_unchecked(found: PortfolioOutcome) -> Iterator[str]:
         yield "goals only in random runs"
     else:
         yield from skipped
-    if excused := [each.property.name for each in found.search.given_up if not each.property.lemma]:
+    excused = [each.property.name for each in found.search.given_up if not each.property.lemma]
+    if excused and found.search.options.allows_random_runs:  # else each has a sentence
         yield f"{join_words(excused)} can fail where not promised"
 
 

@@ -193,12 +193,12 @@ class Possibility:
 
     def _name_bounds(self) -> str:
         """Name what the path needs or, without one, how far the bounds were raised."""
+        if self.largest:
+            return join_words(list_scope(self.largest.found.result.untried))
         if self.beyond is None:
             return ""
         if self.beyond.path:
             return self._name_needs(self.beyond.path)
-        if self.largest:
-            return join_words(list_scope(self.largest.found.result.untried))
         highest = self.beyond.highest
         parts = [] if "asks" in highest else [_count_inputs(self.beyond.asks)]
         if raised := sorted(highest.items(), key=lambda item: item[1] is None):

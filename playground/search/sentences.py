@@ -260,7 +260,9 @@ def describe_passed_violations(found: SearchOutcome) -> Iterator[Sentence]:
         if is_changed and found.auto and broken.property.kind == "eventually":
             continue  # an excused goal would seem to be a result of the change
         if not (broken.property.lemma and is_changed):
-            yield _describe_excused_failure(broken)._replace(is_detail=not found.result.violation)
+            # Whoever has chosen the faults wants to know what they do.
+            is_detail = found.options.allows_random_runs and not found.result.violation
+            yield _describe_excused_failure(broken)._replace(is_detail=is_detail)
         elif not found.result.violation:
             name = f"The {name_in_sentence(broken.property, short=True)}"
             events = format_count(len(broken.trace), "event")

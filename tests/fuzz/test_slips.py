@@ -108,7 +108,9 @@ def test_a_goal_that_is_declared_as_lasting_is_violated(write, check):
 @pytest.mark.parametrize("lasting", ["", "lasting=False"])
 def test_a_goal_that_only_an_invented_request_breaks_is_no_bug(write, lasting):
     protocol = write(ADDER, goal="3 in s.totals", lasting=lasting)
-    assert fuzz(protocol, 3_000).check().workload_goals == ("done",)
+    result = fuzz(protocol, 3_000).check()
+    assert result.workload_goals == ("done",)
+    assert result.headline().startswith("Unknown") == (lasting == "lasting=False")
     assert not fuzz(protocol, 3_000, properties=["done"]).violation.blame.bug
 
 

@@ -6,6 +6,7 @@ import pytest
 
 from playground.catalog import catalog
 from playground.core.crash_bounds import crashable_nodes
+from playground.model_checker.result import Bounds
 from playground.portfolio import stopwatch
 from playground.portfolio.report import answer_request
 from playground.portfolio.way import answer, series
@@ -324,6 +325,13 @@ def test_inputs_that_make_the_search_too_large_get_an_answer_with_fewer_timeouts
     assert way.answer == "impossible" and "no timeouts)" in tell(way)[0]
     assert way.largest.bounds.bounds == {"timers": 0}
     assert ask_bare(condition, timers=0).answer == "impossible"
+
+
+def test_a_typed_number_of_timeouts_is_not_lowered_for_an_answer():
+    condition = "p1 decided A and p2 decided B"
+    few = Bounds(states=1_000)
+    assert ask_bare(condition, crashes=0, bounds=few).answer == "impossible"
+    assert ask_bare(condition, timers=1, bounds=few).answer == "unknown"
 
 
 def test_a_plain_number_is_said_to_be_a_ballot_of_the_first_proposer():

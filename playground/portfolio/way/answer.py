@@ -58,6 +58,9 @@ RANDOM_STEPS = 20_000
 FURTHER_STEPS = 8_000
 """The events of random runs: with the usual requests, and then with each further set of them."""
 
+NARROWING_SHARE = 0.25
+"""The part of a typed time limit that is kept for a smaller search."""
+
 TOO_LARGE = "a search with inputs that fit the condition is too large to complete"
 
 
@@ -125,7 +128,8 @@ def _search_bare(question: Question, timed: SearchOptions) -> SearchOutcome:
         return replace(plain, options=timed)
     if asks != tuple(timed.asks):
         _refuse_misspelt(question)
-    spent = question.watch.elapsed if question.watch.limit else 0
+    watch = question.watch
+    spent = watch.elapsed + watch.share(NARROWING_SHARE) if watch.limit else 0
     fitted = replace(timed, asks=asks)
     found = find_path(question.session, goal, fitted.deduct_time(spent), question.progress)
     return replace(found, options=fitted)
@@ -147,10 +151,18 @@ def _narrow(question: Question, way: Possibility, is_bare: bool) -> Possibility:
     typed = () if asks == implied else tuple(map(spell_input, asks))
     bounds = {bound: getattr(found.options, bound)}
     attempt = AutoAttempt(bounds, len(asks), result.states, result.depth, typed)
-    beyond = way.beyond
-    if is_bare and beyond and beyond.doubt == TOO_LARGE and not question.session.world.timers:
-        beyond = beyond._replace(doubt="")
-    return replace(way, beyond=beyond, largest=CompleteSearch(found, attempt))
+    way = replace(way, largest=CompleteSearch(found, attempt))
+    return _accept_largest(question, way, found) if is_bare and bound == "timers" else way
+
+
+def _accept_largest(question: Question, way: Possibility, largest: SearchOutcome) -> Possibility:
+    """Answer with fewer timeouts, unless the user has chosen them or the protocol starts on one."""
+    if "timers" in question.options.given or question.session.world.timers:
+        return way
+    if way.beyond and way.beyond.doubt == TOO_LARGE:
+        return replace(way, beyond=way.beyond._replace(doubt=""))
+    is_fitted = tuple(largest.options.asks) != tuple(question.options.asks)
+    return replace(way, plain=largest) if is_fitted and way.beyond is None else way
 
 
 def _search_lower(question: Question, large: SearchOutcome, bound: str) -> SearchOutcome:
