@@ -104,9 +104,11 @@ class PropertyBar(Bar):
         """Give each verdict on goals a line, and add the remarks to the last if they fit there."""
         shows_all = self._complete and not self.violated
         missed = (row for row in self._rows if row.is_missed and (row.is_news or shows_all))
-        lines = [each for group in group_rows(missed) for each in _fit_verdict(group, columns)]
+        groups = group_rows(missed)
+        lines = [each for group in groups for each in _fit_verdict(group, columns)]
+        is_wrapped = len(lines) > len(groups)  # a remark would seem to continue that sentence
         remarks = tuple(self._list_remarks())
-        if lines and line_width(lines[-1] + remarks) <= columns:
+        if lines and not is_wrapped and line_width(lines[-1] + remarks) <= columns:
             lines[-1] += remarks
         elif remarks:
             lines.append(elide_line(remarks, columns))
