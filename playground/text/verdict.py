@@ -104,7 +104,8 @@ class Verdict(NamedTuple):
         subject = join_words(self.subjects)
         verb = "are" if len(self.subjects) > 1 else "is"
         if self.is_local:
-            return f"{self.cut_off}: {subject} {verb} blocked only there, {self.scope}{self.aside}"
+            scope = f", {self.scope}" if self.scope else ""
+            return f"{self.cut_off}: {subject} {verb} blocked only there{scope}{self.aside}"
         if self.word == "violated":
             return f"{subject} {verb} {self.format_word()}{self.aside}"
         if self.word == "not found":

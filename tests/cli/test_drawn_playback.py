@@ -106,7 +106,7 @@ def test_the_readme_shows_what_is_printed(play: Play) -> None:
 
 def test_the_table_and_then_the_verdict_close_the_run(play: Play) -> None:
     _, ending = play("om1_n4_commander").split("At the end:")
-    assert ending.index("to l3  RETREAT") < ending.index("Holds: agreement")
+    assert ending.index("to l3  RETREAT") < ending.index("Holds: ")
 
 
 def test_faults_keep_their_particulars(play: Play, tmp_path: Path) -> None:

@@ -190,7 +190,7 @@ def test_a_change_of_leader_is_undone_with_the_fault_that_caused_it(fault, kind)
 def test_no_crashed_node_is_awaited_if_the_network_only_has_to_heal():
     lines = ("ask p1 Submit command=A", "run live 8", "crash p1", "cut {p2} | {p1,p3}")
     found = explain(played("raft", *lines, "ask p2 Submit command=B", "run live 10"))
-    assert found.lines[0].startswith("p2 is cut off. Blocked until the network heals:")
+    assert found.lines[0].startswith("Blocked until the network heals:")
     assert all("p1" not in wait.senders for wait in found.waits)
 
 

@@ -185,7 +185,10 @@ def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:
     """State a verdict in one line, without the detail or further goals if need be, or wrap it."""
     verdict = group[0].add_partition(merge_verdicts(group))
     first_goal = verdict._replace(subjects=verdict.subjects[:1])
-    for text in (verdict.format_line(), verdict.format_claim(), first_goal.format_claim()):
+    texts = [verdict.format_line(), verdict.format_claim(), first_goal.format_claim()]
+    if verdict.cut_off:  # which already gives the cause
+        texts.append(first_goal._replace(scope="").format_claim())
+    for text in texts:
         cells = line((f" {verdict.sign} {make_visible(text)} ", group[0].tag))
         if line_width(cells) <= columns:
             return [cells]
