@@ -33,6 +33,7 @@ from playground.search.lemmas import is_only_lemma
 from playground.search.missing_inputs import blame_missing_input
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome, is_large
+from playground.search.ruling_text import describe_ruling
 from playground.search.second_pass import search_in_two_passes
 from playground.search.traitors import (
     has_listed_forgeries,
@@ -45,7 +46,6 @@ from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, is_guaranteed
 from playground.text.errors import BadInput
 from playground.values import replace as replace_record
-from playground.views.causes import describe_ruling
 
 VALENCE_BOUNDS = Bounds(states=200_000)
 """The bounds of a valence search: about half a second for Paxos with two leaders."""

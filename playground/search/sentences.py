@@ -32,6 +32,7 @@ from playground.search.idle_options import list_idle_options
 from playground.search.lemmas import describe_lemma
 from playground.search.options import RUN_BOUNDS
 from playground.search.outcome import SearchOutcome
+from playground.search.ruling_text import describe_ruling
 from playground.search.syntax import Syntax
 from playground.search.verdicts import (
     format_bounds,
@@ -43,7 +44,6 @@ from playground.session.blame import Blame
 from playground.text.english import capitalise, format_count, format_total, join_words
 from playground.text.property_names import full_titles, name_in_sentence
 from playground.text.verdict import NO_PROPERTIES, Verdict
-from playground.views.causes import describe_ruling
 
 Tone = Literal["", "good", "warn", "bad"]
 

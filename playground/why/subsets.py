@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from playground.model_checker.traces.chunks import Chunks
+from playground.chunks import Chunks
 from playground.session.long_run import Slices
 
 SINGLE_TRIES = 12

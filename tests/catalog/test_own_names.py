@@ -14,7 +14,7 @@ from playground.catalog.scenario import load as load_scenario
 from playground.protocol.consensus import Decided
 from playground.protocol.election import Elected
 from playground.protocol.labels import describe
-from playground.search.traitors import list_forgeries
+from playground.search.attacks.listed import list_forgeries
 from playground.session.journal.journal import Journal, resume
 from playground.session.playback import conditions
 from playground.session.playback.playback import Playback

@@ -172,6 +172,8 @@ def test_a_stall_without_a_proof_is_unknown_unless_play_finds_the_goal_stuck() -
 def list_texts(folder: str) -> Iterator[str]:
     """Yield the strings of a package that have several words, except for docstrings."""
     for path in (ROOT / "playground" / folder).rglob("*.py"):
+        if path.name == "ruling_text.py":  # it words the one judge's decisions
+            continue
         nodes = [*ast.walk(ast.parse(path.read_text(encoding="utf-8")))]
         docstrings = {each.value for each in nodes if isinstance(each, ast.Expr)}
         constants = (each for each in nodes if isinstance(each, ast.Constant))

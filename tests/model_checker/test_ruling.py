@@ -9,11 +9,12 @@ from playground.search.counterexample import list_actions
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
+from playground.search.ruling_text import describe_ruling
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
 from playground.testing import load
-from playground.views.causes import describe_cause, describe_ruling
+from playground.views.causes import describe_cause
 from tests.fuzz.gathering import Gathering
 from tests.model_checker.locks import Locks
 

@@ -18,6 +18,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from copy import copy
 from dataclasses import dataclass
 
+from playground.chunks import Chunks
 from playground.core import (
     Action,
     Deliver,
@@ -36,7 +37,6 @@ from playground.core.assumptions import find_breaches
 from playground.model_checker.errors import Stopped
 from playground.model_checker.timekeeping import stop_if_overdue
 from playground.model_checker.traces import simplify
-from playground.model_checker.traces.chunks import Chunks
 from playground.model_checker.traces.replay import Actions, Attempt, Ended, Tolerance, replay
 from playground.model_checker.traces.simplify import cost_of
 from playground.protocol import Choice, Pid, Property

@@ -33,6 +33,7 @@ from playground.protocol import Message, Pid, Signed
 from playground.protocol.crypto import needed
 from playground.protocol.execution import can_handle, find_handling_layer
 from playground.protocol.typed_values import class_of, fields_of, list_members
+from playground.search.attacks.listed import list_forgeries
 from playground.search.attacks.rows import (
     FIRST_FIELD,
     KIND,
@@ -51,7 +52,6 @@ from playground.search.attacks.samples import (
     recent_messages,
     rehearsed_messages,
 )
-from playground.search.traitors import list_forgeries
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
