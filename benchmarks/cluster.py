@@ -13,10 +13,10 @@ from importlib import import_module
 from statistics import median
 
 from playground.catalog.catalog import load
-from playground.model_checker.result import Result
+from playground.checking.model_checker.result import Result
+from playground.checking.search.find import find_violation
+from playground.checking.search.options import SearchOptions
 from playground.search import Bounds, search
-from playground.search.find import find_violation
-from playground.search.options import SearchOptions
 from playground.session.session import Session
 from protocols.consensus import paxos
 

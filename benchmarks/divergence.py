@@ -20,11 +20,11 @@ from unittest.mock import patch
 from benchmarks.candidates import SUBJECTS
 from benchmarks.planted import Planted, read_sources
 from playground.catalog import catalog, scenario
+from playground.checking.fuzz.campaign import Budget, fuzz
+from playground.checking.fuzz.planning import Scope
+from playground.checking.model_checker.random_runs.runner import Run, node_of
 from playground.core import Action, Ask, CannotStep, Deliver, Fire, Recover, World
 from playground.core.step import Step, perform
-from playground.fuzz.campaign import Budget, fuzz
-from playground.fuzz.planning import Scope
-from playground.model_checker.walks.runner import Run, node_of
 from playground.protocol.events import Emit
 from playground.session.session import Session
 from playground.text.errors import BadInput

@@ -22,10 +22,10 @@ from typing import Any, NamedTuple
 from benchmarks.planted import RECORDS, load_half
 from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.settings import parse_settings
-from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
-from playground.fuzz.planning import Scope
-from playground.model_checker.errors import Stopped
-from playground.search.failing_run import FailingRun
+from playground.checking.fuzz.campaign import Budget, FuzzProgress, fuzz
+from playground.checking.fuzz.planning import Scope
+from playground.checking.model_checker.errors import Stopped
+from playground.checking.search.failing_run import FailingRun
 from playground.session.session import Session
 from playground.text.errors import BadInput
 

@@ -13,8 +13,8 @@ from multiprocessing import get_context
 
 from benchmarks.cluster import start_local_cluster
 from playground.catalog.catalog import load
-from playground.fuzz.campaign import Budget, fuzz
-from playground.fuzz.planning import Scope
+from playground.checking.fuzz.campaign import Budget, fuzz
+from playground.checking.fuzz.planning import Scope
 from playground.session.session import Session
 
 WORKERS = 2

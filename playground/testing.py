@@ -9,17 +9,17 @@ from warnings import warn
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.program_names import restore_setup
-from playground.fuzz.result import FuzzResult
-from playground.library.arguments import Inputs, check_setup, read_lines, spell_inputs
-from playground.library.fuzz import fuzz
-from playground.library.protocols import ProtocolLike, load, read_protocol
-from playground.library.search import search
+from playground.checking.api.arguments import Inputs, check_setup, read_lines, spell_inputs
+from playground.checking.api.fuzz import fuzz
+from playground.checking.api.protocols import ProtocolLike, load, read_protocol
+from playground.checking.api.search import search
+from playground.checking.fuzz.result import FuzzResult
+from playground.checking.search.saved_tests.follow import Follower
+from playground.checking.search.saved_tests.nearby import Claim, NearbySearch
+from playground.checking.search.saved_tests.report import describe_doubt, describe_failure
+from playground.checking.search.saved_tests.script import Script
 from playground.protocol import Map, Pid
 from playground.search import Bounds, Faults, Result
-from playground.search.regression.follow import Follower
-from playground.search.regression.nearby import Claim, NearbySearch
-from playground.search.regression.report import describe_doubt, describe_failure
-from playground.search.regression.script import Script
 from playground.session import simulate as simulation
 from playground.session.schedule import Odds
 from playground.session.session import Session

@@ -14,11 +14,11 @@ from collections import Counter
 from statistics import median, quantiles
 from time import process_time
 
+from playground.attacks.forger import Forger
+from playground.attacks.order import LONG_RUN
+from playground.attacks.ready import search_attacks
+from playground.attacks.trials import Attack, describe_attack
 from playground.catalog.catalog import load, names
-from playground.search.attacks.forger import Forger
-from playground.search.attacks.order import LONG_RUN
-from playground.search.attacks.ready import search_attacks
-from playground.search.attacks.trials import Attack, describe_attack
 from playground.session.schedule import find_next_delivery
 from playground.session.session import Session
 from playground.session.simulate import workload

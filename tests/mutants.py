@@ -42,7 +42,7 @@ from tests.helpers import allowed_faults, with_workload
 TESTS = Path(__file__).parent
 OF_ALL = [
     TESTS / "scenarios/test_scenarios.py",
-    TESTS / "search/test_bugs.py",
+    TESTS / "checking/search/test_bugs.py",
     TESTS / "protocols/test_conformance.py",
 ]
 """They test every protocol."""

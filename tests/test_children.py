@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from playground.checking.model_checker.cluster.connection import connect
 from playground.maelstrom.runtimes import language_of
-from playground.model_checker.cluster.connection import connect
 from playground.teaching.grading.worker import UNLIMITED, Worker
 from playground.tui import worker as screen
 from playground.tui.search_job import SearchTask, SessionSnapshot

@@ -14,10 +14,10 @@ import typer.main
 
 from playground.catalog import scenarios
 from playground.catalog.entries import Entry, list_installed
+from playground.checking.search.option_table import OLDER, OPTIONS, Option, screen_defaults
 from playground.cli.app import app
 from playground.cli.table import COMMANDS, OLDER_HEADING, OPTION_GROUPS
 from playground.cli.usage import long_flags
-from playground.search.option_table import OLDER, OPTIONS, Option, screen_defaults
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import COMMAND_WORDS
 from playground.text.terms import TERMS

@@ -135,8 +135,8 @@ def _write_section(formatter: Any, heading: str, rows: Sequence[tuple[str, str]]
 
 def _is_from_protocol(error: BaseException | None) -> bool:
     """Check whether an error stems from an exception in a protocol's code during a run."""
+    from playground.checking.model_checker.errors import PropertyRaised
     from playground.core.errors import GroupsFailed, HandlerFailed, MeasureFailed, PropertyFailed
-    from playground.model_checker.errors import PropertyRaised
 
     kinds = HandlerFailed, PropertyFailed, PropertyRaised, MeasureFailed, GroupsFailed
     while error and not isinstance(error, kinds):

@@ -10,10 +10,10 @@ import sys
 from collections.abc import Iterator
 from contextlib import redirect_stdout
 
+from playground.checking.search.folding import HURRIED, Counterexample, ScriptLine
 from playground.cli.out import print_text
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.why_text import print_explanation
-from playground.search.folding import HURRIED, Counterexample, ScriptLine
 from playground.session.playback.save import script_lines
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.event_trace import EventTrace, TraceRow

@@ -35,7 +35,7 @@ from playground.cli.out import (
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.fuzz.result import FuzzResult
+    from playground.checking.fuzz.result import FuzzResult
     from playground.maelstrom.timed.schedule import Load
 
 DEFAULT_JOBS = 8
@@ -126,11 +126,11 @@ def command(
     if one is, with 2 on bad input or if a handler raises an exception, and with 3 if a check of a
     program always gave up.
     """
-    from playground.fuzz.campaign import Budget, keep_time
-    from playground.fuzz.check import check_by_fuzzing
-    from playground.fuzz.planning import Scope
-    from playground.model_checker.result import Bounds
-    from playground.search.failing_run import FailingRun
+    from playground.checking.fuzz.campaign import Budget, keep_time
+    from playground.checking.fuzz.check import check_by_fuzzing
+    from playground.checking.fuzz.planning import Scope
+    from playground.checking.model_checker.result import Bounds
+    from playground.checking.search.failing_run import FailingRun
 
     given = maelstrom.MaelstromOptions(
         bin_, time_limit, rate, concurrency, latency, availability, topology, nemesis,
@@ -260,10 +260,10 @@ def _write_next_command(ctx: typer.Context, result: FuzzResult) -> str:
 
 
 def _print_result(ctx: typer.Context, result: FuzzResult, save: Path | None) -> None:
+    from playground.checking.fuzz.report import describe_verdict
+    from playground.checking.search.sentences import Sentence
+    from playground.checking.search.syntax import SHELL
     from playground.cli.counterexample_text import print_counterexample
-    from playground.fuzz.report import describe_verdict
-    from playground.search.sentences import Sentence
-    from playground.search.syntax import SHELL
 
     verdict = describe_verdict(result, SHELL)
     verbose = ctx.params["verbose"]

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
+from playground.checking.search.option_table import OPTIONS
 from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
 from playground.cli import search_way
@@ -28,14 +29,13 @@ from playground.cli.out import (
     print_json,
     print_text,
 )
-from playground.search.option_table import OPTIONS
 from playground.text.errors import BadInput
 from playground.text.shell import quote
 
 if TYPE_CHECKING:
-    from playground.portfolio.outcome import PortfolioOutcome
-    from playground.search.options import SearchOptions
-    from playground.search.outcome import SearchOutcome
+    from playground.checking.portfolio.outcome import PortfolioOutcome
+    from playground.checking.search.options import SearchOptions
+    from playground.checking.search.outcome import SearchOutcome
     from playground.session.session import Session
 
 
@@ -68,8 +68,8 @@ def command(
     Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
     With --way, it exits with 0 if the condition is possible, 1 if impossible, and 3 if unknown.
     """
-    from playground.model_checker.timekeeping import keep_deadline
-    from playground.search.failing_run import FailingRun
+    from playground.checking.model_checker.timekeeping import keep_deadline
+    from playground.checking.search.failing_run import FailingRun
 
     reported = ctx.with_resource(shared.hold_warnings(as_json))
     shared.check_options(given["time"], save, force)
@@ -99,7 +99,7 @@ def command(
 
 
 def _check(session: Session, options: SearchOptions, spent: float) -> PortfolioOutcome:
-    from playground.portfolio.check import check_protocol
+    from playground.checking.portfolio.check import check_protocol
 
     # The redirection keeps a protocol's print() calls out of the report.
     with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
@@ -110,7 +110,7 @@ def _read_options(
     ctx: typer.Context, given: Mapping[str, Any], properties: tuple[str, ...], has_inputs: bool
 ) -> SearchOptions:
     """Convert the flags of the option table, and note which of them the user has typed."""
-    from playground.search.options import GIVEN_INPUTS, SearchOptions
+    from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 
     values = {name: OPTIONS[name].read(value) for name, value in given.items()}
     typed = frozenset(name for name in given if shared.is_typed(ctx, name))
@@ -153,7 +153,7 @@ def _choose_status(outcome: PortfolioOutcome, saving_failed: bool) -> int:
 
 def _write_next_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
     """Return the command that looks further than a clean answer."""
-    from playground.search.assumed import includes_goal
+    from playground.checking.search.assumed import includes_goal
 
     search = outcome.search
     options = search.options
@@ -197,7 +197,7 @@ def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> s
 
 def _list_chosen_flags(search: SearchOutcome) -> Iterator[tuple[str, object]]:
     """Yield the flags for what --auto has chosen, with their values."""
-    from playground.search.counterexample import spell_input
+    from playground.checking.search.counterexample import spell_input
 
     assert search.auto is not None
     reported = search.auto.reported
@@ -211,10 +211,10 @@ def _list_chosen_flags(search: SearchOutcome) -> Iterator[tuple[str, object]]:
 
 
 def _print_result(ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None) -> None:
+    from playground.checking.portfolio.report import describe_verdict
+    from playground.checking.search import sentences
+    from playground.checking.search.syntax import SHELL
     from playground.cli.counterexample_text import print_counterexample
-    from playground.portfolio.report import describe_verdict
-    from playground.search import sentences
-    from playground.search.syntax import SHELL
 
     search = outcome.search
     effort = sentences.describe_effort(search)

@@ -9,8 +9,8 @@ from typing import Annotated, Any, TypeVar
 
 import typer
 
+from playground.checking.search.option_table import OPTIONS, Option
 from playground.cli.options import option, until_option
-from playground.search.option_table import OPTIONS, Option
 
 C = TypeVar("C", bound=Callable[..., Any])
 

@@ -17,6 +17,7 @@ import typer
 from playground.catalog import scenarios
 from playground.catalog.parts import Until
 from playground.catalog.settings import parse_settings
+from playground.checking.model_checker.timekeeping import read_clock
 from playground.cli.interrupts import report_exception
 from playground.cli.out import (
     are_streams_merged,
@@ -27,18 +28,17 @@ from playground.cli.out import (
     print_text,
     print_warning,
 )
-from playground.model_checker.timekeeping import read_clock
 from playground.text.errors import BadInput
 from playground.text.shell import join, quote
 from playground.text.writing import refuse_overwrite
 
 if TYPE_CHECKING:
+    from playground.checking.model_checker.result import Bound, Bounds, Progress
+    from playground.checking.search.failing_run import FailingRun
+    from playground.checking.search.sentences import Sentence
     from playground.core import Ask
-    from playground.model_checker.result import Bound, Bounds, Progress
     from playground.protocol import Model
     from playground.protocol.remarks import Remark
-    from playground.search.failing_run import FailingRun
-    from playground.search.sentences import Sentence
     from playground.session.session import Session
 
 P = TypeVar("P")
@@ -49,7 +49,7 @@ LONGER = 5
 
 def check_options(time: float, save: Path | None, force: bool) -> None:
     """Reject options that would otherwise fail only after the search."""
-    from playground.search.save_run import is_saved_run
+    from playground.checking.search.save_run import is_saved_run
 
     if isnan(time):
         raise BadInput("--time should be a number of seconds, not nan")
@@ -101,8 +101,8 @@ def _start_protocol(
 ) -> StartingPoint:
     from playground.catalog import catalog
     from playground.catalog.program_names import is_program
-    from playground.search.inputs import parse_inputs
-    from playground.search.outcome import is_large
+    from playground.checking.search.inputs import parse_inputs
+    from playground.checking.search.outcome import is_large
     from playground.session.session import Session
 
     protocol = catalog.load(name)
@@ -119,7 +119,7 @@ def _start_protocol(
 
 def _start_scenario(name: str, lines: list[str], until: Until | None) -> StartingPoint:
     from playground.catalog import scenario
-    from playground.search.inputs import parse_inputs, remaining_inputs
+    from playground.checking.search.inputs import parse_inputs, remaining_inputs
     from playground.session.playback.playback import Playback
 
     playback = Playback(scenario.load(scenarios.find(name)))
@@ -134,7 +134,7 @@ def _start_scenario(name: str, lines: list[str], until: Until | None) -> Startin
 @contextmanager
 def _limit_setup(sets: list[str], bounds: Bounds) -> Iterator[None]:
     """Raise BadInput if creating the nodes that `sets` ask for overruns the limits."""
-    from playground.model_checker.alarm import Alarm
+    from playground.checking.model_checker.alarm import Alarm
 
     alarm = Alarm(bounds.seconds, bounds.memory)
     try:
@@ -208,7 +208,7 @@ def hold_warnings(as_json: bool) -> Iterator[list[Remark]]:
 
 
 def format_progress(p: Progress) -> str:
-    from playground.model_checker.result import FuzzingProgress
+    from playground.checking.model_checker.result import FuzzingProgress
 
     if isinstance(p, FuzzingProgress):
         return f"random runs, {p.transitions:,} events"
@@ -304,8 +304,8 @@ def print_given(session: Session) -> None:
 
 def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_json: bool) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
+    from playground.checking.search.save_run import save_failing_run
     from playground.cli.counterexample_text import print_trace
-    from playground.search.save_run import save_failing_run
     from playground.session.given import MAYBE_UNREACHABLE
 
     status = print_error(str(failing))

@@ -24,8 +24,8 @@ from playground.cli.out import (
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.search.options import SearchOptions
-    from playground.search.possibility import Possibility
+    from playground.checking.search.options import SearchOptions
+    from playground.checking.search.possibility import Possibility
     from playground.session.session import Session
 
 STATUS = {"possible": EXIT_OK, "impossible": EXIT_FAILED, "unknown": EXIT_UNDECIDED}
@@ -33,8 +33,8 @@ STATUS = {"possible": EXIT_OK, "impossible": EXIT_FAILED, "unknown": EXIT_UNDECI
 
 def answer(ctx: typer.Context, session: Session, options: SearchOptions, save: Path | None) -> int:
     """Print the answer and return the exit status. Raises BadInput, and FailingRun."""
-    from playground.portfolio.way.answer import find_way
-    from playground.search.options import GIVEN_INPUTS
+    from playground.checking.portfolio.way.answer import find_way
+    from playground.checking.search.options import GIVEN_INPUTS
     from playground.session.playback.save import write
 
     target = ctx.params["target"]
@@ -95,10 +95,10 @@ def _write_next_command(ctx: typer.Context, way: Possibility) -> str:
 
 
 def _print_answer(ctx: typer.Context, way: Possibility) -> None:
+    from playground.checking.model_checker.result import HEADINGS
+    from playground.checking.search.sentences import describe_effort, mark_details
+    from playground.checking.search.syntax import SHELL
     from playground.cli.counterexample_text import print_trace
-    from playground.model_checker.result import HEADINGS
-    from playground.search.sentences import describe_effort, mark_details
-    from playground.search.syntax import SHELL
 
     search = way.found
     report = [*way.describe(SHELL), *mark_details(describe_effort(search))]

@@ -9,18 +9,18 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Literal, NamedTuple
 
-from playground.audit.audit import Audit
 from playground.catalog import catalog, program_names, scenario
 from playground.catalog.catalog import ProtocolFile
+from playground.checking.audit.audit import Audit
+from playground.checking.model_checker.result import Progress
+from playground.checking.portfolio.report import answer_request
+from playground.checking.search.failing_run import FailingRun
+from playground.checking.search.find import compute_valence as find_valence
+from playground.checking.search.report import exception_report, valence
+from playground.checking.search.request import read
+from playground.checking.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.children import connect_to_parent
 from playground.core import Ask
-from playground.model_checker.result import Progress
-from playground.portfolio.report import answer_request
-from playground.search.failing_run import FailingRun
-from playground.search.find import compute_valence as find_valence
-from playground.search.report import exception_report, valence
-from playground.search.request import read
-from playground.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
 

@@ -11,7 +11,7 @@ from playground.children import Child
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.model_checker.result import Progress
+    from playground.checking.model_checker.result import Progress
     from playground.tui.search_job import ParTask, SearchTask, SearchUpdate
 
 LOST = "the search is lost, since its process has ended"

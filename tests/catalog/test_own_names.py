@@ -7,6 +7,7 @@ from string import ascii_uppercase
 import msgspec
 import pytest
 
+from playground.attacks.listed import list_forgeries
 from playground.catalog import catalog, protocol_index, scenarios
 from playground.catalog.given_settings import split_setup
 from playground.catalog.scenario import ScenarioStep
@@ -14,7 +15,6 @@ from playground.catalog.scenario import load as load_scenario
 from playground.protocol.consensus import Decided
 from playground.protocol.election import Elected
 from playground.protocol.labels import describe
-from playground.search.attacks.listed import list_forgeries
 from playground.session.journal.journal import Journal, resume
 from playground.session.playback import conditions
 from playground.session.playback.playback import Playback

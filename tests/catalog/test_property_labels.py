@@ -11,8 +11,8 @@ import pytest
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load, names
-from playground.search.request import read
-from playground.search.verdicts import format_failure
+from playground.checking.search.request import read
+from playground.checking.search.verdicts import format_failure
 from playground.session.playback import conditions, expectations
 from playground.session.playback.playback import Playback
 from playground.session.session import Session

@@ -17,7 +17,7 @@ from pathlib import Path
 import psutil
 import pytest
 
-from playground.model_checker.cluster import connection
+from playground.checking.model_checker.cluster import connection
 from tests.cli.installations import EDITS, edit, install
 from tests.cli.running import ROOT, environment, process
 from tests.systems import posix_only
@@ -261,7 +261,7 @@ def test_a_worker_with_other_code_is_refused_with_the_remedy(own_rig, tmp_path, 
         shutil.copytree(ROOT / "playground", copy := other / "playground")
         (copy / "core/step.py").write_text((copy / "core/step.py").read_text() + "\n# changed\n")
         if what == "older":
-            (copy / "model_checker/cluster/relay.py").unlink()
+            (copy / "checking/model_checker/cluster/relay.py").unlink()
     own_rig.start("one", PYTHONPATH=there)
     at = "mine/pick", "--cluster", own_rig.address, "--time", "100"
     for command in COMMANDS.values():

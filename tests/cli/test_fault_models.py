@@ -7,10 +7,10 @@ import sys
 
 import pytest
 
+from playground.checking.model_checker import engine
+from playground.checking.search.snapshot import SessionSnapshot
 from playground.core import Crash
-from playground.model_checker import engine
 from playground.protocol import Map
-from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.testing import Faults, fuzz, load, search, simulate
 from playground.text.errors import BadInput

@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from playground.fuzz.finding import Finding
-from playground.portfolio.report import answer_request
-from playground.search.inputs import parse_inputs
-from playground.search.request import SearchRequest
+from playground.checking.fuzz.finding import Finding
+from playground.checking.portfolio.report import answer_request
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.request import SearchRequest
 from playground.session.blame import Blame
 from playground.session.session import Session
 from playground.testing import Bounds, Faults, fuzz, load, search
@@ -181,7 +181,10 @@ def list_texts(folder: str) -> Iterator[str]:
         yield from (each for each in values if isinstance(each, str) and " " in each)
 
 
-@pytest.mark.parametrize("folder", ["search", "fuzz", "portfolio", "model_checker", "maelstrom"])
+CHECKERS = [f"checking/{name}" for name in ("search", "fuzz", "portfolio", "model_checker")]
+
+
+@pytest.mark.parametrize("folder", [*CHECKERS, "maelstrom"])
 def test_no_text_of_a_checker_has_steps_or_acquits_by_itself(folder: str) -> None:
     # These are the steps of a clock and of a lesson, and a released entry of `untried` in JSON.
     other_steps = re.compile(r"time (in )?steps|began after step|^ per step$")

@@ -4,7 +4,7 @@ from runpy import run_path
 
 import pytest
 
-from playground.fuzz.batches import ProtocolSampler
+from playground.checking.fuzz.batches import ProtocolSampler
 
 BUG = ("fuzz", "paxos", "--set", "bug=decide_on_accept")
 STALL = ("fuzz", "ring_lcr", "--set", "bug=passive", "--steps", "500")

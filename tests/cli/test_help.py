@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 import typer
 
+from playground.checking.search.option_table import OLDER
 from playground.cli.app import app
 from playground.cli.table import (
     AUTHOR_STEPS,
@@ -14,7 +15,6 @@ from playground.cli.table import (
     MAELSTROM_HEADING,
     OLDER_HEADING,
 )
-from playground.search.option_table import OLDER
 from tests.helpers import ROOT
 
 GROUP = typer.main.get_command(app(COMMANDS))

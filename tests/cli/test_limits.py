@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.model_checker.alarm import GRACE_TICKS, Alarm, pause_alarms
+from playground.checking.model_checker.alarm import GRACE_TICKS, Alarm, pause_alarms
 
 pytestmark = pytest.mark.filterwarnings("ignore:.* had not returned")
 

@@ -383,7 +383,7 @@ def test_it_starts_as_fast_as_a_list() -> None:
     code = (
         "import sys; from playground.cli.run import run; run(['search', '--help']); "
         "print(sorted({'textual', 'rich', 'distributed',"
-        " 'playground.model_checker.engine'} & set(sys.modules)))"
+        " 'playground.checking.model_checker.engine'} & set(sys.modules)))"
     )
     ran = subprocess.run(
         [sys.executable, "-c", code], cwd=ROOT, env=environment(), capture_output=True, text=True,

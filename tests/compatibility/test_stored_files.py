@@ -20,9 +20,9 @@ from pptx import Presentation
 
 from playground import __version__
 from playground.catalog import course, scenario, scenarios
+from playground.checking.search.save_run import is_saved_run
 from playground.cli.run import run
 from playground.folders import DATA_VARIABLE
-from playground.search.save_run import is_saved_run
 from playground.session.journal import journal
 from playground.session.playback.save import script_lines
 from playground.tui.session.answers import AnswerRecord

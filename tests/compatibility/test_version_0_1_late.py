@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from playground.checking.search.save_run import is_saved_run
 from playground.cli.run import run
-from playground.search.save_run import is_saved_run
 from playground.session.journal import journal
 from tests.compatibility.playing import played
 

@@ -42,7 +42,7 @@ from playground.protocol import (
     always,
     upon,
 )
-from tests.model_checker.plain import Faults, explore
+from tests.checking.model_checker.plain import Faults, explore
 
 
 class Beat(Message):

@@ -16,7 +16,7 @@ from docs.generate import vocabulary
 from docs.generate.reference import CONDITIONS, HERE, PAGES, unexplained
 from playground import protocol
 from playground.catalog import comparisons, courses, scenarios
-from playground.search import request as search_request
+from playground.checking.search import request as search_request
 from playground.session.playback import conditions
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import parse

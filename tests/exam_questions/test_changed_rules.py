@@ -17,17 +17,17 @@ from typing import Any
 import pytest
 
 from playground.catalog import catalog, scenario
-from playground.fuzz.campaign import Budget, fuzz
-from playground.fuzz.planning import Scope
-from playground.portfolio import auto
-from playground.portfolio.check import check_protocol
-from playground.portfolio.outcome import PortfolioOutcome
-from playground.portfolio.report import describe_verdict
+from playground.checking.fuzz.campaign import Budget, fuzz
+from playground.checking.fuzz.planning import Scope
+from playground.checking.portfolio import auto
+from playground.checking.portfolio.check import check_protocol
+from playground.checking.portfolio.outcome import PortfolioOutcome
+from playground.checking.portfolio.report import describe_verdict
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.lemmas import list_promises
+from playground.checking.search.options import SearchOptions
+from playground.checking.search.syntax import SHELL
 from playground.protocol.consensus import decisions
-from playground.search.inputs import parse_inputs
-from playground.search.lemmas import list_promises
-from playground.search.options import SearchOptions
-from playground.search.syntax import SHELL
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.text.grammar import parse

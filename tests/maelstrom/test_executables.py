@@ -7,7 +7,7 @@ from pathlib import Path
 import psutil
 import pytest
 
-from playground.search.snapshot import SessionSnapshot as SessionSnapshot
+from playground.checking.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.testing import fuzz, load
 from playground.tui.search_job import Searcher, SearchTask
 from tests.maelstrom.programs import (

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.search.find import find_violation
+from playground.checking.search.find import find_violation
 from playground.testing import fuzz, load
 from playground.text.errors import BadInput
 from tests.cli.running import Cli

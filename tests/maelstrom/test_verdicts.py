@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from playground.fuzz import campaign
-from playground.fuzz.planning import Scope
-from playground.fuzz.programs import fuzzer
+from playground.checking.fuzz import campaign
+from playground.checking.fuzz.planning import Scope
+from playground.checking.fuzz.programs import fuzzer
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.run import SteppedRun
 from playground.maelstrom.settling import Abandoned

@@ -5,6 +5,14 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.engine import run
+from playground.checking.model_checker.faults import Faults
+from playground.checking.model_checker.liveness.livelock import find_livelock
+from playground.checking.model_checker.result import Bounds
+from playground.checking.search.find import compute_valence, find_path
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
+from playground.checking.search.report import valence
 from playground.core import (
     Ask,
     Crash,
@@ -19,23 +27,15 @@ from playground.core import (
     perform,
     step,
 )
-from playground.model_checker.engine import run
-from playground.model_checker.faults import Faults
-from playground.model_checker.liveness.livelock import find_livelock
-from playground.model_checker.result import Bounds
 from playground.protocol import Choice, Input, Instant, Model, Nodes, Output, Role, layer, upon
 from playground.protocol.events import Emit
-from playground.search.find import compute_valence, find_path
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
-from playground.search.report import valence
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
+from tests.checking.model_checker.plain import explore
 from tests.helpers import played
-from tests.model_checker.plain import explore
 
 BEN_OR, GOSSIP = "tests/protocol/examples/ben_or.py", "tests/protocol/examples/gossip.py"
 DIFFERENT = ("ask p1 Propose x=1", "ask p2 Propose x=0", "deliver Report *")

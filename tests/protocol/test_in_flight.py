@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.engine import run
+from playground.checking.model_checker.faults import Faults
 from playground.core import Ask, World, begin, step
-from playground.model_checker.engine import run
-from playground.model_checker.faults import Faults
 from playground.protocol import between
 from playground.search import SearchError
 from playground.session.schedule import FairSchedule
+from tests.checking.model_checker.plain import explore
 from tests.helpers import played
-from tests.model_checker.plain import explore
 
 PLACE = "tests/protocol/examples/bank.py"
 FILE = load(PLACE)

@@ -5,24 +5,24 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.engine import run
+from playground.checking.model_checker.errors import SearchError
+from playground.checking.model_checker.faults import Faults
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.core import Ask, World, begin, step
 from playground.core.client_programs import start_client
-from playground.model_checker.engine import run
-from playground.model_checker.errors import SearchError
-from playground.model_checker.faults import Faults
 from playground.protocol import Model
 from playground.protocol.registers import Read, Write
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from playground.session.playback.outline import outline
 from playground.session.playback.save import script_lines
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.views.node_view import node_view
+from tests.checking.model_checker.plain import explore
 from tests.helpers import played, session
-from tests.model_checker.plain import explore
 from tests.protocols.searches import search
 
 PLACE = "tests/protocol/examples/register.py"

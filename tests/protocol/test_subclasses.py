@@ -10,7 +10,7 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.catalog.modules import import_file
-from playground.model_checker.properties.view import track_reads, watch_role
+from playground.checking.model_checker.properties.view import track_reads, watch_role
 from playground.protocol import Instant, Message, Output, stable, upon
 from playground.protocol.aliases.history import read_history
 from playground.protocol.aliases.linking import _IS_OWN

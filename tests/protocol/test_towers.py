@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.engine import run
+from playground.checking.model_checker.faults import Faults
 from playground.core import Ask, Deliver, Envelope, Fire, Forge, World, begin, step
-from playground.model_checker.engine import run
-from playground.model_checker.faults import Faults
 from playground.protocol import Crashed, Input, Map, Role, Timer, layer, layers, trace, upon
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.roles import variables
@@ -21,8 +21,8 @@ from playground.text.errors import BadInput
 from playground.values import replace
 from playground.views.queue_rows import queue_row
 from protocols.consensus import synod_ofcons
+from tests.checking.model_checker.plain import explore
 from tests.helpers import played, session
-from tests.model_checker.plain import explore
 
 CARRIED = "tests/protocol/examples/carried_letters.py"
 SLOTS = "tests/protocol/examples/slots.py"

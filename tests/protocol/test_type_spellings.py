@@ -11,9 +11,9 @@ from typing import Any, NamedTuple
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.fuzz.workload import vary_workload
 from playground.core.client_programs import start_client
 from playground.core.marks import survey
-from playground.fuzz.workload import vary_workload
 from playground.session.playback import conditions
 from playground.session.session import Session
 from playground.session.simulate_setups import list_values

@@ -7,12 +7,12 @@ from types import ModuleType
 from typing import Any
 
 from playground import search as library
+from playground.checking.model_checker.engine import run
+from playground.checking.model_checker.result import Bounds, Result
 from playground.core import World
-from playground.model_checker.engine import run
-from playground.model_checker.result import Bounds, Result
 from playground.protocol import Property
 from playground.search import Faults
-from tests.model_checker.plain import explore
+from tests.checking.model_checker.plain import explore
 
 REFERENCE_LIMIT = 400
 """The largest state space that `verify` leaves to the slow reference search."""

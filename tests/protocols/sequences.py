@@ -5,8 +5,8 @@ from __future__ import annotations
 from itertools import product
 from random import Random
 
+from playground.checking.fuzz.workload import vary_workload
 from playground.core.client_programs import start_client
-from playground.fuzz.workload import vary_workload
 from playground.protocol import Input, Pid
 from playground.session.session import Session
 from tests.protocols.sweeps import PROTOCOLS

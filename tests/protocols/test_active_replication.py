@@ -12,8 +12,8 @@ from playground.protocol.services import Call
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
+from tests.checking.model_checker.plain import Faults
 from tests.helpers import played
-from tests.model_checker.plain import Faults
 from tests.protocols.searches import verify
 
 NAME = "available/active_replication_ca"

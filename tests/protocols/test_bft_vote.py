@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.protocol import Output, upon
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.byzantine.bft_vote import Client, Compute, Result

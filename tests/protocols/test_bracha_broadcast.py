@@ -9,13 +9,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.result import Result
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.core import Envelope, Forge
-from playground.model_checker.result import Result
 from playground.protocol import Output
 from playground.protocol.events import Message
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs

@@ -9,16 +9,16 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
+from playground.checking.fuzz.planning import Scope, make_plan
+from playground.checking.fuzz.runs.inputs import AskTemplate, Template
 from playground.core import Ask
-from playground.fuzz.planning import Scope, make_plan
-from playground.fuzz.runs.inputs import AskTemplate, Template
 from playground.protocol.broadcast import Broadcast, Delivered
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.broadcast._total_order import Member
+from tests.checking.model_checker.plain import Faults
 from tests.helpers import played
-from tests.model_checker.plain import Faults
 from tests.protocols.planting import notice
 from tests.protocols.searches import verify
 

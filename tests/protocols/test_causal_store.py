@@ -19,8 +19,8 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.available.causal_store import Move, Replica, Update
+from tests.checking.model_checker.plain import Faults
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults
 from tests.protocols.planting import play_planted
 from tests.protocols.searches import verify
 

@@ -6,9 +6,9 @@ from itertools import permutations
 
 import pytest
 
+from playground.checking.model_checker.liveness.livelock import find_livelock
+from playground.checking.model_checker.result import Bounds
 from playground.core import Ask
-from playground.model_checker.liveness.livelock import find_livelock
-from playground.model_checker.result import Bounds
 from playground.protocol.detector import Accuse
 from playground.protocol.registers import Returned
 from playground.session.state import cost

@@ -12,9 +12,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
+from playground.checking.fuzz.planning import Scope, make_plan
+from playground.checking.fuzz.runs.limits import Limits
 from playground.core import World
-from playground.fuzz.planning import Scope, make_plan
-from playground.fuzz.runs.limits import Limits
 from playground.protocol import Instant, stable, upon
 from playground.protocol.detector import (
     CLASSES,
@@ -35,8 +35,8 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.detectors import fixed_timeout, recovery_notice
+from tests.checking.model_checker.plain import Faults, Report, explore
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, Report, explore
 from tests.protocols.planting import notice, play_planted
 from tests.protocols.searches import verify
 

@@ -8,12 +8,12 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from playground.model_checker.result import Bounds
+from playground.checking.model_checker.result import Bounds
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.protocol import Role, upon
 from playground.protocol.election import Elected
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.coordination import anonymous_ring, bully, leader_by_consensus, ring_lcr

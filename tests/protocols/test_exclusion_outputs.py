@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.protocol import Timer, upon
 from playground.protocol.exclusion import Enter, Entered, Leave, Left
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from protocols.coordination import lamport_mutex, maekawa_mutex, ricart_agrawala, token_mutex
 from protocols.coordination.central_mutex import Client, Grant, Request
 from tests.protocols.planting import list_failures, play_planted

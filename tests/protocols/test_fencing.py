@@ -20,8 +20,8 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.leases.fencing import Storage, Store, Write
+from tests.checking.model_checker.plain import Faults, Report, explore
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, Report, explore
 from tests.protocols.planting import notice
 from tests.protocols.searches import verify
 

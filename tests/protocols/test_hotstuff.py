@@ -8,9 +8,9 @@ from hypothesis import strategies as st
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import load as load_scenario
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.text.errors import BadInput

@@ -21,8 +21,8 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.leases.lease_service import Acquire, Acquired, Deny, GiveUp, Grantor, Holder
+from tests.checking.model_checker.plain import Faults, Report, explore
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, Report, explore
 from tests.protocols.planting import notice
 from tests.protocols.searches import verify
 

@@ -17,12 +17,12 @@ from typing import Any
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.faults import Faults
 from playground.core import Ask, Crash, World, begin, step
 from playground.core.assumptions import is_guaranteed
 from playground.core.client_programs import start_client
 from playground.maelstrom.clients import Operation, history
 from playground.maelstrom.workloads import base, transactions
-from playground.model_checker.faults import Faults
 from playground.protocol import (
     Input,
     Model,
@@ -46,8 +46,8 @@ from playground.protocol.registers import Get, Put, Read, Returned, Write, Writt
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from protocols.substrate import links, rpc
+from tests.checking.model_checker.plain import explore
 from tests.helpers import session
-from tests.model_checker.plain import explore
 from tests.protocols.searches import search
 
 SEEDS = range(300)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from playground.model_checker.result import Bounds
+from playground.checking.model_checker.result import Bounds
 from playground.protocol import Instant
 from playground.protocol.detector import Appoint
 from playground.session.state import cost

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import Bug, ProtocolFile
-from playground.model_checker.result import Bounds
+from playground.checking.model_checker.result import Bounds
 from playground.protocol import Map, Role, upon
 from playground.protocol.registers import Read, Returned, Write, Written
 from playground.session.session import Session

@@ -7,9 +7,9 @@ from itertools import combinations
 
 import pytest
 
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.session.state import cost
 from protocols.coordination import lamport_mutex
 from protocols.coordination.maekawa_mutex import LINES

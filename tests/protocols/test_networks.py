@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.engine import run
+from playground.checking.model_checker.faults import Faults
 from playground.core import Ask, HandlerFailed, NotEnabled, World, begin, step
-from playground.model_checker.engine import run
-from playground.model_checker.faults import Faults
 from playground.protocol import Map, Message, Model, Pid, Role, pids, upon
 from playground.protocol.graphs import (
     complete,
@@ -25,8 +25,8 @@ from playground.protocol.transports import Transmit
 from playground.session.simulate import Plan, simulate
 from playground.views.event_text import event_text
 from protocols.substrate.topology import Broken, Packet, Router
+from tests.checking.model_checker.plain import explore
 from tests.helpers import played
-from tests.model_checker.plain import explore
 from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
-from playground.model_checker.faults import Faults
+from playground.checking.model_checker.faults import Faults
 from playground.protocol.consensus import Propose
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, simulate

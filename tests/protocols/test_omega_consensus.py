@@ -25,8 +25,8 @@ from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.consensus import synod_ofcons as synod
 from protocols.consensus.omega_consensus import Process
+from tests.checking.model_checker.plain import Faults, explore
 from tests.helpers import played
-from tests.model_checker.plain import Faults, explore
 from tests.protocols.planting import list_failures
 from tests.protocols.searches import verify
 

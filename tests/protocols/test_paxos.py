@@ -26,8 +26,8 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.consensus.paxos import NONE, Proposal, Proposer
+from tests.checking.model_checker.plain import Faults, explore
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, explore
 from tests.protocols.searches import search, verify
 
 PAXOS = load("consensus/paxos")

@@ -11,13 +11,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.core import Corrupt, Deliver, Edit, Tick, World
 from playground.protocol import upon
 from playground.protocol.byzantine import ATTACK, RETREAT, Command, Value
 from playground.protocol.consensus import Propose
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
 from playground.values import replace

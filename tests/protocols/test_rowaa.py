@@ -17,8 +17,8 @@ from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.available import rowaa
+from tests.checking.model_checker.plain import Faults, explore
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, explore
 from tests.protocols.planting import play_planted
 from tests.protocols.searches import verify
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.model_checker.engine import run
+from playground.checking.model_checker.faults import Faults
 from playground.core import Ask, begin
 from playground.core.client_programs import start_client
-from playground.model_checker.engine import run
-from playground.model_checker.faults import Faults
 from playground.protocol.registers import Read, Returned, Write
 from playground.session.schedule import Odds, RandomSchedule
 from tests.helpers import played, session

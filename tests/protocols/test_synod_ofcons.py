@@ -22,8 +22,8 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.transitions import MessageAction
 from protocols.consensus.synod_ofcons import Abort, Aborted, Decide, Literal, Process, model, setup
+from tests.checking.model_checker.plain import Faults, Report, explore
 from tests.helpers import played
-from tests.model_checker.plain import Faults, Report, explore
 from tests.protocols.planting import list_failures
 from tests.protocols.searches import verify
 

@@ -3,11 +3,11 @@
 import pytest
 
 from playground.catalog.catalog import load, names
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.formats.export.playback_json import event_json
 from playground.search import Bounds, Faults, search
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from playground.testing import fuzz
 from playground.text.errors import BadInput
 from playground.views.picture_export import as_json

@@ -5,8 +5,8 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
-from playground.search.find import find_violation
-from playground.search.options import SearchOptions
+from playground.checking.search.find import find_violation
+from playground.checking.search.options import SearchOptions
 from playground.session.state import cost
 from protocols.blockchain.tendermint import Precommit, Prevote, Validator
 from tests.helpers import played

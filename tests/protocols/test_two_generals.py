@@ -23,8 +23,8 @@ from protocols.impossibility.two_generals import (
     setup,
     validity,
 )
+from tests.checking.model_checker.plain import Faults, explore
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, explore
 from tests.protocols.chain import Run, chain_view
 from tests.protocols.planting import notice
 

@@ -26,8 +26,8 @@ from protocols.commit.two_phase_commit import (
     Decision,
     Participant,
 )
+from tests.checking.model_checker.plain import Faults, Report, explore
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, Report, explore
 from tests.protocols.searches import verify
 
 TPC = load("commit/two_phase_commit")

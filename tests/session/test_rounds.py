@@ -9,12 +9,12 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.catalog.scenario import parse
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
+from playground.checking.search.report import report_path
+from playground.checking.search.request import read, run_request
 from playground.protocol import Model, Signed
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
-from playground.search.report import report_path
-from playground.search.request import read, run_request
 from playground.session.playback.playback import Playback
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session

@@ -8,11 +8,11 @@ import pytest
 
 from playground.catalog.scenario import load
 from playground.catalog.scenarios import find
+from playground.checking.search.find import find_violation
+from playground.checking.search.inputs import parse_inputs
+from playground.checking.search.options import SearchOptions
 from playground.protocol import Model
 from playground.protocol.model import TRUST, Assumption
-from playground.search.find import find_violation
-from playground.search.inputs import parse_inputs
-from playground.search.options import SearchOptions
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import bugs

@@ -132,7 +132,7 @@ PORTABLE = {
     "catalog/masks.py",  # the screen's command line
     "catalog/program_names.py",  # a name that scenarios store
     "consent.py",  # the identity of an allowed program
-    "portfolio/lessons.py",  # read again at once
+    "checking/portfolio/lessons.py",  # read again at once
     "text/shell.py",
     "tui/forms/setup_form.py",  # the screen's command line
     "tui/session/rivals.py",  # the screen's command line

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.search.attacks import ready
+from playground.attacks import ready
 from playground.tui.dialogs import long_run_screen
 from playground.tui.gestures import valence as deciding
 from tests.tui.clock import simulate_time, simulate_work

@@ -8,8 +8,8 @@ import pytest
 
 from playground.catalog.entries import FAMILIES
 from playground.catalog.scenario import Exercise
+from playground.checking.search.request import VERBS
 from playground.cli import listing
-from playground.search.request import VERBS
 from playground.text.grammar import COMMAND_WORDS
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison, resume_latest

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from playground.search.attacks.rows import Draft
+from playground.attacks.rows import Draft
 from playground.tui.dialogs.forge_sheet import ForgeSheet
 from playground.tui.widgets.forge_lists import AttackList
 from playground.values import replace

@@ -65,7 +65,7 @@ def test_what_the_first_screen_does_not_need_is_loaded_after_it(
     child.expect_exact(" help")
     later = {
         "typer",
-        "playground.model_checker.engine",
+        "playground.checking.model_checker.engine",
         "playground.tui.dialogs.form_screen",
         "playground.tui.screens.compare",
     }

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenarios
-from playground.search.request import VERBS
+from playground.checking.search.request import VERBS
 from playground.session.journal.journal import begin_resume
 from playground.tui.session.open_session import SOLVERS_OFF, OpenSession
 from tests.tui.driver import on_screen, playing

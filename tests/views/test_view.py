@@ -4,8 +4,8 @@ from contextlib import suppress
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load
-from playground.search import request as search_request
-from playground.search.request import VERBS
+from playground.checking.search import request as search_request
+from playground.checking.search.request import VERBS
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import quick_verdicts

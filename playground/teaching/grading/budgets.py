@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Literal, assert_never
 
-from playground.search.request import Limits
+from playground.checking.search.request import Limits
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.transitions import ReplayMessage, SessionAction

@@ -21,13 +21,19 @@ from itertools import islice
 from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
+from playground.checking.model_checker.result import Result
+from playground.checking.search.counterexample import replay_actions
+from playground.checking.search.option_table import BUDGETS
+from playground.checking.search.request import (
+    Limits,
+    default_limits,
+    format_limit,
+    read,
+    run_request,
+)
 from playground.core import Ask, Envelope, World
 from playground.core.assumptions import count_late, may_be_unsent
 from playground.core.enabled import next_inputs
-from playground.model_checker.result import Result
-from playground.search.counterexample import replay_actions
-from playground.search.option_table import BUDGETS
-from playground.search.request import Limits, default_limits, format_limit, read, run_request
 from playground.session.long_run import run_in_slices
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.playback import Playback

@@ -16,10 +16,10 @@ from collections.abc import Iterator
 
 from playground.catalog.program_names import is_program
 from playground.catalog.scenario import Challenge
+from playground.checking.model_checker.caveats import do_losses_matter
+from playground.checking.model_checker.result import Result
+from playground.checking.search.request import Limits, SearchRequest
 from playground.core.crash_bounds import binding_groups, crashable_nodes
-from playground.model_checker.caveats import do_losses_matter
-from playground.model_checker.result import Result
-from playground.search.request import Limits, SearchRequest
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.syntax_trees import split_at_word

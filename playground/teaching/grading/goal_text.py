@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from playground.checking.search.request import SearchRequest
 from playground.protocol import Property
-from playground.search.request import SearchRequest
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from playground.text.property_names import add_meaning, caption, describe_unmet, quote_title

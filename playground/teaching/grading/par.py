@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.search.failing_run import FailingRun
+from playground.checking.search.failing_run import FailingRun
 from playground.teaching.grading.challenge import Task
 from playground.teaching.grading.decidable import BOUND_OF_STOP
 from playground.text.errors import BadInput

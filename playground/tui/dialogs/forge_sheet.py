@@ -16,13 +16,13 @@ from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Horizontal, Vertical
 
+from playground.attacks.forger import Forger
+from playground.attacks.ready import search_attacks
+from playground.attacks.rows import Draft
+from playground.attacks.trials import Attack, describe_draft, try_attack
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.protocol import Message
-from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import search_attacks
-from playground.search.attacks.rows import Draft
-from playground.search.attacks.trials import Attack, describe_draft, try_attack
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.text.errors import BadInput

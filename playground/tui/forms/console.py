@@ -6,11 +6,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from playground.attacks.equivocation import name_messages
+from playground.attacks.forger import Forger
 from playground.core import Envelope
 from playground.protocol import Message, Pid, Role, Signed
 from playground.protocol.typed_values import arguments_of, class_of, has_type
-from playground.search.attacks.equivocation import name_messages
-from playground.search.attacks.forger import Forger
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.verbs import StepVerb

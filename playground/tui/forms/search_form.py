@@ -6,9 +6,8 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
-from playground.protocol import Map
-from playground.search.option_table import EFFORT, SCREEN_OPTIONS
-from playground.search.request import (
+from playground.checking.search.option_table import EFFORT, SCREEN_OPTIONS
+from playground.checking.search.request import (
     SearchRequest,
     Verb,
     default_limits,
@@ -18,6 +17,7 @@ from playground.search.request import (
     read,
     spell_auto,
 )
+from playground.protocol import Map
 from playground.session.playback.conditions import example_conditions
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session

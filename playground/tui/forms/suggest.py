@@ -6,10 +6,10 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import chain, islice
 
+from playground.checking.search.request import VERBS
 from playground.core import Fire, World
 from playground.core.network import Link
 from playground.protocol import Input
-from playground.search.request import VERBS
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.spelling import spell

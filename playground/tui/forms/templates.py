@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from itertools import islice
 
+from playground.attacks.forger import Forger
+from playground.attacks.rows import RECEIVERS, SENDER
 from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Message
 from playground.protocol.roles import variables
-from playground.search.attacks.forger import Forger
-from playground.search.attacks.rows import RECEIVERS, SENDER
 from playground.session.session import Session
 from playground.text.commands import CorruptCommand, CrashCommand, RecoverCommand
 from playground.text.errors import BadInput

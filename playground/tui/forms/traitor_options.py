@@ -14,13 +14,13 @@ from contextlib import suppress
 from itertools import islice
 from typing import NamedTuple
 
+from playground.attacks.equivocation import name_messages, suggest_lies
+from playground.attacks.forger import Forger
+from playground.attacks.rows import Draft
+from playground.attacks.trials import Attack, describe_attack, try_attack
 from playground.core import CannotStep, Envelope, Forge, Tick
 from playground.protocol import Message, Pid, Role
 from playground.protocol.crypto import seal
-from playground.search.attacks.equivocation import name_messages, suggest_lies
-from playground.search.attacks.forger import Forger
-from playground.search.attacks.rows import Draft
-from playground.search.attacks.trials import Attack, describe_attack, try_attack
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State

@@ -29,11 +29,11 @@ from playground.tui.keys.actions import find_action
 from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
-    from playground.search import request as search_request
+    from playground.checking.search import request as search_request
     from playground.tui.forms import suggest
     from playground.tui.gestures import saving
 else:
-    search_request = lazy_import("playground.search.request")
+    search_request = lazy_import("playground.checking.search.request")
     suggest = lazy_import("playground.tui.forms.suggest")
     saving = lazy_import("playground.tui.gestures.saving")
 

@@ -23,20 +23,20 @@ from playground.tui.widgets.bars import WIDE_COLUMNS
 from playground.tui.worker import WorkerLost
 
 if TYPE_CHECKING:
-    from playground.model_checker.result import Progress
+    from playground.checking.model_checker.result import Progress
+    from playground.checking.search import inputs as search_inputs
+    from playground.checking.search import report as search_report
+    from playground.checking.search import request as search_request
+    from playground.checking.search.report import SearchReport
+    from playground.checking.search.request import SearchRequest
     from playground.protocol.showpieces import Showpiece
-    from playground.search import inputs as search_inputs
-    from playground.search import report as search_report
-    from playground.search import request as search_request
-    from playground.search.report import SearchReport
-    from playground.search.request import SearchRequest
     from playground.tui import search_job
     from playground.tui.dialogs import pick_screen
     from playground.tui.forms import search_form
 else:
-    search_request = lazy_import("playground.search.request")
-    search_report = lazy_import("playground.search.report")
-    search_inputs = lazy_import("playground.search.inputs")
+    search_request = lazy_import("playground.checking.search.request")
+    search_report = lazy_import("playground.checking.search.report")
+    search_inputs = lazy_import("playground.checking.search.inputs")
     search_job = lazy_import("playground.tui.search_job")
     search_form = lazy_import("playground.tui.forms.search_form")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")

@@ -34,7 +34,7 @@ from textual.binding import BindingType
 from textual.message import Message
 
 from playground.catalog.course import CoursePlace
-from playground.search.request import VERBS
+from playground.checking.search.request import VERBS
 from playground.session.long_run import LongTask
 from playground.session.session import Session
 from playground.teaching.compare.differences import describe_differences

@@ -63,8 +63,8 @@ from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet, collect_sheets
 
 if TYPE_CHECKING:
+    from playground.checking.search.report import Trail
     from playground.core import Envelope
-    from playground.search.report import Trail
 
 WRAPPING_LOSS = 3
 """The estimated columns of a line that stay empty because its next word does not fit."""

@@ -12,9 +12,9 @@ from collections.abc import Callable, Sequence
 from textual import events
 from textual.message import Message
 
-from playground.search.attacks.forger import Forger
-from playground.search.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of, label_part
-from playground.search.attacks.trials import Attack, describe_attack
+from playground.attacks.forger import Forger
+from playground.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of, label_part
+from playground.attacks.trials import Attack, describe_attack
 from playground.text.english import add_article
 from playground.text.errors import BadInput
 from playground.text.styled_text import (

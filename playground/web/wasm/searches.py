@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from playground.tui.worker import WorkerLost
 
 if TYPE_CHECKING:
-    from playground.model_checker.result import Progress
+    from playground.checking.model_checker.result import Progress
     from playground.tui.search_job import ParTask, SearchTask, SearchUpdate
 
 

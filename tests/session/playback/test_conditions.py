@@ -7,10 +7,10 @@ from itertools import permutations
 
 import pytest
 
-from playground.portfolio.report import answer_request
-from playground.search import request as search_request
-from playground.search.find import find_path
-from playground.search.options import SearchOptions
+from playground.checking.portfolio.report import answer_request
+from playground.checking.search import request as search_request
+from playground.checking.search.find import find_path
+from playground.checking.search.options import SearchOptions
 from playground.session.playback.conditions import read
 from playground.session.playback.expectations import compare
 from playground.session.session import Session

@@ -10,8 +10,8 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.catalog import load as load_protocol
 from playground.catalog.scenario import Assumptions, dump, load, parse
+from playground.checking.search.saved_scenario import expect_values
 from playground.cli.scaffold import echo
-from playground.search.saved_scenario import expect_values
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario, write
 from playground.session.session import Session

@@ -7,7 +7,7 @@ from contextlib import suppress
 import pytest
 
 from playground.catalog.catalog import load
-from playground.search.find import find_path
+from playground.checking.search.find import find_path
 from playground.session.playback.conditions import read
 from playground.session.playback.expectations import compare
 from playground.session.session import Session

@@ -9,8 +9,8 @@ from typing import get_args
 import pytest
 
 from playground.catalog import comparisons, scenario, scenarios
+from playground.checking.search.option_table import BUDGETS
 from playground.protocol.model import Assumption
-from playground.search.option_table import BUDGETS
 from playground.session.playback.playback import Playback
 from playground.teaching.grading.challenge import Task
 from playground.teaching.slides.challenge_text import FAULT_MOVES, describe_moves

@@ -12,11 +12,11 @@ from random import Random
 
 import pytest
 
+from playground.attacks.forger import Forger
+from playground.attacks.ready import search_attacks
+from playground.attacks.trials import describe_draft
 from playground.catalog.catalog import load, names
 from playground.core import Envelope
-from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import search_attacks
-from playground.search.attacks.trials import describe_draft
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput

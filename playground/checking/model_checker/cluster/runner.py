@@ -1,0 +1,62 @@
+"""The child process that runs a worker's tasks. It is new for each command, so no module is stale.
+
+It receives pickled tasks, and numbers that limit the running one. Each reply is a tuple of the
+Python version, the hashes of newly loaded modules, its kind and its data. With the first two, the
+client checks that the child runs the same code.
+"""
+
+from __future__ import annotations
+
+import pickle
+import sys
+import warnings
+from collections.abc import Callable
+from math import inf
+from typing import Literal
+
+from playground.checking.model_checker.cluster.sources import (
+    PYTHON,
+    hash_new_modules,
+    is_own_module,
+)
+from playground.checking.model_checker.errors import SearchError
+from playground.children import connect_to_parent
+
+Tell = Callable[[bytes], float]
+"""Sends a task's report, and returns the limit that the client has set for it. 0 means stop."""
+
+Work = Callable[[Tell], bytes]
+"""A picklable task. Its reports and answer are pickles that may need the protocol to be loaded."""
+
+REPORT_SECONDS = 0.1
+"""The time between two reports of a task."""
+
+
+def serve() -> None:
+    parent = connect_to_parent()
+    limit = inf
+    sys.stdout = sys.stderr  # what a protocol prints must not mix with the report
+    warnings.simplefilter("ignore", UserWarning)  # the client has loaded the same, and has warned
+    # Other modules that are loaded by now belong to the installation, not to a task.
+    unsent = {name: source for name, source in hash_new_modules().items() if is_own_module(name)}
+
+    def reply(kind: Literal["report", "answer", "failure"], data: bytes) -> None:
+        parent.send((PYTHON, {**unsent, **hash_new_modules()}, kind, data))
+        unsent.clear()
+
+    def send_report(report: bytes) -> float:
+        nonlocal limit
+        reply("report", report)
+        while parent.is_ready():
+            limit = parent.receive()
+        return limit
+
+    while True:
+        if isinstance(work := parent.receive(), bytes):  # a limit may come after its task's end
+            try:
+                limit = inf
+                reply("answer", pickle.loads(work)(send_report))
+            except SearchError as error:
+                reply("failure", str(error).encode())
+            except Exception as error:  # noqa: BLE001 - the client reports it in one sentence
+                reply("failure", f"failed with {type(error).__name__}: {error}".encode())

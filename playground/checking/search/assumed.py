@@ -1,0 +1,86 @@
+"""The clauses after "Assumed": what the runs behind a clean answer have held fixed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from playground.catalog.program_names import is_program
+from playground.checking.model_checker.caveats import count_tolerated_down, do_losses_matter
+from playground.checking.search.options import SearchOptions
+from playground.core import World
+from playground.core.assumptions import counted_nodes, find_dispensable, tolerated_traitors
+from playground.core.crash_bounds import crashable_nodes, total_crashes, unbounded_nodes
+from playground.session.session import Session
+from playground.text.english import format_count, join_words
+
+
+def includes_goal(session: Session, names: Collection[str]) -> bool:
+    return any(p.kind == "eventually" and p.name in names for p in session.properties)
+
+
+def list_fixed(session: Session, options: SearchOptions, has_goals: bool) -> Iterator[str]:
+    """Yield the set-up, and those assumptions of the model that the options do not lift."""
+    world = session.world
+    model = world.rules.model
+    if not is_program(session.protocol.name):  # whose --nodes leaves out clients and services
+        yield format_count(len(session.nodes), "node")
+    if model.timing == "rounds" or model.delay is not None:
+        may_vanish = options.drops or world.cuts or "lossy" in model.links
+        yield "messages arrive on time or never" if may_vanish else "messages arrive on time"
+    if model.timing == "timed" and not any([model.drift, model.clock_error, session.outside()]):
+        yield "clocks do not drift"
+    if model.fifo:
+        yield "FIFO links"
+    if model.fail_stop:
+        yield "perfect failure detection"
+    if absent := join_words(_list_absent_faults(world, options, has_goals), "or"):
+        yield f"no {absent}"
+    if session.given:
+        yield "the given state has no old messages, and no ballot or election under way"
+
+
+def _list_absent_faults(world: World, options: SearchOptions, has_goals: bool) -> Iterator[str]:
+    model = world.rules.model
+    if not (_allows_crashes(world) or options.crashes or world.down):
+        yield "crashes"
+    if not ("lossy" in model.links or options.drops) and do_losses_matter(world, has_goals):
+        yield "losses"
+    if "duplicating" not in model.links and options.duplicates == 0:
+        yield "duplicates"
+    if not any([tolerated_traitors(world), world.corrupt, options.corrupt]):
+        yield "traitors"
+
+
+def _allows_crashes(world: World) -> bool:
+    return bool(count_tolerated_down(world) or unbounded_nodes(world))
+
+
+def describe_recovery(world: World, options: SearchOptions, has_goals: bool) -> str:
+    """Say what becomes of crashed nodes in a search, or return "" if it has none.
+
+    A goal counts as reachable if a recovery leads to it. Safety is also checked without one.
+    """
+    crashed = total_crashes(options.crashes) + len(world.down)
+    recoveries = options.count_recoveries(world)
+    if not crashed:
+        return ""
+    if not recoveries:
+        return "crashed nodes stay down"
+    if has_goals and recoveries >= crashed:
+        return "crashed nodes recover"
+    return "crashed nodes may recover"
+
+
+def describe_random_recovery(world: World, has_goals: bool) -> str:
+    """Say the same of random runs, which check a goal once the indispensable nodes are back."""
+    model = world.rules.model
+    if not _allows_crashes(world):
+        return ""
+    if not model.recovery:
+        return "crashed nodes stay down"
+    spared = counted_nodes(world) if model.wait_free else find_dispensable(world)
+    needed = crashable_nodes(world, 1).difference(spared)
+    if not (has_goals and needed):
+        return "crashed nodes may recover"
+    names = join_words(sorted(needed), "or")
+    return f"a crashed {names} recovers" if spared else "crashed nodes recover"
