@@ -2,7 +2,7 @@
 and clients repeat their requests. No other input is a repair.
 
 Both the cause of a stuck goal (`session/release.py`) and the decision whether it is a bug
-(`checking/model_checker/liveness/ruling.py`) are found by trying these.
+(`checking/model_checker/liveness/judge.py`) are found by trying these.
 """
 
 from __future__ import annotations

@@ -27,7 +27,7 @@ from playground.checking.fuzz.runs.hangs import find_acquittal
 from playground.checking.fuzz.runs.shrinker import shrink_miss
 from playground.checking.model_checker.errors import CoreMismatch, SearchError, Stopped
 from playground.checking.model_checker.liveness.dead_ends import is_dead_end
-from playground.checking.model_checker.liveness.ruling import judge_run
+from playground.checking.model_checker.liveness.judge import judge_run
 from playground.checking.model_checker.random_runs.runner import Run
 from playground.checking.model_checker.random_runs.tally import Failure
 from playground.checking.model_checker.timekeeping import stop_if_overdue

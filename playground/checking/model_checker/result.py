@@ -7,10 +7,11 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from os import PathLike
-from typing import TYPE_CHECKING, Literal, NamedTuple, assert_never
+from typing import Literal, NamedTuple, assert_never
 from warnings import warn
 
 from playground.checking.model_checker.errors import CoreMismatch, SearchError
+from playground.checking.model_checker.liveness.ruling import Ruling
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.dispatches import Dispatch
 from playground.checking.model_checker.traces.causality import reorder
@@ -43,9 +44,6 @@ from playground.nouns import format_count
 from playground.protocol import Clash, Message, Pid, Property, Verdict
 from playground.protocol.properties import LOST_GOAL_HINT
 from playground.protocol.remarks import Remark
-
-if TYPE_CHECKING:
-    from playground.checking.model_checker.liveness.ruling import Ruling
 
 DETERMINISM_CHECKS = 20
 """The number of times a property is evaluated on a counterexample to detect nondeterminism."""

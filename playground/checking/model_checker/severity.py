@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from enum import IntEnum, auto
 
 from playground.checking.model_checker.faults import Faults
-from playground.checking.model_checker.liveness.ruling import judge_dead_end
+from playground.checking.model_checker.liveness.judge import judge_dead_end
 from playground.checking.model_checker.result import Violation
 from playground.core import World
 from playground.core.assumptions import is_guaranteed

@@ -17,7 +17,7 @@ from playground.checking.model_checker.driver import Driver, Finding, Start
 from playground.checking.model_checker.errors import Raised, SearchError, Stopped
 from playground.checking.model_checker.exhaustive.coverage import find_unforged_kinds
 from playground.checking.model_checker.faults import Faults
-from playground.checking.model_checker.liveness.ruling import judge_run
+from playground.checking.model_checker.liveness.judge import judge_run
 from playground.checking.model_checker.result import Bounds, Minimality, Progress, Result, Violation
 from playground.checking.model_checker.timekeeping import read_clock
 from playground.checking.model_checker.traces.minimise import shrink_trace

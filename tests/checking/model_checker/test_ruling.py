@@ -2,8 +2,8 @@
 
 import pytest
 
-from playground.checking.model_checker.liveness import ruling as module
-from playground.checking.model_checker.liveness.ruling import judge_run
+from playground.checking.model_checker.liveness import judge as module
+from playground.checking.model_checker.liveness.judge import judge_run
 from playground.checking.search.counterexample import list_actions
 from playground.checking.search.find import find_violation
 from playground.checking.search.inputs import parse_inputs

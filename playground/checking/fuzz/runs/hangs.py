@@ -1,6 +1,6 @@
 """Has *hangs* judged: runs that miss a goal once their faults have stopped and they have settled.
 
-The fuzzer asks the judge of all commands (`model_checker.liveness.ruling`), if there is
+The fuzzer asks the judge of all commands (`model_checker.liveness.judge`), if there is
 evidence that the run's inputs are enough for the goal (`enough_inputs`).
 
 A *trial* judges one hang. It is slow and hangs are common, so `HangFilter` rations the trials.
@@ -16,8 +16,8 @@ from playground.checking.fuzz.runs.convergence import Hang
 from playground.checking.fuzz.runs.enough_inputs import list_requests
 from playground.checking.fuzz.runs.plan import Acquittal, Plan
 from playground.checking.model_checker.errors import SearchError
+from playground.checking.model_checker.liveness.judge import judge_run
 from playground.checking.model_checker.liveness.refusals import may_be_refused
-from playground.checking.model_checker.liveness.ruling import judge_run
 from playground.core import Action, CannotStep, Corrupt, Crash, FaultAction
 from playground.protocol import Property
 

@@ -35,9 +35,9 @@ from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.liveness.dead_ends import is_dead_end
 from playground.checking.model_checker.liveness.goal_space import GoalSpace
 from playground.checking.model_checker.liveness.initial_states import InitialState, initial_states
+from playground.checking.model_checker.liveness.judge import judge_dead_end
 from playground.checking.model_checker.liveness.lookahead import find_suspects
 from playground.checking.model_checker.liveness.rank_shifts import ShiftDetector
-from playground.checking.model_checker.liveness.ruling import judge_dead_end
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.networks import Move, Overflow, Widths
 from playground.checking.model_checker.properties.checks import PackedViolation

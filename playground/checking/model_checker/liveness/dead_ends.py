@@ -1,4 +1,4 @@
-"""Decides whether one world is a dead end for a goal. `ruling` says whether that is a bug.
+"""Decides whether one world is a dead end for a goal. `judge` says whether that is a bug.
 
 `find_prospect` searches all orders of messages and timers from the world. Only a complete search
 proves a dead end, so one that runs into its limit leaves the question open.
@@ -9,13 +9,13 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import reduce
 from math import ceil
-from typing import Literal
 
 from playground import values
 from playground.checking.model_checker.errors import Raised
 from playground.checking.model_checker.exhaustive.breadth_first import Search
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.liveness.goal_space import GoalSpace
+from playground.checking.model_checker.liveness.ruling import Prospect
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.networks import Overflow, Widths
 from playground.checking.model_checker.properties.checks import PackedViolation
@@ -34,9 +34,6 @@ PROOF_STATES = 3_000
 PROOF_MESSAGES = 100
 """The states that a proof may visit, and the number of messages in flight above which it gets
 fewer. The time for a state grows with about the square of that number."""
-
-Prospect = Literal["dead_end", "reachable", "unproved"]
-"""Whether a goal can still be reached; unproved if the search ran into its limit."""
 
 
 def is_dead_end(world: World, goal: Property, recoveries: int = 0) -> bool:

@@ -27,8 +27,8 @@ from playground.checking.model_checker.liveness.dead_end_search import (
     search_dead_end,
 )
 from playground.checking.model_checker.liveness.initial_states import initial_states
+from playground.checking.model_checker.liveness.judge import judge_dead_end
 from playground.checking.model_checker.liveness.livelock import find_livelock
-from playground.checking.model_checker.liveness.ruling import judge_dead_end
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.result import (
     Bounds,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.checking.model_checker.liveness.ruling import ROUND_STEPS, judge_run
+from playground.checking.model_checker.liveness.judge import ROUND_STEPS, judge_run
 from playground.core import Action, Ask, Deliver, World, enabled_actions, perform
 from playground.core.past import Past
 from playground.core.requests import ClientRequest
