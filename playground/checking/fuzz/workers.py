@@ -76,7 +76,7 @@ class BatchWorkers:
         reports = []
         for number, task in list(self._busy.items()):
             if number > last:
-                task.limit = 0  # it stops at its next report
+                task.is_cancelled = True
                 del self._busy[number]
             elif news := task.answer or task.report:
                 report = unpickle_report(news)

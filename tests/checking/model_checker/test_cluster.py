@@ -68,9 +68,9 @@ def facts(result: Result) -> dict[str, Any]:
     }
 
 
-def test_properties_with_the_same_observations_share_a_search(cluster: str) -> None:
-    here = search(paxos(), [agreement], ANY)
-    there = search(paxos(), [agreement], ANY, cluster=cluster)
+def test_all_properties_share_one_search(cluster: str) -> None:
+    here = search("paxos", faults=Faults(timers=0))
+    there = search("paxos", faults=Faults(timers=0), cluster=cluster)
     assert there.complete and there.workers == 1
     assert facts(there) == facts(here)
 

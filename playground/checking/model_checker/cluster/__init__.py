@@ -1,6 +1,6 @@
 """Searches and fuzzing in other processes: on this machine, or on the workers of a Dask cluster.
 
-Each worker runs whole tasks, such as a search for some of the properties or a range of random
+Each worker runs whole tasks, such as a search with one choice of traitors or a range of random
 walks, in a child process that lasts for one command. If a worker is lost, another repeats its task.
 
     distribute  splits a request into searches and merges their results

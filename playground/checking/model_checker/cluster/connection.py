@@ -3,7 +3,7 @@
 The exchange runs in a thread of its own, and every call has a timeout, so no wait is endless.
 In that thread, `_watch` lists the workers once a second and keeps one `_drive` coroutine for each.
 A driver takes tasks from a shared queue, and polls its worker until the answer arrives. If the
-worker is lost, the driver puts its task back, so a task is dropped only if its `limit` is 0.
+worker is lost, the driver puts its task back, so a task is dropped only if it is cancelled.
 A worker with other code is *refused*, and gets no new driver.
 
 A worker runs its tasks in a *child* process, which `relay` starts and polls. The first task is a
@@ -57,9 +57,8 @@ MAX_LOSSES = 4
 
 @dataclass(order=True)
 class Task:
-    """Work for one worker. The caller may lower `limit`; at 0, a task that waits never starts.
+    """Work for one worker. A cancelled task stops at its next report, or never starts.
 
-    limit   a number that the work reads while it runs, such as the greatest depth to search
     report  its latest progress report, which begins anew if another worker repeats the task
     worker  the last one that has sent a report or the answer
     losses  how many workers were lost while they ran it
@@ -67,7 +66,7 @@ class Task:
 
     number: int
     work: bytes = field(repr=False)
-    limit: float = inf
+    is_cancelled: bool = False
     report: bytes | None = None
     answer: bytes | None = None
     worker: str = ""
@@ -256,7 +255,7 @@ class Cluster:
                 except TimeoutError:
                     await call(relay.poll, [], 0)  # a child that nobody polls is ended
                 else:
-                    if task.limit:
+                    if not task.is_cancelled:
                         await self._run_task(worker, call, task)
         except Exception as error:  # noqa: BLE001 - a worker with other code may raise anything
             self._ready.discard(worker)
@@ -288,16 +287,14 @@ class Cluster:
             self._refused.add(worker)
 
     async def _run_task(self, worker: str, call: Callable[..., Any], task: Task) -> None:
-        """Send a task to a worker's child, and poll until its answer arrives. Pass on each lower
-        limit, and check each reply for a difference in code. Raises OSError or _Refused.
+        """Send a task to a worker's child, and poll until its answer arrives. Check each reply
+        for a difference in code. Raises OSError or _Refused.
         """
         messages: list[object] = [task.work]
         task.is_running = True
-        limit = inf
         while task.answer is None:
-            if task.limit < limit:
-                limit = task.limit
-                messages.append(limit)
+            if task.is_cancelled:
+                messages.append(None)
             replies = await call(relay.poll, messages, POLL_SECONDS)
             messages = []
             if replies is None:

@@ -1,8 +1,7 @@
 """Splits a request into independent searches, and merges their results.
 
-A `Share` is one of these searches: some properties, and either a block of random walks numbered
-from `first`, or an exhaustive search if its `walks` is 0. A `Task` runs it on a worker. Lowering
-the task's `limit` bounds the depth of its search, and a limit of 0 stops it.
+A `Share` is one of these searches: a block of random walks, or the whole exhaustive search. A
+`Task` runs it on a worker.
 """
 
 from __future__ import annotations
@@ -14,6 +13,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial, reduce
 from math import inf
+from operator import attrgetter
 from types import ModuleType
 
 from playground.checking.model_checker.cluster.connection import (
@@ -73,26 +73,11 @@ def search(
     start = narrow_observations(start, properties)
     validate_bounds(start, faults, bounds, copies)
     job = Job(start, properties, faults, exact, copies)
-    if walks:
-        shares = _walk_blocks(cluster, len(properties), walks, seed)
-    else:
-        shares = (Share(places) for places in _group_properties(properties))
-    return DistributedSearch(
-        cluster, job, job.serialise(load, homes), list(shares), bounds, progress
-    )
+    shares = list(_walk_blocks(cluster, walks, seed)) if walks else [Share()]
+    return DistributedSearch(cluster, job, job.serialise(load, homes), shares, bounds, progress)
 
 
-def _group_properties(properties: tuple[Property, ...]) -> list[tuple[int, ...]]:
-    """Group the properties' indices by their observations, since each additional observation
-    enlarges the state space.
-    """
-    groups: dict[frozenset[object], list[int]] = {}
-    for i, each in enumerate(properties):
-        groups.setdefault(frozenset(each.sees), []).append(i)
-    return [tuple(group) for group in groups.values()] or [()]
-
-
-def _walk_blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> Iterator[Share]:
+def _walk_blocks(cluster: Cluster, walks: int, seed: int) -> Iterator[Share]:
     """Yield at most one block of walks per worker, as each must first build its own caches.
 
     Ten walks on four workers are blocks of 3, 3, 3 and 1. A walk depends only on the seed and its
@@ -101,7 +86,7 @@ def _walk_blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> It
     size = -(-walks // len(cluster.workers))  # rounded up
     for first in range(0, walks, size):
         count = min(size, walks - first)
-        yield Share(tuple(range(properties)), count, first, seed)
+        yield Share(count, first, seed)
 
 
 class DistributedSearch:
@@ -165,19 +150,10 @@ class DistributedSearch:
                 self._reports[share] = max(report, self._reports.get(share, report))
 
     def _cancel_needless(self, share: Share) -> None:
-        """If this search found a violation, stop work that cannot improve on it: cancel random
-        walks with higher numbers, and limit exhaustive searches to the counterexample's depth.
-        """
-        broken = self._found[share].broken
-        if broken is None:
-            return
-        for other, task in list(self._unfinished.items()):
-            # `first` differs only between blocks of walks.
-            # An empty trace is a violation in the initial world, which no search can improve on.
-            if other.first > share.first or not broken.trace:
-                self._unfinished.pop(other).limit = 0
-            elif not share.walks:
-                task.limit = min(task.limit, len(broken.trace))
+        """If this search found a violation, cancel the random walks with higher numbers."""
+        if self._found[share].broken:
+            later = [other for other in self._unfinished if other.first > share.first]
+            _stop(map(self._unfinished.pop, later))
 
     def _sum_progress(self) -> Progress:
         reports = self._reports.values()
@@ -200,12 +176,6 @@ class DistributedSearch:
         if any(share.walks for share in shares):
             initial_worlds = 1 if self._reports else 0  # all walks begin in the same one
             whole = replace(whole, states=initial_worlds + whole.transitions)
-        else:  # each has properties of its own
-            whole = replace(
-                whole,
-                never_reached=tuple(name for each in results for name in each.never_reached),
-                unseen=tuple(name for each in results for name in each.unseen),
-            )
         violation = self._best_violation()
         if violation:
             whole = replace(whole, outcome="violation", violation=violation, stopped=None)
@@ -232,21 +202,17 @@ class DistributedSearch:
         )  # fmt: skip
 
     def _best_violation(self) -> Violation | None:
-        """Return the violation of the lowest-numbered walk, or the one with the shortest trace."""
+        """Return the violation of the lowest-numbered walk."""
         broken = {share: found.broken for share, found in self._found.items() if found.broken}
         if not broken:
             return None
-
-        def rank(share: Share) -> tuple[int, int, int]:
-            return share.first, len(broken[share].trace), broken[share].place
-
-        index, trace, minimal = broken[min(broken, key=rank)]
+        index, trace, minimal = broken[min(broken, key=attrgetter("first"))]
         return Violation.of(self._job.start, self._job.properties[index], trace, minimal)
 
 
 def _stop(tasks: Iterable[Task]) -> None:
     for task in tasks:
-        task.limit = 0
+        task.is_cancelled = True
 
 
 def _progress_of(result: Result) -> Progress:

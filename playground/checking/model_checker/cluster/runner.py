@@ -1,6 +1,6 @@
 """The child process that runs a worker's tasks. It is new for each command, so no module is stale.
 
-It receives pickled tasks, and numbers that limit the running one. Each reply is a tuple of the
+It receives pickled tasks, and None, which cancels the running one. Each reply is a tuple of the
 Python version, the hashes of newly loaded modules, its kind and its data. With the first two, the
 client checks that the child runs the same code.
 """
@@ -11,7 +11,6 @@ import pickle
 import sys
 import warnings
 from collections.abc import Callable
-from math import inf
 from typing import Literal
 
 from playground.checking.model_checker.cluster.sources import (
@@ -22,8 +21,8 @@ from playground.checking.model_checker.cluster.sources import (
 from playground.checking.model_checker.errors import SearchError
 from playground.children import connect_to_parent
 
-Tell = Callable[[bytes], float]
-"""Sends a task's report, and returns the limit that the client has set for it. 0 means stop."""
+Tell = Callable[[bytes], bool]
+"""Sends a task's report, and returns whether the task is to go on."""
 
 Work = Callable[[Tell], bytes]
 """A picklable task. Its reports and answer are pickles that may need the protocol to be loaded."""
@@ -34,7 +33,6 @@ REPORT_SECONDS = 0.1
 
 def serve() -> None:
     parent = connect_to_parent()
-    limit = inf
     sys.stdout = sys.stderr  # what a protocol prints must not mix with the report
     warnings.simplefilter("ignore", UserWarning)  # the client has loaded the same, and has warned
     # Other modules that are loaded by now belong to the installation, not to a task.
@@ -44,17 +42,13 @@ def serve() -> None:
         parent.send((PYTHON, {**unsent, **hash_new_modules()}, kind, data))
         unsent.clear()
 
-    def send_report(report: bytes) -> float:
-        nonlocal limit
+    def send_report(report: bytes) -> bool:
         reply("report", report)
-        while parent.is_ready():
-            limit = parent.receive()
-        return limit
+        return not parent.is_ready()  # only a cancellation can arrive during a task
 
     while True:
-        if isinstance(work := parent.receive(), bytes):  # a limit may come after its task's end
+        if isinstance(work := parent.receive(), bytes):  # else it has cancelled the last task
             try:
-                limit = inf
                 reply("answer", pickle.loads(work)(send_report))
             except SearchError as error:
                 reply("failure", str(error).encode())

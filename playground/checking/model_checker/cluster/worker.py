@@ -25,11 +25,8 @@ from playground.protocol.events import Event
 
 
 class Share(NamedTuple):
-    """One worker's part of a job: the indices of its properties, and `walks` random walks numbered
-    from `first`, or 0 for an exhaustive search.
-    """
+    """One worker's part of a job: `walks` random walks from `first`, or 0 for a whole search."""
 
-    properties: tuple[int, ...]
     walks: int = 0
     first: int = 0
     seed: int = 0
@@ -74,11 +71,7 @@ def greet(_: Tell) -> bytes:
 
 
 def execute(sent: bytes, share: Share, bounds: Bounds, tell: Tell) -> bytes:
-    """Run a search down to the depth that `tell` returns, and return its findings or its error.
-
-    `sent` is the pickled job. `tell` sends a report of progress to the client, and returns the
-    depth at which the client now wants the search to stop; 0 stops it at once.
-    """
+    """Run a share of the pickled job `sent`, and return its findings or its error."""
     job = unpickle_job(sent)
     try:
         return pickle.dumps(_collect_findings(job, _search(job, share, bounds, tell)))
@@ -90,25 +83,22 @@ def execute(sent: bytes, share: Share, bounds: Bounds, tell: Tell) -> bytes:
 
 def _search(job: Job, share: Share, bounds: Bounds, tell: Tell) -> Result:
     reported = -inf
-    limit = inf
 
     def report_progress(progress: Progress) -> None:
-        nonlocal reported, limit
+        nonlocal reported
         if monotonic() - reported >= REPORT_SECONDS:
             reported = monotonic()
-            limit = tell(pickle.dumps(progress))
-        if progress.depth >= limit:
-            raise Stopped
+            if not tell(pickle.dumps(progress)):
+                raise Stopped
 
-    properties = [job.properties[i] for i in share.properties]
     if share.walks:
         return walk(
-            job.start, properties, job.faults, bounds, walks=share.walks, first=share.first,
+            job.start, job.properties, job.faults, bounds, walks=share.walks, first=share.first,
             seed=share.seed, exact=job.exact, copies=job.copies, progress=report_progress,
         )  # fmt: skip
     return run(
-        job.start, properties, job.faults, bounds, exact=job.exact, copies=job.copies, prove=True,
-        progress=report_progress,
+        job.start, job.properties, job.faults, bounds, exact=job.exact, copies=job.copies,
+        prove=True, progress=report_progress,
     )  # fmt: skip
 
 
