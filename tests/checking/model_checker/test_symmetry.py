@@ -32,6 +32,11 @@ def test_paxos_with_4_acceptors_has_a_twentieth_of_its_states() -> None:
     assert run(paxos(acceptors=4), [agreement], symmetry="acceptor").states == 25_403
 
 
+def test_the_proof_does_not_wait_for_as_many_states_as_without_symmetry() -> None:
+    result = search("pbft", faults=Faults(timers=0), bounds=Bounds(states=2_000), symmetry="auto")
+    assert result.complete and result.proof and result.is_symmetric
+
+
 def test_resource_managers_are_alike_too() -> None:
     plain = run(two_phase(5), [consistent], copies=True)
     result = run(two_phase(5), [consistent], copies=True, symmetry="ResourceManager")

@@ -66,6 +66,11 @@ POINTER_BYTES = 8
 PROOF_THRESHOLD = 20_000
 """The number of visited states at which the search starts to share its time with the prover."""
 
+SYMMETRY_COST = 30
+"""How many plain states or transitions take as long as one with its renamings: about 23 in PBFT and
+50 in Paxos. Without this weight, the prover would start late and get too little of the time.
+"""
+
 
 class _BoundReached(Exception):
     """Ends a search in the middle of a chunk."""
@@ -97,6 +102,7 @@ class Search:
     ) -> None:
         self.space = space
         self.symmetry = symmetry
+        self._cost = SYMMETRY_COST if symmetry else 1
         self.first = symmetry.canonical(space.first) if symmetry else space.first
         self.advance = symmetry.advance if symmetry else space.network.advance
         self.properties = properties
@@ -249,7 +255,8 @@ class Search:
             self._check_bounds_and_report()
             if self.stopped:
                 return
-        if self.prover and self.states >= PROOF_THRESHOLD and self.frontier and not self.stopped:
+        is_large = self.states * self._cost >= PROOF_THRESHOLD
+        if self.prover and is_large and self.frontier and not self.stopped:
             self._try_proof(self.prover)
         if self.space.remembered > MAX_CACHED_STEPS:
             self.space.forget()
@@ -297,7 +304,7 @@ class Search:
             self._check_bounds_and_report()
             return self.stopped is not None or crowded()
 
-        prover.take_turn(self.space, self.transitions, must_stop)
+        prover.take_turn(self.space, self.transitions * self._cost, must_stop)
         if prover.proved:
             self.stopped = "proof"
         elif crowded():
