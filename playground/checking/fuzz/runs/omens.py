@@ -1,10 +1,16 @@
 """Follows up a run in which a change violates a lemma of the original.
 
-Such a violation is an *omen*: no bug, since the change may have another proof, but often a few
-events away from one. If two values are chosen, their leaders have yet to learn it. Further faults
-mostly waste that chance, so the run is cut where the omen appears, and gets several short sequels.
+A *change* is a user's subclass with another rule, and a *lemma* is a step in the proof of what the
+original promises. Its violation is an *omen*: no bug, since the change may have another proof, but
+often a few events away from one. Further faults mostly waste that chance. So the run is cut where
+the omen appears, and gets several short *sequels*, which recover all nodes and deliver messages.
 
-A *lead* is a run to an omen that a search has found.
+For example, Paxos acceptors that forget their promise in a crash let two values be chosen. Nobody
+has decided yet, so no client could tell. The sequel `deliver_rest` brings both leaders their votes,
+and they decide differently. If one has already given up, `ask_again` starts another ballot.
+
+`fuzzer.py` takes these steps after a run with an omen. It may also begin with a *lead*, which is a
+run to an omen that an exhaustive search has found.
 """
 
 from __future__ import annotations

@@ -1,7 +1,13 @@
 """Detects goals that describe the outcome of the workload, such as "the log is a, b".
 
-Any further request puts such a goal out of reach, which is not a bug in the protocol. A few
-runs before a campaign detect most of them, and the others show when one fails.
+The *workload* is the requests that a protocol's file lists, and the fuzzer invents further ones.
+Say that the workload appends a and b, and the fuzzer adds c. The log is now a, b, c, and that goal
+is out of reach, although the protocol is right. The goal "all logs are equal" survives.
+
+The two kinds are told apart by experiment. If a run without any fault reaches a goal with the
+workload alone, and misses it with a further request, the request is to blame. The fuzzer then
+checks that goal only in runs that keep to the workload. `with_workload_goals` makes a few such runs
+before a campaign, and `is_missed_by_requests` repeats the test with the requests of a failure.
 """
 
 from __future__ import annotations

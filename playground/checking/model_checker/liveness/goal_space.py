@@ -1,8 +1,17 @@
 """The state space of a search that checks whether a goal remains reachable.
 
-A world is one integer (`packed.layout`). `i` is the index of a node, and `bits` are the bits of a
-world on which its moves depend. A table is a list of (mask, cache of steps), as in `Space`.
-A *body* is the state of a node, and a budget's `at` is the position of its lowest bit.
+A safety search asks what *can* go wrong, so it may leave out steps that only help. A search for a
+goal asks whether anything can still go right, and must have them all, or it would report dead ends
+that are none. It also needs the steps twice: with faults, to find the worlds to ask about, and
+without, since a goal must not depend on a lucky crash.
+
+For example, p1 holds a lock and p2 waits for it. With no message in flight, this looks like a dead
+end. But p1's user owes a `Release`, so this space adds that input. And if p1 crashes instead, it
+adds the failure detector's report to p2. The crash is in `table` alone, whereas the input and the
+report are in `fault_free_table` too.
+
+A world is one integer (`packed.layout`). `i` is the index of a node, a *body* is its state, and
+`bits` are the bits on which its moves depend. A budget's `at` is the position of its lowest bit.
 """
 
 from __future__ import annotations
