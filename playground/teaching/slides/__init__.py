@@ -5,5 +5,6 @@ pages from them (see `page`), and `shots` chooses each page's figure: the `diagr
 `pictures` or the `stage`. The modules named `lane_*` do the same for a comparison.
 
 Three writers share that list: `folder` (with `compose` and `svg`), `markdown` and `powerpoint`.
-`whole_run` makes the single figure.
+They never see a script, so a new format needs no knowledge of runs. `whole_run` makes the single
+figure. The screen has its own diagram, which scrolls, whereas a slide lays out all steps at once.
 """
