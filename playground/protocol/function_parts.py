@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from types import CodeType, FunctionType
 from typing import Any
@@ -28,3 +28,22 @@ def read_closure(function: FunctionType) -> dict[str, Any]:
         with suppress(ValueError):  # the variable has no value yet
             values[name] = cell.cell_contents
     return values
+
+
+def find_names(functions: Iterable[object], methods: Sequence[FunctionType] = ()) -> set[str]:
+    """Return the global and attribute names in the code of these functions, of the functions that
+    they refer to, and of those among `methods` that they name.
+    """
+    pending = list(functions)
+    seen = set[object]()
+    names = set[str]()
+    while pending:
+        function = pending.pop()
+        if isinstance(function, FunctionType) and function not in seen:
+            seen.add(function)
+            used = set(list_names_used(function.__code__))
+            names |= used
+            pending += map(function.__globals__.get, used)
+            pending += [method for method in methods if method.__name__ in used]
+            pending += read_closure(function).values()
+    return names

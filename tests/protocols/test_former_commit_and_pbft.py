@@ -6,9 +6,10 @@ import inspect
 import pytest
 
 from playground.catalog.catalog import load
-from playground.checking.model_checker.exhaustive.call_graph import find_names, list_attributes
+from playground.checking.model_checker.exhaustive.coverage import list_attributes
 from playground.core import begin
 from playground.core.crash_bounds import role_members
+from playground.protocol.function_parts import find_names
 from protocols.byzantine import pbft, pbft_mac, pbft_tentative
 from protocols.commit import two_phase_commit
 from tests.helpers import make_stand_in

@@ -45,5 +45,4 @@ def test_the_report_is_that_of_tracing_every_call(name, monkeypatch):
     reached = campaign.fuzz(session(name), scope, budget).reached
     monkeypatch.setattr(LineTracer, "monitor", lambda _: nullcontext())
     monkeypatch.setattr(LineTracer, "trace_protocol", LineTracer.trace)
-    monkeypatch.setattr(LineTracer, "_may_run_new_lines", lambda *_: True)
     assert campaign.fuzz(session(name), scope, budget).reached == reached

@@ -20,20 +20,14 @@ from threading import get_ident
 from types import CodeType, FrameType, FunctionType
 from typing import Any, NamedTuple, TypeVar
 
-from playground.checking.model_checker.exhaustive.call_graph import (
-    find_callees,
-    find_names,
-    list_attributes,
-)
 from playground.checking.model_checker.packed.behaviour import Behaviour
-from playground.core.layers import FOR_ALL_LAYERS, LayerCall, route_effects, run_call
+from playground.core.layers import LayerCall, run_call
 from playground.protocol import Instant, Message, Role
 from playground.protocol.accidents.calls import call_traced
 from playground.protocol.containment import protocol_tracer
-from playground.protocol.events import Effect, Request
-from playground.protocol.execution import run_handler
+from playground.protocol.events import Effect
+from playground.protocol.function_parts import find_names
 from playground.protocol.roles import kinds
-from playground.values import Map
 
 T = TypeVar("T")
 
@@ -45,6 +39,11 @@ MAX_RERUNS = 20_000
 
 MAX_HURRIED_RERUNS = 2_000
 """The maximum number of handler calls that are rerun once the search's time limit has passed."""
+
+_GENERATED_METHODS = frozenset(
+    {"__init__", "__eq__", "__hash__", "__repr__", "__replace__", "__annotate_func__"}
+)
+"""What `dataclass` adds to a class, and the function with its annotations (Python 3.14)."""
 
 _MONITORING: Any = getattr(sys, "monitoring", None)
 
@@ -102,9 +101,9 @@ class LineTracer:
     `trace` records a call in one of two ways:
 
     sys.settrace    by default. It slows down every line, so a method is traced only until all its
-                    lines have run, and `run_call` skips the handlers that can reach no new line.
+                    lines have run.
     sys.monitoring  within `monitor`, from Python 3.12. A line costs something only until it has
-                    been recorded, so `run_call` need not skip anything.
+                    been recorded.
     """
 
     def __init__(
@@ -120,8 +119,6 @@ class LineTracer:
         # hashing a code object reads all of it.
         self._unrun_by_code = {key: _list_line_numbers(code) for key, code in codes.items()}
         self._all_by_code = {key: frozenset(lines) for key, lines in self._unrun_by_code.items()}
-        # For each handler, the sets in `_unrun_by_code` of the methods that it may call.
-        self._reachable: dict[tuple[type[Role], str], list[set[int]]] = {}
         self._monitoring_thread: int | None = None  # the thread that is in `monitor`
         self._is_recording = False  # whether that thread is in `trace`, where lines count
         find_unrun = self._unrun_by_code.get
@@ -147,34 +144,8 @@ class LineTracer:
     def run_call(
         self, node: Role, call: LayerCall, clock: Instant | None
     ) -> tuple[Role, list[Effect]]:
-        """Run a handler as `core.layers.run_call` does, and record its lines.
-
-        A handler that can reach no new line runs untraced. What it asks of the layers below it is
-        still traced, since that runs other handlers.
-        """
-        # Such a call runs handlers of lower layers, about which this role's code says nothing.
-        is_stacked = node.layers and (call.path or call.handler in FOR_ALL_LAYERS)
-        if is_stacked or self._monitoring_thread or self._may_run_new_lines(node, call.handler):
-            return self.trace(run_call, node, call, clock)
-        after, effects = run_handler(node, call.handler, call.args, clock, call.original)
-        if node.layers and Request in map(type, effects):
-            return self.trace(route_effects, after, effects, clock)
-        return after, effects
-
-    def _may_run_new_lines(self, node: Role, handler: str) -> bool:
-        """Return whether a call of this handler needs to be traced, which makes it much slower."""
-        unrun = self._reachable.get((type(node), handler))
-        if unrun is None:
-            # `callees` is None if the call graph can't tell, and then any method may run.
-            # `holders` are the fields with roles in them, whose methods the handler may call.
-            holders = [name for name, value in vars(node).items() if _holds_roles(value)]
-            callees = find_callees(type(node), handler, [*node.layers, *holders])
-            codes = self._codes if callees is None else [each.__code__ for each in callees]
-            unrun = [
-                self._unrun_by_code[id(code)] for code in codes if id(code) in self._unrun_by_code
-            ]
-            self._reachable[type(node), handler] = unrun
-        return any(unrun)
+        """Run a handler as `core.layers.run_call` does, and record its lines."""
+        return self.trace(run_call, node, call, clock)
 
     def trace(self, work: Callable[..., T], *given: Any) -> T:
         """Call a function, and record the lines that run until it ends."""
@@ -268,9 +239,13 @@ class LineTracer:
         return find_names(functions, self._methods) & {each.__name__ for each in self._methods}
 
 
-def _holds_roles(value: object) -> bool:
-    members = value.values() if isinstance(value, Map) else [value]
-    return any(isinstance(member, Role) for member in members)
+def list_attributes(role: type[Role]) -> Iterator[tuple[str, object]]:
+    """Yield what a role's own and inherited class bodies define, with the getter of a property."""
+    for base in role.__mro__:
+        for name, value in () if base in Role.__mro__ else vars(base).items():
+            if name not in _GENERATED_METHODS:
+                plain = type(value) is property and value.fset is None
+                yield name, value.fget if plain else value
 
 
 def _claim_tool_id() -> int | None:

@@ -29,9 +29,9 @@ from playground.checking.fuzz.runs.guidance.declared import project_state
 from playground.checking.fuzz.runs.guidance.fields import Fields
 from playground.checking.fuzz.runs.guidance.shapes import Shapes
 from playground.checking.fuzz.runs.plan import Plan
-from playground.checking.model_checker.exhaustive.call_graph import find_names
 from playground.checking.model_checker.random_runs.runner import Run, Runner
 from playground.checking.model_checker.random_runs.safety import Checker
+from playground.protocol.function_parts import find_names
 
 DECLARED_SHARE = 0.5
 """The share of continuations that declared projections choose. The rest limits the harm of a poor
