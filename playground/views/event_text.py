@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from playground.core import Envelope
 from playground.protocol import Event as ProtocolEvent
-from playground.protocol.display import describe
+from playground.protocol.labels import SEPARATOR, describe
 from playground.text.node_names import link_text
 from playground.text.notation import to_snake_case
 from playground.text.signatures import format_compact
@@ -17,6 +17,12 @@ REFUSAL_WORDS = ("refused", "refuse", "rejected", "reject", "denied", "deny", "n
 def event_text(event: ProtocolEvent) -> str:
     """Return the name and label of an event: "Vote term 7 · granted"."""
     return make_visible(describe(event))
+
+
+def split_label(event: ProtocolEvent) -> tuple[str, tuple[str, ...]]:
+    """Split "Vote term 7 · granted" into its name and its two parts."""
+    name, _, rest = event_text(event).partition(" ")
+    return name, tuple(rest.split(SEPARATOR)) if rest else ()
 
 
 def format_positional(event: ProtocolEvent) -> str:

@@ -22,7 +22,7 @@ from playground.session.events import StepRecord
 from playground.session.state import State
 from playground.text.styled_text import Line, line, line_width, make_visible, width
 from playground.values import naturally
-from playground.views.event_text import event_text, is_refusal
+from playground.views.event_text import is_refusal, split_label
 from playground.views.grouping import group_by, list_nodes_by_fact
 from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView, node_view
@@ -124,7 +124,7 @@ def _sort_outputs(step: StepRecord, after: State) -> list[tuple[Pid, Event]]:
 
 
 def _describe_output(output: Event) -> Fact:
-    name, parts = _split_label(output)
+    name, parts = split_label(output)
     if name.lower() in OUTPUT_VERBS:
         return Fact(OUTPUT, name.lower(), _spell(parts[:1], parts[1:]), _spell(parts[:1]))
     words = [name, *parts[:1]]
@@ -133,16 +133,16 @@ def _describe_output(output: Event) -> Fact:
 
 def _list_sends(step: StepRecord) -> Iterator[Fact]:
     """Yield a fact for each kind of message, with what all of them say and the cause does not."""
-    known = _split_label(step.what)[1] if isinstance(step.what, Message) else []
+    known = split_label(step.what)[1] if isinstance(step.what, Message) else ()
     envelopes = (flight.envelope for flight in step.sent)
     for group in group_by(lambda each: type(each.message), envelopes).values():
         first = group[0].message
-        name, parts = _split_label(first)
+        name, parts = split_label(first)
         if any(each.message != first for each in group):
-            parts = []
+            parts = ()
         if len({(each.src, each.dst) for each in group}) < len(group):
             name = f"{len(group)} {name} messages"
-            parts = []
+            parts = ()
         words = [name, *(part for part in parts[:1] if part not in known)]
         news = [part for part in parts[1:] if part not in known and not part.endswith(" none")]
         spelt = _spell(words, news)
@@ -154,12 +154,6 @@ def _list_sends(step: StepRecord) -> Iterator[Fact]:
             is_mutual = senders == receivers and senders != group[0].src
             to = line(" among themselves" if is_mutual else f" to {receivers}")
             yield Fact(SEND, "sent", spelt + to, _spell([name]) + to, senders)
-
-
-def _split_label(event: Event) -> tuple[str, list[str]]:
-    """Split "Vote term 1 · granted" into its name and its two parts."""
-    name, _, label = event_text(event).partition(" ")
-    return name, label.split(SEPARATOR) if label else []
 
 
 def _spell(words: Sequence[str], details: Sequence[str] = ()) -> Line:

@@ -38,7 +38,7 @@ from playground.text.elision import count_common, elide, elide_or_clip
 from playground.text.layer_names import name_field, name_layer
 from playground.text.styled_text import clip, format_short, make_visible, width
 from playground.values import naturally, parts_of
-from playground.views.event_text import event_text
+from playground.views.event_text import split_label
 from playground.views.grouping import group_by
 from playground.views.hues import PAYLOAD_FIELDS
 
@@ -93,22 +93,18 @@ class Value(NamedTuple):
     end: int
 
 
-@lru_cache(maxsize=1024)
-def split_label(message: Event) -> tuple[str, Parts]:
-    """Return a message's name and the parts of its label."""
-    name, _, rest = event_text(message).partition(" ")
-    return name, tuple(rest.split(SEPARATOR)) if rest else ()
+_split_label = lru_cache(maxsize=1024)(split_label)
 
 
 class Labels:
     """The labels of messages that are visible together."""
 
     def __init__(self, payloads: Iterable[Payload]) -> None:
-        named = group_by(lambda payload: split_label(payload.message)[0], set(payloads))
+        named = group_by(lambda payload: _split_label(payload.message)[0], set(payloads))
         self._families = {name: frozenset(family) for name, family in named.items()}
 
     def __getitem__(self, payload: Payload) -> Label:
-        name = split_label(payload.message)[0]
+        name = _split_label(payload.message)[0]
         family = self._families.get(name, frozenset())
         if payload not in family:
             family |= {payload}
@@ -122,7 +118,7 @@ def _make_label(payload: Payload, family: frozenset[Payload], shared_letters: in
     parts = _list_family_parts(family)
     own = parts[payload]
     siblings = [other for other in parts.values() if other != own]
-    name = split_label(payload.message)[0]
+    name = _split_label(payload.message)[0]
     rivals = {_format_value(each.message) for each in family} - {_format_value(payload.message)}
     value = _find_value(payload.message)
     return Label(name, own, value, siblings, shared_letters, frozenset(rivals))
@@ -132,7 +128,7 @@ def _make_label(payload: Payload, family: frozenset[Payload], shared_letters: in
 def _list_family_parts(family: frozenset[Payload]) -> dict[Payload, Parts]:
     """Return the parts of each label. Equal labels get the fields that differ."""
     found: dict[Payload, Parts] = {}
-    for parts, alike in group_by(lambda each: split_label(each.message)[1], family).items():
+    for parts, alike in group_by(lambda each: _split_label(each.message)[1], family).items():
         extras = _tell_apart(alike)
         found |= {payload: parts + extra for payload, extra in zip(alike, extras, strict=True)}
     return found
@@ -189,7 +185,7 @@ def _name_values(name: str, values: Sequence[object]) -> list[str]:
 def _format_value(message: Event) -> str:
     """Return the words of a message's label that are its value, or "" if it has none."""
     value = _find_value(message)
-    return split_label(message)[1][value.part][value.start : value.end] if value else ""
+    return _split_label(message)[1][value.part][value.start : value.end] if value else ""
 
 
 @lru_cache(maxsize=1024)
@@ -200,7 +196,7 @@ def _find_value(message: Event) -> Value | None:
     """
     fields = message.names()
     carried = {*islice(_list_carried(message), MAX_VALUES)}
-    for index, part in enumerate(split_label(message)[1]):
+    for index, part in enumerate(_split_label(message)[1]):
         words = [*_WORD.finditer(part)]
         values = [word[0] for word in words if _is_value(word[0], fields, carried)]
         if LOG_ENTRY in map(_find_pattern, values):

@@ -22,8 +22,9 @@ from playground.tui.forms import fault_forms, message_forms
 from playground.tui.keys.enter import explain_refusal, name_enter
 from playground.tui.keys.footer import select_footer_actions
 from playground.tui.keys.offers import Situation, offer_actions
+from playground.views.event_text import split_label
 from playground.views.hues import Hues
-from playground.views.message_labels import Labels, Payload, split_label
+from playground.views.message_labels import Labels, Payload
 from playground.views.node_view import node_view
 from playground.views.pictures import drawing_of
 from playground.views.progress import describe_service, list_cut_off, list_notes, list_unanswerable

@@ -18,9 +18,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from playground.protocol import Event
-from playground.protocol.labels import SEPARATOR, describe
-from playground.views.event_text import event_text
+from playground.protocol.labels import describe
 from playground.views.node_rows import VariableRow
 
 NO_VALUE = describe(None)
@@ -31,11 +29,6 @@ _ZERO_TALLY = re.compile(r"0/\d+")
 
 _OMITTED_COUNT = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
 """A count such as "+6" that stands as a word of its own, and so not within braces."""
-
-
-def split_label(event: Event) -> list[str]:
-    """Return the parts of an event's label. One without any has a single empty part."""
-    return event_text(event).removeprefix(type(event).__name__).strip().split(SEPARATOR)
 
 
 def find_part_name(part: str) -> str:

@@ -12,9 +12,8 @@ from playground.core import Ask, Corrupt, Crash, Cut, Deliver, Envelope, Fire, R
 from playground.core.assumptions import name_breaches
 from playground.protocol import Event, Pid
 from playground.protocol.detector import Oracle
-from playground.protocol.labels import SEPARATOR
 from playground.session.verbs import StepVerb, inflect
-from playground.views.event_text import event_text
+from playground.views.event_text import split_label
 from playground.views.grouping import group_by
 from playground.views.partitions import partition_of
 from playground.why import phrases
@@ -31,20 +30,15 @@ def name_kind(event: Event) -> str:
 def name_apart(event: Event, others: Collection[Event]) -> str:
     """Name an event by its kind, and by the first detail that another one of that kind lacks."""
     similar = [other for other in others if type(other) is type(event) and other != event]
-    other_details = [_list_details(other) for other in similar]
-    for detail in _list_details(event):
+    other_details = [split_label(other)[1] for other in similar]
+    for detail in split_label(event)[1]:
         if any(detail not in details for details in other_details):
             return f"{name_kind(event)} {detail}".strip()
     return name_kind(event)
 
 
 def name_in_full(event: Event) -> str:
-    return f"{name_kind(event)} {', '.join(_list_details(event))}".strip()
-
-
-def _list_details(event: Event) -> list[str]:
-    """Return the parts of an event's label, as a diagram shows them."""
-    return event_text(event).removeprefix(name_kind(event)).strip().split(SEPARATOR)
+    return f"{name_kind(event)} {', '.join(split_label(event)[1])}".strip()
 
 
 def describe_event(move: Move, others: Collection[Event] = ()) -> str:

@@ -44,10 +44,9 @@ from playground.teaching.compare.overview.standing import LaneStanding, Snapshot
 from playground.teaching.compare.summaries import is_outdated
 from playground.text.styled_text import Cell, Line, line
 from playground.values import naturally
-from playground.views.event_text import event_text
+from playground.views.event_text import event_text, split_label
 from playground.views.grouping import group_by
 from playground.views.hues import Hues
-from playground.views.message_labels import split_label
 from playground.views.partitions import partition_of
 from playground.views.requests import is_refused
 

@@ -29,9 +29,10 @@ from playground.teaching.slides.diagram.rings import find_rings
 from playground.teaching.slides.diagram.summary import Beat, Focus
 from playground.teaching.slides.diagram.traffic import Traffic
 from playground.teaching.slides.diagram.wording import Wording
-from playground.teaching.slides.label_text import repeats, split_label
+from playground.teaching.slides.label_text import repeats
 from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import Line
+from playground.views.event_text import split_label
 from playground.views.node_rows import VariableRow
 
 MAX_ECHOED_OUTPUTS = 5
@@ -72,7 +73,7 @@ def _are_stamps(events: Sequence[Event]) -> bool:
     if len(events) < MIN_STAMPS or any(len(event.outputs) != 1 for event in events):
         return False
     is_one_kind = len({type(event.emitted[0]).__name__ for event in events}) == 1
-    parts = (split_label(event.emitted[0]) for event in events)
+    parts = (split_label(event.emitted[0])[1] for event in events)
     return is_one_kind and min(map(len, parts)) >= MIN_STAMP_PARTS
 
 

@@ -19,7 +19,8 @@ from playground.protocol import Pid
 from playground.protocol.execution import one_of_many
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.events import Event, Message, Step
-from playground.teaching.slides.label_text import NO_VALUE, has_initial_value, split_label
+from playground.teaching.slides.label_text import NO_VALUE, has_initial_value
+from playground.views.event_text import split_label
 from playground.views.hues import Hues
 
 TAMPERED_HUE = "bad"
@@ -56,10 +57,10 @@ def _split_message(message: Message) -> tuple[str, ...]:
 
     If its sender runs many instances of a sub-protocol, a last part names one, as in "slots.3".
     """
-    parts = split_label(message.envelope.message)
+    _, parts = split_label(message.envelope.message)
     node = message.source.view.node
     if node and message.envelope.path:
-        parts.append(one_of_many(node, message.envelope.path))
+        parts = *parts, one_of_many(node, message.envelope.path)
     return tuple(filter(None, parts))
 
 

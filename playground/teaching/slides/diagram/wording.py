@@ -27,12 +27,12 @@ from playground.teaching.slides.label_text import (
     elide_counts,
     find_part_name,
     has_no_value,
-    split_label,
 )
 from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.text.styled_text import Line, line
 from playground.values import text
+from playground.views.event_text import split_label
 from playground.views.grouping import group_by
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value, spell_none
@@ -224,7 +224,7 @@ class Wording:
 
     def stack_stamp(self, output: ProtocolEvent) -> list[Line]:
         """Return an output such as a timestamp in two rows, the second with its last part."""
-        parts = split_label(output)
+        _, parts = split_label(output)
         upper = self._wrap(SEPARATOR.join(parts[:-1]), "good", 1)
         return upper + self._wrap(parts[-1], "good", 1)
 
