@@ -24,7 +24,7 @@ from playground.cli.out import EXIT_FAILED, EXIT_OK, print_table, terminal_width
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
-from playground.teaching.compare.differences import goal_facts, violation_facts
+from playground.teaching.compare.differences import goal_facts, output_facts, violation_facts
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.overview.drawing import Look, draw_overview
 from playground.teaching.compare.overview.recorder import Overview
@@ -34,7 +34,6 @@ from playground.text.ascii import to_ascii
 from playground.text.english import add_full_stop, join_words
 from playground.text.styled_text import Line, line, make_visible, plain_text, width
 from playground.views.event_trace import VIOLATION_MARK
-from playground.views.grouping import group_by_fact
 from playground.views.hues import Hues
 from playground.views.lesson_rules import LessonRules
 
@@ -179,7 +178,7 @@ class ComparisonPrinter:
 def _list_facts(view: LaneSummary) -> list[list[Line]]:
     """Return a lane's verdicts and last outputs, and then a row for each side of the partition."""
     facts = [*violation_facts(view), *goal_facts(view.goal_rows)]
-    facts += [(f"{who} {what}", "") for who, what in group_by_fact(view.output_labels)]
+    facts += output_facts(view)
     facts += [(f"{pid} waits", "warn") for pid in view.partition_status.waiting]
     facts += [(f"refused: {why}", "refusal") for why in view.refused]
     summary = [line((make_visible(text), tag)) for text, tag in facts or [("nothing yet", "dim")]]
