@@ -10,7 +10,7 @@ from textual.geometry import Size
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
-from playground.tui.keys.actions import LECTURE_ACTIONS, PlayAction, Scope, key_of, list_borrowed
+from playground.tui.keys.actions import LECTURE_ACTIONS, PlayAction, Scope, list_borrowed
 from playground.tui.screens.presenter import HEADING_ROWS, Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import publish_lanes
@@ -174,9 +174,8 @@ class CompareLecture(ComparisonView):
                 self.warn(wrong)
             self.redraw()
             self._restart_timer()
-        elif not self.open_next_part():
-            self._stop_timer()
-            self.inform(f"end of the script; {key_of('leave', LECTURE_ACTIONS)} leaves the lecture")
+        else:
+            self.open_next_part()
 
     def action_back(self) -> None:
         if self.has_class("-blank"):

@@ -33,7 +33,6 @@ from playground.tui.keys.actions import (
     Scope,
     UserAction,
     find_action,
-    key_of,
     list_borrowed,
 )
 from playground.tui.screens.lecture_view import LectureView
@@ -155,12 +154,8 @@ class Lecture(LectureView):
             self._gestures.script.action_next()
             if self._auto and place_before == narrator.place and self.app.screen is self:
                 self.action_auto()  # turn it off: the step has failed, and would fail again
-        elif not self.open_next_part():
-            self._stop_timer()
-            self.redraw()
-            back = key_of("back", LECTURE_ACTIONS)
-            leave = key_of("leave", LECTURE_ACTIONS)
-            self.inform(f"end of the script; {back} goes back, {leave} leaves the lecture")
+        else:
+            self.open_next_part()
 
     @property
     def _is_free_play(self) -> bool:

@@ -233,12 +233,16 @@ class Presenter(BorrowingScreen):
         """Let a pane fill the screen above the narration, or restore all panes."""
         self.inform(f"there is no {'stage' if pane == 'cluster' else pane} to show")
 
-    def open_next_part(self) -> bool:
-        """Open the next part of the course. Return False outside a course."""
+    def open_next_part(self) -> None:
+        """Open the next part of the course. Outside a course, say that the script has ended."""
+        self._stop_timer()
         if self.place is not None:
-            self._stop_timer()
             self.app.call_later(self.app.run_action, "following")
-        return self.place is not None
+            return
+        self.redraw()
+        back = key_of("back", LECTURE_ACTIONS)
+        leave = key_of("leave", LECTURE_ACTIONS)
+        self.inform(f"end of the script; {back} goes back, {leave} leaves the lecture")
 
     def open_previous_part(self) -> None:
         if self.place is not None:
