@@ -25,7 +25,7 @@ from playground.cli.play import open_playback
 from playground.cli.resolving import resolve_name
 from playground.consent import NotAllowed
 from playground.text.english import format_count, join_words
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, locate_errors
 from playground.text.grammar import parse
 from playground.text.shell import quote
 
@@ -282,10 +282,8 @@ def _validate_syntax(name: str) -> None:
         file = scenario.load(scenarios.find(name))
         for number, step in enumerate(file.scenario.step):
             for index, line in enumerate(step.do):
-                try:
+                with locate_errors(file.place, "step", number, "do", index):
                     parse(line)
-                except BadInput as bad:
-                    raise bad.at(file.place("step", number, "do", index)) from None
 
 
 def schema() -> None:

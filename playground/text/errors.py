@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path, PurePath
 from typing import NamedTuple
 
@@ -42,6 +43,15 @@ class BadInput(Exception):
     def at(self, place: Place) -> BadInput:
         """Return this error with a location, unless it already has one."""
         return self if self.place else BadInput(self.sentence, place)
+
+
+@contextmanager
+def locate_errors(find_place: Callable[..., Place], *keys: str | int) -> Iterator[None]:
+    """Give a BadInput the location `find_place(*keys)`, which is looked up only after an error."""
+    try:
+        yield
+    except BadInput as error:
+        raise error.at(find_place(*keys)) from None
 
 
 def shorten(message: str, limit: int) -> str:

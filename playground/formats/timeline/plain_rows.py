@@ -34,7 +34,7 @@ from playground.formats.timeline.rows import (
     strip_comment,
 )
 from playground.formats.timeline.timeline import Bar, Call
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, locate_errors
 
 EXAMPLE = "P1: W(x)a R(x)b"
 
@@ -154,12 +154,10 @@ def _skip_gap(text: str, at: int) -> int:
 
 
 def _parse_operation(line: Line, text: str, at: int) -> Span:
-    try:
+    with locate_errors(line.place, at):
         label = _cut_label(text[at:])
         _, process = split_process(label)
         return Span(parse_label(label), at, at + len(label) - 1, process)
-    except BadInput as bad:
-        raise bad.at(line.place(at)) from None
 
 
 def _cut_label(rest: str) -> str:

@@ -17,7 +17,7 @@ from playground.formats.jepsen.entries import format_briefly
 from playground.formats.timeline.characters import Line
 from playground.formats.timeline.labels import ALL_FORMS, find_verb, parse_label, split_process
 from playground.formats.timeline.timeline import Call
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, locate_errors
 
 EXAMPLE = "C1: |--Wx1--|  |--Rx1--|"
 MAX_LABEL_LENGTH = 200
@@ -210,10 +210,8 @@ def _parse_span(line: Line, found: re.Match[str]) -> Span:
         raise line.error_at(f"this bar has no operation; write one inside it: {ALL_FORMS}", start)
     if len(label) > MAX_LABEL_LENGTH:
         raise line.error_at(f"an operation may have up to {MAX_LABEL_LENGTH} characters", at)
-    try:
+    with locate_errors(line.place, at):
         call = parse_label(label)
-    except BadInput as bad:
-        raise bad.at(line.place(at)) from None
     _, process = split_process(label)
     # The letter of `E(x) A` is only a remark in a bar, whose columns and row say all that matters.
     return Span(call, start, end, process if isinstance(process, int) else None)

@@ -29,7 +29,6 @@ A script step's `index` counts from 0.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
 from functools import cached_property
 from itertools import takewhile
 from typing import Any, NamedTuple
@@ -58,7 +57,7 @@ from playground.session.playback.proof import find_proof_step
 from playground.session.playback.waivers import find_waived_in_scenario
 from playground.session.session import Session
 from playground.text import commands as c
-from playground.text.errors import BadInput, Place
+from playground.text.errors import BadInput, Place, locate_errors
 from playground.text.grammar import parse
 from playground.values import replace
 
@@ -109,7 +108,7 @@ class Playback:
         self.seed = seed
         self._marks: list[_Mark] = []
         self._outdated: dict[int, list[str]] = {}  # the warnings of each step's expectations
-        with self._locate_errors("protocol"):
+        with locate_errors(self.file.place, "protocol"):
             protocol = catalog.load(self.scenario.protocol, file.path.parent, again)
         setup = self.scenario.setup
         if self.scenario.program_hash:  # it was saved, not written by hand
@@ -404,10 +403,8 @@ class Playback:
         """Check the expectations after script step `done`, or 0 for the end. `keys` locate them."""
         found = []
         for what, expected in flatten(self.session, table):
-            try:
+            with locate_errors(self._locate_expectation, what, *keys):
                 found += compare(self.session, self.numbering.number(done), what, expected)
-            except BadInput as error:
-                raise error.at(self._locate_expectation(what, *keys)) from None
         self._outdated[done] = [e.warning for e in found if e.warning]
         return found
 
@@ -421,7 +418,7 @@ class Playback:
         """Parse a script step's commands. The playback's seed replaces those of random runs."""
         parsed = []
         for i, line in enumerate(step.do):
-            with self._locate_errors("step", index, "do", i):
+            with locate_errors(self.file.place, "step", index, "do", i):
                 command = parse(line)
             is_random = isinstance(command, c.RunCommand) and command.policy == "random"
             if is_random and self.seed is not None:
@@ -433,24 +430,16 @@ class Playback:
         """Validate every name in the script, including steps that a run will not reach."""
         for index, step in enumerate(self.scenario.step):
             for i, command in enumerate(self._commands[index]):
-                with self._locate_errors("step", index, "do", i):
+                with locate_errors(self.file.place, "step", index, "do", i):
                     session.resolver.check(command)
             self._validate_expectations(session, step.expect, "step", index, "expect")
             if step.ask and step.ask.answer not in step.ask.choices:
                 place = self.file.place("step", index, "ask", "answer")
                 raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", place)
             if step.ask and step.ask.proof:
-                with self._locate_errors("step", index, "ask", "proof"):
+                with locate_errors(self.file.place, "step", index, "ask", "proof"):
                     session.resolver.check(parse(step.ask.proof))
         self._validate_expectations(session, self.scenario.end, "end")
-
-    @contextmanager
-    def _locate_errors(self, *keys: str | int) -> Iterator[None]:
-        """Give errors the place in the file that these TOML keys lead to."""
-        try:
-            yield
-        except BadInput as error:
-            raise error.at(self.file.place(*keys)) from None
 
     @cached_property
     def _byzantine(self) -> set[str]:
@@ -466,10 +455,8 @@ class Playback:
             about = split_field_name(session, what)
             if about is not None and about[0] in self._byzantine:
                 continue
-            try:
+            with locate_errors(self._locate_expectation, what, *keys):
                 check(session, what, expected)
-            except BadInput as error:
-                raise error.at(self._locate_expectation(what, *keys)) from None
 
     def _setup_place(self, error: BadInput) -> Place:
         """Return where the file has the argument that an error of the set-up is about."""

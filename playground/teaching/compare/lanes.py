@@ -31,7 +31,7 @@ from playground.teaching.compare.summaries import (
     summarize,
 )
 from playground.text.commands import Command, CutCommand
-from playground.text.errors import BadInput, describe_unknown
+from playground.text.errors import BadInput, describe_unknown, locate_errors
 from playground.text.grammar import parse
 
 HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})
@@ -284,14 +284,11 @@ class SideBySide:
         raise BadInput(describe_unknown(f"lane of {self.path.stem}", name, known))
 
     def _open_lane(self, lane: Lane) -> Session:
-        try:
+        with locate_errors(self.file.place, "lane", self._numbers[lane.name]):
             protocol = catalog.load(lane.protocol, self.path.parent)
             model = lane.model.over(protocol, protocol.setup(lane.setup))
             waived = find_waived(protocol.properties, model, self.list_expectations(lane))
             return Session(protocol, lane.setup, model, waived)
-        except BadInput as error:
-            where = self.file.place("lane", self._numbers[lane.name])
-            raise error.at(where) from None
 
     def _check_script(self) -> None:
         """Validate the script's questions, and its expectations and syntax in every lane."""
@@ -317,15 +314,11 @@ class SideBySide:
 
     def _check_syntax(self, lane: Lane, written: str, *keys: str | int) -> None:
         for line in self._expand_line(lane, written, *keys):
-            try:
+            with locate_errors(self.file.place, *keys):
                 parse(line)
-            except BadInput as error:
-                raise error.at(self.file.place(*keys)) from None
 
     def _check_expectations(self, lane: Lane, table: dict[str, Any], *keys: str | int) -> None:
         session = self.sessions[lane.name]
         for what, expected in flatten(session, table):
-            try:
+            with locate_errors(self.file.place, *keys, what):
                 expectations.check(session, what, expected)
-            except BadInput as error:
-                raise error.at(self.file.place(*keys, what)) from None

@@ -52,7 +52,7 @@ from playground.teaching.grading.decidable import list_gaps, require_complete, r
 from playground.teaching.grading.goal_text import describe_goal, describe_missing
 from playground.teaching.grading.own_inputs import InputRule
 from playground.text.commands import Command, RunCommand
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, locate_errors
 from playground.text.grammar import parse
 from playground.values import Map, replace
 
@@ -100,7 +100,7 @@ class Task:
         self.start = begun.state
         """The state from which a solution starts. The steps up to it are not graded."""
         self._property = begun.protocol.property
-        try:
+        with locate_errors(file.place, "challenge", "goal"):
             self.request = read(begun, self.challenge.goal, stored=True)
             if self.request.verb == "fuzz":
                 raise BadInput("fuzz is not a goal; use search, reach or way")
@@ -108,18 +108,14 @@ class Task:
                 raise BadInput("a run can't be graded against show; state the situation with way")
             if self.request.verb == "way":
                 read_condition(begun, self.request.what).refuse_texts()
-        except BadInput as error:
-            raise error.at(file.place("challenge", "goal")) from None
         # The budgets by option name, such as "crashes". None means unlimited.
         self.limits = default_limits(begun, self.request) | self.request.given
         if begun.world.time is not None and "timers" not in self.limits:
             self.limits |= {"timers": None}  # as in the search; an early one is outside the model
         self.input_rules: list[InputRule] = []
         for at, entry in enumerate(self.challenge.inputs):
-            try:
+            with locate_errors(file.place, "challenge", "inputs", at):
                 self.input_rules.append(InputRule(begun, entry))
-            except BadInput as error:
-                raise error.at(file.place("challenge", "inputs", at)) from None
         self._check_question()
 
     def _check_question(self) -> None:
@@ -132,10 +128,8 @@ class Task:
             sentence = "feedback needs the answer; write impossible = true or false, or remove it"
             raise BadInput(sentence, file.place("challenge", "feedback"))
         if self.challenge.asks_if_possible:
-            try:
+            with locate_errors(file.place, "challenge", "goal"):
                 require_decidable(self._begun, self.challenge, self.request, self.limits)
-            except BadInput as error:
-                raise error.at(file.place("challenge", "goal")) from None
 
     @property
     def goal(self) -> str:
