@@ -28,7 +28,6 @@ from playground.core import (
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Message, Pid
 from playground.protocol.crypto import unproved
-from playground.protocol.events import Emit
 from playground.protocol.model import Auth
 from playground.protocol.roles import variables
 from playground.session import spelling
@@ -39,6 +38,7 @@ from playground.session.transitions import (
     MessageAction,
     SessionAction,
     Transition,
+    list_outputs,
 )
 from playground.session.verbs import StepVerb, find_verb
 from playground.text import commands as c
@@ -189,12 +189,7 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
     new = [after.flights[k] for k in range(before.keys, after.keys) if k in after.flights]
     # A crash in a step repeats that step, whose record already has the outputs.
     node_steps = () if isinstance(action, CrashInStep) else result.step.node_steps
-    outputs = [
-        (handled.pid, effect.output)
-        for handled in node_steps
-        for effect in handled.effects
-        if isinstance(effect, Emit)
-    ]
+    outputs = list_outputs(node_steps)
     command = spelling.spell(before, action)
     mishap, detail = _find_mishap(before, action, result)
     corruption = None

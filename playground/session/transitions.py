@@ -55,7 +55,7 @@ from playground.core.requests import (
 )
 from playground.core.step import Step, perform
 from playground.core.world import World
-from playground.protocol import Choice, Decision, Message, Pid, Property, Verdict
+from playground.protocol import Choice, Decision, Message, Output, Pid, Property, Verdict
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
@@ -149,10 +149,14 @@ class Transition(Record):
     step: Step
 
 
+def list_outputs(node_steps: Iterable[NodeStep]) -> list[tuple[Pid, Output]]:
+    return [(s.pid, e.output) for s in node_steps for e in s.effects if isinstance(e, Emit)]
+
+
 def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -> State:
     """Return the initial state, with the messages that nodes sent on start-up in flight."""
     node_steps = tuple(node_steps)
-    emitted = [(s.pid, e.output) for s in node_steps for e in s.effects if isinstance(e, Emit)]
+    emitted = list_outputs(node_steps)
     outputs = PersistentMap(dict(enumerate(emitted)))
     state = State(world, outputs=outputs, clock=NominalClock().after(node_steps, ()))
     place = {pid: n for n, pid in enumerate(naturally(world.rules.pids))}

@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from playground.catalog.scenario import Question
 from playground.protocol import Event, Pid
-from playground.protocol.events import Emit
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
 from playground.session.playback.expectations import flatten
 from playground.session.playback.fields import split_field_name
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.transitions import CrashInStep, SessionAction, Transition
+from playground.session.transitions import CrashInStep, SessionAction, Transition, list_outputs
 from playground.text.english import list_words
 from playground.views.event_text import event_text
 from playground.views.hues import Hues
@@ -69,7 +68,7 @@ class Track:
         for action, result in self.list_moves(after, last):
             if isinstance(action, CrashInStep):  # it repeats the step before, and cuts it short
                 del by_step[-1:]
-            by_step.append([*_walk_outputs(result)])
+            by_step.append([*list_outputs(result.step.node_steps)])
         return [output for outputs in by_step for output in outputs]
 
     def find_answer(self, question: Question, first: int) -> int | None:
@@ -106,13 +105,6 @@ def list_checked(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[
     keys = (key for table in tables for key, _ in flatten(session, table))
     fields = (split_field_name(session, key) for key in keys)
     return [*dict.fromkeys(name for _, name in filter(None, fields))]
-
-
-def _walk_outputs(result: Transition) -> Iterator[tuple[Pid, Event]]:
-    for handled in result.step.node_steps:
-        for effect in handled.effects:
-            if isinstance(effect, Emit):
-                yield handled.pid, effect.output
 
 
 def _spells(record: StepRecord, answer: frozenset[str], nodes: Collection[Pid]) -> bool:
