@@ -168,6 +168,14 @@ def pad(string: str, columns: int) -> str:
     return clipped + " " * (columns - width(clipped))
 
 
+def join_pages(pages: Iterable[Iterable[Line]]) -> list[Line]:
+    """Return the lines of all pages, with a blank line between two pages."""
+    lines: list[Line] = []
+    for page in pages:
+        lines += [(), *page]
+    return lines[1:]
+
+
 def justify(left: Line, right: Line, columns: int) -> Line:
     """Align one line left and one right within `columns`, truncating the left one first."""
     right = clip_line(right, columns)

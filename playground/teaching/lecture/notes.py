@@ -14,7 +14,7 @@ from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Scenario
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import Line, line, make_visible
+from playground.text.styled_text import Line, join_pages, line, make_visible
 from playground.views.feedback import give_feedback
 
 Script = Scenario | Comparison
@@ -134,9 +134,4 @@ def _add_label(label: str, text: str) -> list[Line]:
 
 def _join_blocks(*blocks: list[Line]) -> list[Line]:
     """Join the non-empty blocks with blank lines."""
-    joined: list[Line] = []
-    for block in filter(None, blocks):
-        if joined:
-            joined.append(line(""))
-        joined += block
-    return joined
+    return join_pages(filter(None, blocks))

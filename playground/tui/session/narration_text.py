@@ -100,14 +100,6 @@ def format_sources(seeds: Iterable[str]) -> list[Line]:
     return [(), line((f"From {', '.join(named)}.", "dim"))] if named else []
 
 
-def join_pages(pages: Iterable[Iterable[Line]]) -> list[Line]:
-    """Return the lines of all pages, with a blank line between two pages."""
-    lines: list[Line] = []
-    for page in pages:
-        lines += [(), *page]
-    return lines[1:]
-
-
 def brighten(paragraph: Line) -> Line:
     """Brighten a paragraph, so that the current narration stands out on the screen."""
     return tuple((text, BRIGHT_TAGS.get(tag, tag)) for text, tag in paragraph)

@@ -9,10 +9,9 @@ from playground.catalog.course import CoursePlace, load_script
 from playground.catalog.parts import Numbering, Until
 from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import Line
+from playground.text.styled_text import Line, join_pages
 from playground.tui.keys.actions import key_of
 from playground.tui.session.answers import AnswerRecord, LessonQuestion
-from playground.tui.session.narration_text import join_pages
 
 
 @dataclass(frozen=True)

@@ -15,10 +15,10 @@ from playground.session.session import Session
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.english import join_words
 from playground.text.shell import quote
-from playground.text.styled_text import Line, line, make_visible
+from playground.text.styled_text import Line, join_pages, line, make_visible
 from playground.tui.keys.actions import key_of
 from playground.tui.keys.offers import Upcoming
-from playground.tui.session.narration_text import docstring_lines, join_pages
+from playground.tui.session.narration_text import docstring_lines
 from playground.tui.session.questions import Questions
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet, collect_sheets
