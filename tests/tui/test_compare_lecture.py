@@ -109,3 +109,13 @@ async def test_the_pictures_or_one_lane_can_be_maximised_below_the_verdicts() ->
         assert "1 l2 is the traitor" in d.pane("table")
         await d.press("escape")
         assert "▶ 2" in d.pane("table") and d.pane("lane-1")
+
+
+@on_screen
+async def test_the_end_of_the_script_names_the_keys_that_go_back_and_leave() -> None:
+    lanes = SideBySide(find("three_generals"))
+    while not lanes.over:
+        lanes.next()
+    async with starting(Playground(lanes=lanes)) as d:
+        await d.press("L", "space", "space", "space")
+        assert "end of the script; pgup goes back, esc leaves the lecture" in d.notices()
