@@ -1,16 +1,8 @@
 """The space-time diagram as text: one lane per node, one row per step, with time going down.
 
 A message's arrow is drawn on the row of its delivery. The row of the sending step lists it.
-
-    ╌  a message that others have overtaken
-    ●  the node that ran       ×  a lost message       ┊  a node that is down
-    ✖  a crash                 ▲  a recovery           ═  a partition, across the lanes
-    ✂  a crash that is due in the middle of the next step
-    ‶  a duplicate             !  a forgery            ~  an edit
-    ☠  a node turns Byzantine; a message that was forged or edited
-    ◌  a failure detector's output, or a clock change
-    ║  some link is cut        »  a step that the explanation of a failure cites
-    ┄  a round has ended, or time has passed
+The symbols on the lanes are those of the stage's history (see `stage.history`). But here no steps
+are folded, and each has exactly one line, so its outputs and its whole message are in a note.
 
 A `moment` is a step with its context, such as the nodes that were down, and its `event` is the
 step's record. A row has the step's number, the *picture* on the lanes, and a *note* in words.
@@ -19,18 +11,20 @@ step's record. A row has the step's number, the *picture* on the lanes, and a *n
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import assert_never
 
 from playground.session.causality import Order, Vector
 from playground.session.events import StepRecord
 from playground.session.verbs import INJECTING_VERBS, PARTITION_VERBS, StepVerb, inflect
 from playground.text.elision import elide_line
-from playground.text.styled_text import Cell, Line, clip_line, line, line_width, width
+from playground.text.styled_text import Cell, Line, clip_line, dim, line, line_width, width
 from playground.text.verdict import note_given_up
-from playground.views.canvas import MIN_NOTE_COLUMNS, ArrowLabel, Canvas, Lanes
 from playground.views.event_text import event_text, is_refusal
 from playground.views.grouping import list_nodes_by_fact
-from playground.views.message_labels import Labels, Payload
+from playground.views.lanes import MIN_NOTE_COLUMNS, Lanes
+from playground.views.message_labels import MIN_NAME_COLUMNS, Labels, Payload
+from playground.views.stage.history import RowPainter
+from playground.views.stage.past import Row, make_stroke
+from playground.views.stage.strip import Slot, choose_slot
 from playground.views.step_log import DiagramStep
 
 
@@ -82,13 +76,12 @@ def diagram_line(
     event = moment.event
     is_now = event.n == now
     is_dimmed = event.n > now or order == "concurrent"
-    arrow_tag, note_tag = _choose_tags(event, is_now, is_dimmed)
-    canvas = _draw_step(lanes, moment, arrow_tag, labels)
+    drawn = _draw_step(lanes, moment, is_now, labels)
     picture = line(
         _draw_number(event.n, lanes.digits, is_now, mark),
         ORDER_SYMBOLS[order],
         _draw_gutter(moment),
-        *canvas.cells(is_dimmed, canvas.drawn if lanes.tight else lanes.columns),
+        *(dim(drawn) if is_dimmed else drawn),
     )
     warnings = _list_warnings(event, mark)
     lateness = f"late, sent at event {moment.cause} · " if moment.late else ""
@@ -96,22 +89,13 @@ def diagram_line(
     room = columns - line_width(head)
     if not lanes.ids and room < MIN_CUT_NOTE_COLUMNS:
         return clip_line(line(*picture, " ", *warnings) if warnings else picture, columns)
-    whole = line(*head, (_write_note(event, lanes, room), note_tag))
+    note_tag = "refusal" if event.what is not None and is_refusal(event.what) else ""
+    whole = line(*head, (_write_note(event, lanes, room), "dim" if is_dimmed else note_tag))
     if is_now and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER
     if line_width(picture) + 1 >= columns:  # an ellipsis would cover the lanes
         return whole
     return elide_line(whole, columns)
-
-
-def _choose_tags(event: StepRecord, is_now: bool, is_dimmed: bool) -> tuple[str, str]:
-    """Return the tags of a step's arrow and of its note."""
-    if is_dimmed:
-        return "dim", "dim"
-    note_tag = "refusal" if event.what is not None and is_refusal(event.what) else ""
-    if is_now:
-        return "now", note_tag
-    return note_tag or "arrow", note_tag
 
 
 def _draw_number(step: int, digits: int, is_now: bool, mark: Cell | None) -> Cell:
@@ -140,20 +124,39 @@ def _list_warnings(event: StepRecord, mark: Cell | None) -> list[Cell]:
     return cells
 
 
-def _draw_step(lanes: Lanes, moment: DiagramStep, tag: str, labels: Labels | None) -> Canvas:
-    """Draw a step on the lanes. A forged or edited message is red, whatever the `tag`."""
+def _draw_step(lanes: Lanes, moment: DiagramStep, is_now: bool, labels: Labels | None) -> Line:
     labels = labels or Labels(list_payloads([moment]))
-    is_tampered = moment.tampering is not None
-    label = ArrowLabel(labels[moment.payload], is_tampered) if moment.payload else None
-    canvas = Canvas(lanes, moment.down)
-    canvas.draw(moment.event, "bad" if is_tampered else tag, "╌" if moment.late else "─", label)
-    return canvas
+    label = labels[moment.payload] if moment.payload else None
+    row = Row(make_stroke(moment), is_now, violates=False, mark=None)
+    lifelines = lanes.place_lifelines(lanes.end + 1 if lanes.tight else lanes.columns)
+    [cells] = _OneLinePainter(row, lifelines, label).draw()
+    # Faint lifelines would be darker than those of the dimmed rows.
+    return tuple((text, "dim" if tag == "faint" else tag) for text, tag in cells)
+
+
+class _OneLinePainter(RowPainter):
+    """Draws a step on a single line, without its number and its outputs."""
+
+    def draw(self) -> tuple[Line, ...]:
+        self._draw_stroke([])
+        return (self._strip.finish(),)
+
+    def _write_text(self, slots: list[Slot]) -> None:
+        """Shorten the text to fit. If not even a message's name does, say only what happened."""
+        before, after = self._affixes
+        shortest = min(line_width(before + after) + MIN_NAME_COLUMNS + 1, self._measure_text())
+        slot = choose_slot(slots, shortest)
+        words = self._pattern.text
+        if slot.columns >= shortest:
+            self._fit_text(self._strip, slots)
+        elif words and slot.columns >= width(f" {words} "):
+            self._strip.fill(slot, line((f" {words} ", self._tag)))
 
 
 def _draw_gutter(moment: DiagramStep) -> Cell:
     """Return a row's piece of the vertical line in the margin that shows a partition's duration."""
     verb = moment.event.action
-    if moment.cut:
+    if moment.cuts:
         return "╠" if verb in PARTITION_VERBS else "║", "warn"
     return ("╚", "warn") if verb is StepVerb.HEAL else (" ", "")
 
@@ -178,26 +181,14 @@ def _write_note(event: StepRecord, lanes: Lanes, columns: int) -> str:
 def _name_action(event: StepRecord, lanes: Lanes) -> str:
     """Return the command or the verb of a step, or "" if the rest of its row shows it."""
     verb = event.action
-    match verb:
-        case StepVerb.DELIVER | StepVerb.DROP:
-            return ""
-        case StepVerb.FORGE:  # a broken assumption already says that it is forged
-            return "" if event.outside else inflect(verb).label
-        case StepVerb.ASK | StepVerb.FIRE | StepVerb.CHOOSE:
-            is_on_lane = event.what is None or lanes.can_fit(event_text(event.what))
-            return "" if is_on_lane else event.command
-        case (
-            StepVerb.HOLD | StepVerb.RELEASE | StepVerb.DUPLICATE | StepVerb.EDIT | StepVerb.REPLAY
-        ):
-            return verb if event.id and not lanes.ids else event.command  # which names an id
-        case (
-            StepVerb.CRASH | StepVerb.RECOVER | StepVerb.CORRUPT | StepVerb.CUT | StepVerb.HEAL
-            | StepVerb.SUSPECT | StepVerb.TRUST | StepVerb.LEADER
-            | StepVerb.TICK | StepVerb.ADVANCE | StepVerb.CLOCK
-        ):  # fmt: skip
-            return event.command
-        case _:
-            assert_never(verb)
+    if verb in (StepVerb.DELIVER, StepVerb.DROP):
+        return ""
+    if verb is StepVerb.FORGE:  # a broken assumption already says that it is forged
+        return "" if event.outside else inflect(verb).label
+    is_local = verb in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CHOOSE)
+    if is_local and event.what is not None and lanes.can_fit(event_text(event.what)):
+        return ""
+    return verb if event.id and not lanes.ids else event.command  # which names the id
 
 
 def _describe_outputs(event: StepRecord) -> Iterator[str]:

@@ -19,10 +19,11 @@ from playground.session.state import State
 from playground.session.transitions import VERBS
 from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.property_names import quote_title
-from playground.text.styled_text import Cell, Line, line, merge_cells
+from playground.text.styled_text import Cell, Line, dim, line, merge_cells
 from playground.values import Record, naturally, replace
-from playground.views.canvas import Canvas, Lanes
 from playground.views.diagram import NOW_MARKER, ORDER_SYMBOLS
+from playground.views.lanes import Lanes
+from playground.views.stage.strip import Strip
 
 ZOOM_LEVELS = (1, 10, 100, 1_000, 10_000)
 """The number of steps per row at each zoom level."""
@@ -36,6 +37,9 @@ MAX_LISTED_LANDMARKS = 4
 
 MIN_BAR_COLUMNS = 8
 """The width below which the time bar is a plain line."""
+
+NUMBERED_PITCH = 10
+"""The distance between lanes from which a bar has room for its number."""
 
 UNCOUNTED_VERBS = (StepVerb.HOLD, StepVerb.RELEASE)
 """The steps that change nothing for the protocol."""
@@ -247,11 +251,7 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
     is_now = span.first <= now <= span.last
     is_future = span.first > now
     number = f"{span.first:>{lanes.digits}}"
-    canvas = Canvas(lanes, span.down)
-    _draw_activity(canvas, span, size)
-    for mark in span.marks:
-        if mark.pid in lanes.pids:
-            canvas.put(lanes.x(mark.pid), mark.kind.sign, mark.kind.tag)
+    drawn = _draw_lanes(lanes, span, size)
     named: list[Cell] = []
     for mark in sorted(span.marks, key=lambda mark: -mark.kind.weight)[:MAX_LISTED_LANDMARKS]:
         named += [(f"{mark.kind.sign} {mark.what}", mark.kind.tag), (" · ", "dim")]
@@ -260,7 +260,7 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
         (f"▸{number}", "now") if is_now else (f" {number}", "dim"),
         ORDER_SYMBOLS["self" if chosen else "none"],
         (_draw_gutter(span), "warn"),
-        *canvas.cells(is_future),
+        *(dim(drawn) if is_future else drawn),
         " ",
         *named,
         (counts, "dim" if is_future else ""),
@@ -278,25 +278,29 @@ def _draw_gutter(span: Span) -> str:
     return "║" if is_cut else " "
 
 
-def _draw_activity(canvas: Canvas, span: Span, size: int) -> None:
-    """Draw a bar beside each lane for the steps that its node took.
+def _draw_lanes(lanes: Lanes, span: Span, size: int) -> Line:
+    """Draw each lifeline with its landmarks, and a bar for the steps that its node took.
 
     A bar is full at twice a node's even share, so that a busy leader stands out: in a row of 100
     steps with 5 nodes, at 40 steps. It ends before its number and the next lane.
     """
-    lanes = canvas.lanes
+    strip = Strip(lanes.x(lanes.pids[-1]) + lanes.pitch - 1)
     even_share = size / max(len(lanes.pids), 1)
     full = min(2 * even_share, size)
     for pid, steps in zip(lanes.pids, span.ran, strict=True):
+        strip.write(lanes.x(pid), line(("┊" if pid in span.down else "│", "dim")))
         if not steps:
             continue
-        number = "" if lanes.narrow else f" {steps}"
+        number = "" if lanes.pitch < NUMBERED_PITCH else f" {steps}"
         room = 8 * (lanes.pitch - 2 - len(number))  # in eighths of a column
         length = round(steps * room / full)
         eighths = max(min(length, room), 1)  # even one step shows
         bar = BAR_BLOCKS[8] * (eighths // 8) + BAR_BLOCKS[eighths % 8].strip()
-        canvas.put(lanes.x(pid) + 1, bar, "arrow")
-        canvas.put(lanes.x(pid) + 1 + len(bar), number, "")
+        strip.write(lanes.x(pid) + 1, line((bar, "arrow"), number))
+    for mark in span.marks:
+        if mark.pid in lanes.pids:
+            strip.write(lanes.x(mark.pid), line((mark.kind.sign, mark.kind.tag)))
+    return strip.finish()
 
 
 def span_lines(span: Span, pids: Sequence[Pid]) -> list[Line]:

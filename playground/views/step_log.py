@@ -86,10 +86,6 @@ class DiagramStep(NamedTuple):
     late: bool = False
     tampering: Tampering | None = None
 
-    @property
-    def cut(self) -> bool:
-        return bool(self.cuts)
-
 
 class StepLog:
     """The steps of a session's current branch, computed on demand.

@@ -8,7 +8,7 @@ import pytest
 
 from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
-from playground.views.canvas import Lanes
+from playground.views.lanes import Lanes
 from playground.views.overview import ZOOM_LEVELS, Overview, overview_line, step_at, time_bar
 from playground.views.step_log import StepLog
 from tests.helpers import played
@@ -59,7 +59,7 @@ def test_crashes_and_partitions_match_the_steps_on_any_branch(
         span = overview.span(n, n)
         assert (span.down, span.cut[1]) == (
             step_log[n].down & (step_log[n - 1].down if n > 1 else frozenset()),
-            step_log[n].cut,
+            bool(step_log[n].cuts),
         )
 
 

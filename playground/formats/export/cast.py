@@ -22,8 +22,8 @@ from playground.text.styled_text import (
     style_prose,
     wrap,
 )
-from playground.views.canvas import Lanes
 from playground.views.diagram import diagram_line
+from playground.views.lanes import Lanes
 from playground.views.step_log import StepLog
 
 COLUMNS, ROWS = 120, 40

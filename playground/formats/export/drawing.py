@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from playground.session.session import Session
 from playground.text.styled_text import make_visible, plain_text
-from playground.views.canvas import Lanes
 from playground.views.diagram import diagram_line
+from playground.views.lanes import Lanes
 from playground.views.picture_export import picture_lines
 from playground.views.step_log import StepLog
 

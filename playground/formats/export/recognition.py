@@ -6,7 +6,7 @@ import re
 
 _HEADER_PATTERNS = {
     "svg": r'<svg .* role="img">\n  <title>.*\n  <style>',
-    "text": r"(.+\n)? {5,}\S.*\n( .*[\u2500-\u25ff]|\n|$)",
+    "text": r"(.+\n)? {5,}\S.*\n( .*[\u2500-\u25ff]| +1 .*[✖✂☠‖‶×]|\n|$)",
     "mermaid": r'---\ntitle: ".*\n---\nsequenceDiagram\n',
     "cast": r'\{"version": 2, "width": \d+, "height": \d+, "title"',
     "json": r'\{\s*"(scenario|script)": "[^"]*",\s*"(protocol|verdict)"',
@@ -18,7 +18,8 @@ _HEADER_PATTERNS = {
 """For each format, a pattern for the beginning of what its writer produces.
 
 That of "text" is an optional first line, the indented names of the nodes, and then a row with
-box-drawing characters, a blank line or the end of the file.
+box-drawing characters, a blank line or the end of the file. The text of a fault may cover all
+lifelines, so its symbol counts too.
 """
 
 

@@ -20,8 +20,8 @@ from playground.session.session import Session
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, width
 from playground.tui.widgets.lines import CursorLines
-from playground.views.canvas import Lanes
 from playground.views.diagram import diagram_line, list_payloads
+from playground.views.lanes import Lanes
 from playground.views.message_labels import Labels
 from playground.views.overview import (
     ZOOM_LEVELS,
@@ -353,12 +353,9 @@ class SpaceTime(CursorLines):
     def _add_hint(self, edge: Line) -> Line:
         """Add a hint to the upper edge if some lanes are not visible."""
         *head, (rule, tag) = edge
-        last = self.lanes.pids[-1]
         hint = " ^→ more lanes "
         corner = "─╮"
-        start_of_last_lane = self.lanes.left + self.lanes.x(last) - 1  # `x` is one column into it
-        end_of_last_name = start_of_last_lane + max(width(last), 2)
-        if end_of_last_name <= self.columns + self.scroll_offset.x:
+        if self.lanes.left + self.lanes.end <= self.columns + self.scroll_offset.x:
             return edge
         kept = len(rule) - len(hint) - len(corner)
         if kept < MIN_RULE_COLUMNS:

@@ -257,10 +257,8 @@ class RowPainter:
     def _write_text(self, slots: list[Slot]) -> None:
         """Write the text into the first slot that holds it, or else on a line of its own.
 
-        There, a hook points to the sender's lifeline. The remark is added only if it fits whole.
+        There, a hook points to the sender's lifeline.
         """
-        before, after = self._affixes
-        remark = self._format_remark()
         least = self._measure_text()
         strip = self._strip
         if all(slot.columns < least for slot in slots):
@@ -270,6 +268,13 @@ class RowPainter:
             slots = [strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)]
             if choose_slot(slots, least).direction == LEFT:
                 strip.write(x, line(("╯", self._tag)))
+        self._fit_text(strip, slots)
+
+    def _fit_text(self, strip: Strip, slots: list[Slot]) -> None:
+        """Shorten the text to the best of the slots. The remark is added only if it fits whole."""
+        before, after = self._affixes
+        remark = self._format_remark()
+        least = self._measure_text()
         if all(slot.columns < least + width(remark) for slot in slots):
             remark = ""
         slot = choose_slot(slots, least + width(remark))

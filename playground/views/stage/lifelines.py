@@ -51,8 +51,8 @@ class Lifelines(NamedTuple):
     columns: int
     margin: int
     names: int
-    walls: tuple[int, ...]
-    severed: frozenset[Link]
+    walls: tuple[int, ...] = ()
+    severed: frozenset[Link] = frozenset()
     crowded: bool = False
 
     def fit_name(self, pid: Pid, x: int) -> str:

@@ -172,7 +172,7 @@ class Past:
         if known is None or known[0] is not logged:
             if len(self._strokes) >= MAX_CACHED_STROKES:
                 self._strokes.clear()
-            known = self._strokes[step] = logged, _make_stroke(logged)
+            known = self._strokes[step] = logged, make_stroke(logged)
         return known[1]
 
 
@@ -225,7 +225,7 @@ def _join(row: Stroke, step: Stroke) -> Stroke | None:
     return None
 
 
-def _make_stroke(logged: DiagramStep) -> Stroke:
+def make_stroke(logged: DiagramStep) -> Stroke:
     """Return the stroke of a single step."""
     event = logged.event
     pattern = _choose_pattern(logged)
