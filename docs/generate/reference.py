@@ -30,7 +30,7 @@ from playground.tui.keys.actions import (
     LECTURE_ACTIONS,
     MENU_ACTIONS,
     PLAY_ACTIONS,
-    Scope,
+    KeyScope,
     UserAction,
     list_borrowed,
 )
@@ -190,11 +190,11 @@ def reference() -> str:
         _rows(MENU_ACTIONS),
         "In a lecture:\n",
         _rows(LECTURE_ACTIONS),
-        f"These keys also work there as above: {_borrowed(Scope.LECTURE, LECTURE_ACTIONS)}.",
+        f"These keys also work there as above: {_borrowed(KeyScope.LECTURE, LECTURE_ACTIONS)}.",
         "`enter` delivers only while a message is highlighted.\n",
         "Side by side:\n",
         _rows(COMPARE_ACTIONS),
-        f"These keys also work there: {_borrowed(Scope.COMPARISON, COMPARE_ACTIONS)}.",
+        f"These keys also work there: {_borrowed(KeyScope.COMPARISON, COMPARE_ACTIONS)}.",
         "Most of them begin a command for all lanes.\n",
         "In a course:\n",
         _rows(COURSE_ACTIONS),
@@ -305,7 +305,7 @@ def _keys(actions: Iterable[UserAction]) -> Iterator[str]:
             yield _rows(own)
 
 
-def _borrowed(scope: Scope, own: Sequence[UserAction]) -> str:
+def _borrowed(scope: KeyScope, own: Sequence[UserAction]) -> str:
     return " ".join(f"`{action.key}`" for action in list_borrowed(scope, own))
 
 

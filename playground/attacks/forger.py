@@ -1,7 +1,8 @@
 """Edits drafts: suggests values, fills in what can be computed, and spells the command.
 
-A *draft* is a forged message under construction: a syntax tree, with a `Row` for each of its parts.
-A part's *place* is the indexes that lead to it. For a Vote from p1 to p2 and p3 with one field:
+A *draft* is a forged message under construction: a syntax tree, with a `DraftRow` for each of its
+parts. A part's *place* is the indexes that lead to it. For a Vote from p1 to p2 and p3 with one
+field:
 
     (Vote, p1, (p2, p3), Signed(A, p1))
 
@@ -35,9 +36,9 @@ from playground.attacks.rows import (
     RECEIVERS,
     SENDER,
     Draft,
+    DraftRow,
     Pair,
     Place,
-    Row,
     Rows,
     items_of,
 )
@@ -177,11 +178,11 @@ class Forger:
 
     # ---- editing
 
-    def list_rows(self, draft: Draft) -> list[Row]:
+    def list_rows(self, draft: Draft) -> list[DraftRow]:
         envelope_rows = [] if self.flight else self.rows.of_envelope(draft)  # an edit keeps them
         return envelope_rows + self.rows.of_fields(draft)
 
-    def suggest(self, row: Row) -> list[Tree]:
+    def suggest(self, row: DraftRow) -> list[Tree]:
         """Return valid values for a row, in an order that does not depend on its value."""
         if row.place == KIND:
             return [to_tree(name) for name in self.samples]
@@ -217,7 +218,7 @@ class Forger:
             for each in list_choices(arm, pids) or [example_value(arm, pids)]:
                 yield to_tree(None) if arm is NoneType else read(each)
 
-    def seen_in(self, row: Row) -> Collection[Tree]:
+    def seen_in(self, row: DraftRow) -> Collection[Tree]:
         """Return the values that a row has had in real messages."""
         return self._seen.get(_pool_of(row.kind, row.name), ())
 
@@ -240,7 +241,7 @@ class Forger:
             return False
         return True
 
-    def turn(self, draft: Draft, row: Row, by: int) -> Draft:
+    def turn(self, draft: Draft, row: DraftRow, by: int) -> Draft:
         """Add `by`, which is 1 or -1, to a number. Give another part its next or previous
         suggestion.
         """
@@ -256,7 +257,7 @@ class Forger:
         at = values.index(row.tree) + by if row.tree in values else min(by, 0)
         return self.change(draft, row.place, values[at % len(values)])
 
-    def type_in(self, draft: Draft, row: Row, typed: str) -> Draft:
+    def type_in(self, draft: Draft, row: DraftRow, typed: str) -> Draft:
         """Replace a part with typed text. Raises BadInput if that is not of the part's type.
 
         The start of a kind's name is enough, and receivers may be a list, or * for all.
@@ -283,7 +284,7 @@ class Forger:
         others = [pid for pid in self.receivers_of(draft.kind) if pid != src]
         return tuple(map(to_tree, others or self.world.rules.pids))
 
-    def grow(self, draft: Draft, row: Row) -> Draft:
+    def grow(self, draft: Draft, row: DraftRow) -> Draft:
         """Add an item to a list: one that it lacks, if there is such a suggestion.
 
         `row` is the list's last, empty row, so its place without the last index is the list's.

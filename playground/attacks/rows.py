@@ -124,7 +124,7 @@ class Pair(NamedTuple):
     value: Any
 
 
-class Row(NamedTuple):
+class DraftRow(NamedTuple):
     """One part of a draft.
 
     tree    its value; None for the row that adds an item to a list
@@ -159,25 +159,25 @@ class Rows:
         self._names = Names(classes.values())
         self._values: dict[tuple[Tree, Any], Any] = {}  # converting a signature is slow
 
-    def of_envelope(self, draft: Draft) -> list[Row]:
+    def of_envelope(self, draft: Draft) -> list[DraftRow]:
         """Return the rows of the kind, the sender and the receivers, and one to add a receiver."""
         receivers = items_of(draft.get(RECEIVERS))
-        rows = [Row(KIND, "message", str, draft.get(KIND))]
-        rows.append(Row(SENDER, "from", Pid, draft.get(SENDER)))
+        rows = [DraftRow(KIND, "message", str, draft.get(KIND))]
+        rows.append(DraftRow(SENDER, "from", Pid, draft.get(SENDER)))
         for at, tree in enumerate(receivers):
             place = (*RECEIVERS, at)
             removable = place if len(receivers) > 1 else ()
-            rows.append(Row(place, "to", Pid, tree, item=removable))
-        rows.append(Row((*RECEIVERS, len(receivers)), "receiver", Pid, None, depth=1))
+            rows.append(DraftRow(place, "to", Pid, tree, item=removable))
+        rows.append(DraftRow((*RECEIVERS, len(receivers)), "receiver", Pid, None, depth=1))
         return rows
 
-    def of_fields(self, draft: Draft) -> list[Row]:
+    def of_fields(self, draft: Draft) -> list[DraftRow]:
         """Return the rows of the message's fields, each followed by the rows of its parts."""
-        rows: list[Row] = []
+        rows: list[DraftRow] = []
         for at, (name, tree) in enumerate(draft.fields.items(), FIRST_FIELD):
             label = self._names.of_field(draft.kind, name)
             kind = fields_of(draft.kind)[name]
-            row = Row((at,), label, kind, tree)
+            row = DraftRow((at,), label, kind, tree)
             rows += [row, *self._walk_nested_parts(row, draft.kind)]
         return rows
 
@@ -191,7 +191,7 @@ class Rows:
             self._values[tree, kind] = conform(tree, kind, self._classes)
         return self._values[tree, kind]
 
-    def _walk_nested_parts(self, row: Row, owner: type[Any]) -> Iterator[Row]:
+    def _walk_nested_parts(self, row: DraftRow, owner: type[Any]) -> Iterator[DraftRow]:
         """Yield the rows of all parts nested in a row, depth first.
 
         A signed record takes one level instead of two. A field `proof: Signed[Vote]` has the rows
@@ -214,11 +214,13 @@ class Rows:
                 yield part
                 yield from self._walk_nested_parts(part, owner)
 
-    def _walk_direct_parts(self, row: Row, tree: BracketedItems, owner: type[Any]) -> Iterator[Row]:
+    def _walk_direct_parts(
+        self, row: DraftRow, tree: BracketedItems, owner: type[Any]
+    ) -> Iterator[DraftRow]:
         """Yield the rows of the direct parts of a row; none if they do not fit its type."""
 
-        def make_row(at: int, name: str, kind: Any, value: Tree | None, item: Place) -> Row:
-            return Row((*row.place, at), name, kind, value, row.depth + 1, item, row.name)
+        def make_row(at: int, name: str, kind: Any, value: Tree | None, item: Place) -> DraftRow:
+            return DraftRow((*row.place, at), name, kind, value, row.depth + 1, item, row.name)
 
         kind = self._narrow(row.kind, tree)
         fixed = self._find_fixed_types(kind, tree, owner)
@@ -278,7 +280,7 @@ class Rows:
         fields = fields_of(record).items()
         return [(self._names.of_field(record, name), part) for name, part in fields]
 
-    def _find_item_type(self, kind: Any, row: Row, owner: type[Any]) -> PartType:
+    def _find_item_type(self, kind: Any, row: DraftRow, owner: type[Any]) -> PartType:
         """Return the name and the type of a list's items, such as ("voter", Pid) for `voters`."""
         args = arguments_of(kind)
         items = items_of(row.tree)

@@ -5,11 +5,11 @@ A number is raised or lowered, a node becomes another of its role, a list gains 
 and any other value becomes an invented one or one from another message. Only the first variants
 are tried, so the parts take turns, in the order of `_rank_part`.
 
-A `Draft` is a message as the syntax tree (kind, sender, receivers, fields...). A `Row` describes
-one part of it, at any depth: its `tree` is the value, its `kind` the type, and `within` names the
-enclosing part. Its `place` is the path of indexes from the root. In a message whose first field is
-the ballot (1, p1), that ballot is at (FIRST_FIELD,) and p1 at (FIRST_FIELD, 1). Each list has one
-more row, without a tree, for the item that could be added.
+A `Draft` is a message as the syntax tree (kind, sender, receivers, fields...). A `DraftRow`
+describes one part of it, at any depth: its `tree` is the value, its `kind` the type, and `within`
+names the enclosing part. Its `place` is the path of indexes from the root. In a message whose first
+field is the ballot (1, p1), that ballot is at (FIRST_FIELD,) and p1 at (FIRST_FIELD, 1). Each list
+has one more row, without a tree, for the item that could be added.
 
 The `Forger` suggests values for a row. Its `change` replaces a part, or removes it if given no
 value, and updates the signatures and digests that depend on it.
@@ -37,7 +37,7 @@ from playground.attacks.rows import (
     RECEIVERS,
     SENDER,
     Draft,
-    Row,
+    DraftRow,
     items_of,
 )
 from playground.core import Envelope
@@ -91,7 +91,7 @@ def derive_variants(forger: Forger, draft: Draft) -> Iterator[Variant]:
     yield from interleave(parts)
 
 
-def _rank_part(row: Row) -> tuple[bool, bool, bool]:
+def _rank_part(row: DraftRow) -> tuple[bool, bool, bool]:
     """Order the parts to vary: other values first, then keys, then nodes, and numbers last."""
     is_number = number_in(row.tree) is not None
     is_node = row.kind == Pid
@@ -108,7 +108,9 @@ def readdress(forger: Forger, draft: Draft) -> Iterator[Variant]:
         yield f"Send it to {pid} too", draft.put(RECEIVERS, to_tree((pid,)))
 
 
-def _vary_part(forger: Forger, draft: Draft, row: Row, is_ambiguous: bool) -> Iterator[Variant]:
+def _vary_part(
+    forger: Forger, draft: Draft, row: DraftRow, is_ambiguous: bool
+) -> Iterator[Variant]:
     """Yield the variants of one part. If its name `is_ambiguous`, another part has it too."""
     needs_context = bool(row.within and (is_ambiguous or _GENERIC_NAME.fullmatch(row.name)))
     if row.tree is None:
@@ -121,12 +123,12 @@ def _vary_part(forger: Forger, draft: Draft, row: Row, is_ambiguous: bool) -> It
         yield from _vary_value(forger, draft, row, _name_part(row, needs_context))
 
 
-def _name_part(row: Row, needs_context: bool) -> str:
+def _name_part(row: DraftRow, needs_context: bool) -> str:
     name = _with_article(row.name)
     return f"{name} of {_with_article(row.within)}" if needs_context else name
 
 
-def _list_other_numbers(forger: Forger, draft: Draft, row: Row, number: int) -> list[int]:
+def _list_other_numbers(forger: Forger, draft: Draft, row: DraftRow, number: int) -> list[int]:
     """Return a higher number, the receiver's own, and a lower one. The receiver's is the value of
     its field with the same name, such as its current term.
 
@@ -140,14 +142,14 @@ def _list_other_numbers(forger: Forger, draft: Draft, row: Row, number: int) -> 
     return [new for new in candidates if new != number]
 
 
-def _name_new_number(row: Row, needs_context: bool, old: int, new: int) -> str:
+def _name_new_number(row: DraftRow, needs_context: bool, old: int, new: int) -> str:
     # The protocol marks such numbers as terms and ballots as `Annotated[int, ranked]`.
     if has_mark(row.kind, ranked) and not needs_context:
         return f"Claim {'a later' if new > old else 'an earlier'} {row.name}"
     return f"{'Raise' if new > old else 'Lower'} {_name_part(row, needs_context)} to {new}"
 
 
-def _vary_value(forger: Forger, draft: Draft, row: Row, part_name: str) -> Iterator[Variant]:
+def _vary_value(forger: Forger, draft: Draft, row: DraftRow, part_name: str) -> Iterator[Variant]:
     """Yield the message without this part if it is a list's last item, and with other values."""
     # `row.item` is the place of the innermost list item that is or contains this part.
     next_place = (*row.place[:-1], row.place[-1] + 1)
@@ -166,7 +168,7 @@ def _vary_value(forger: Forger, draft: Draft, row: Row, part_name: str) -> Itera
         yield title, forger.change(draft, row.place, tree)
 
 
-def _alternatives(forger: Forger, row: Row) -> list[Tree]:
+def _alternatives(forger: Forger, row: DraftRow) -> list[Tree]:
     """Return other values for a whole part. Of a compound one, only the parts are varied, unless
     it is optional or signed: then it may become None, or a signed value that has been sent.
 
@@ -185,12 +187,12 @@ def _alternatives(forger: Forger, row: Row) -> list[Tree]:
     return found[:MAX_ALTERNATIVES]
 
 
-def _is_none_or_sent_signature(forger: Forger, row: Row, tree: Tree) -> bool:
+def _is_none_or_sent_signature(forger: Forger, row: DraftRow, tree: Tree) -> bool:
     value = forger.rows.convert(tree, row.kind)
     return value is None or (isinstance(value, Signed) and value in forger.world.spoken)
 
 
-def _add_item(forger: Forger, draft: Draft, row: Row) -> Iterator[Variant]:
+def _add_item(forger: Forger, draft: Draft, row: DraftRow) -> Iterator[Variant]:
     """Yield the message with one more item in a list, holding an invented value if it can."""
     grown = forger.grow(draft, row)
     title = f"Add {add_article(row.name)}"

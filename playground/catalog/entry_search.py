@@ -1,8 +1,8 @@
 """The search of the menu and of `playground list`, over names, titles, slides and narration.
 
 An entry can match a query in three ways: the resolver takes the query for its name, a slide in an
-index leads to it, or its own text has the query's words. Each match has a `Rank`, and an entry is
-listed once, at its best. What the resolver would open for a query comes first.
+index leads to it, or its own text has the query's words. Each match has a `MatchRank`, and an entry
+is listed once, at its best. What the resolver would open for a query comes first.
 
 Words match regardless of case, hyphens and common endings: "equivocation" finds "equivocating", and
 "hinted handoff" finds "hinted hand-off". For that, each word is cut to its stem, which then matches
@@ -34,7 +34,7 @@ MIN_PHRASE_LENGTH = 3
 """A shorter query is not looked for in pages and narration, where it would match everything."""
 
 
-class Rank(IntEnum):
+class MatchRank(IntEnum):
     """Where an entry matches a query, best first."""
 
     RESOLVED = auto()  # the resolver would open it
@@ -56,7 +56,7 @@ class Match(NamedTuple):
     """An entry that a query has found, with the slide that led to it, if any."""
 
     entry: Entry
-    rank: Rank
+    rank: MatchRank
     slide: IndexedSlide | None = None
 
 
@@ -78,7 +78,7 @@ def search(entries: Sequence[Entry], query: str) -> list[Match]:
     # `slide`, so it gets the one from the entry's match by slide.
     if not named:
         for match in by_slide:
-            if match.rank == Rank.SLIDE and best[match.entry].slide is None:
+            if match.rank == MatchRank.SLIDE and best[match.entry].slide is None:
                 best[match.entry] = best[match.entry]._replace(slide=match.slide)
     return [*best.values()]
 
@@ -96,10 +96,10 @@ def _match_names(query: str, entries: Sequence[Entry], named: Sequence[Entry]) -
     if protocols:  # a slide's main lesson must not drown in the lessons of a protocol of its name
         lessons = [*resolver.match_slide(query, entries), *lessons]
     ranked = {
-        Rank.RESOLVED: resolved,
-        Rank.NAME: named,
-        Rank.PROTOCOL_NAME: lessons,
-        Rank.CANDIDATE: candidates,
+        MatchRank.RESOLVED: resolved,
+        MatchRank.NAME: named,
+        MatchRank.PROTOCOL_NAME: lessons,
+        MatchRank.CANDIDATE: candidates,
     }
     return [Match(entry, rank) for rank, group in ranked.items() for entry in group]
 
@@ -111,7 +111,7 @@ def _match_slides(query: str, patterns: _Patterns, entries: Sequence[Entry]) -> 
     matches = []
     for slide in (*exact, *filter(patterns.fits_slide, slides.find_all())):
         if slide.lesson in lessons:
-            rank = Rank.SLIDE if slide in exact else Rank.SLIDE_WORDS
+            rank = MatchRank.SLIDE if slide in exact else MatchRank.SLIDE_WORDS
             matches.append(Match(lessons[slide.lesson], rank, slide))
     return matches
 
@@ -126,10 +126,10 @@ def _order(match: Match) -> tuple[int, ...]:
     entry = match.entry
     if match.slide is not None:
         return (match.rank,)
-    is_homework = entry.is_challenge and match.rank > Rank.RESOLVED
+    is_homework = entry.is_challenge and match.rank > MatchRank.RESOLVED
     if is_homework:  # even if its name fits, it follows the lessons whose titles have the words
-        return max(match.rank, Rank.TITLE_PREFIXES), is_homework
-    if match.rank == Rank.CANDIDATE:  # keep the resolver's order, apart from known bugs
+        return max(match.rank, MatchRank.TITLE_PREFIXES), is_homework
+    if match.rank == MatchRank.CANDIDATE:  # keep the resolver's order, apart from known bugs
         return match.rank, entry.has_bug
     is_script = entry.kind != "protocol"
     return match.rank, is_homework, is_script, not entry.is_normal_case, entry.has_bug
@@ -162,36 +162,36 @@ class _Patterns:
         self._prefixes = [rf"\b{each}" for each in begun]
         self._phrase = [r"\b" + " ?".join([*inflected[:-1], *begun[-1:]])]
 
-    def rank(self, entry: Entry) -> Rank | None:
+    def rank(self, entry: Entry) -> MatchRank | None:
         """Return how well the words match an entry's own text."""
         if entry.kind == "continue":
             return self._rank_run(entry)
         title = _join_names(entry)
         summary = _join_summary(entry)
         if self._matches(self._words, f"{title} {entry.headline}"):
-            return Rank.TITLE_WORDS
+            return MatchRank.TITLE_WORDS
         if self._matches(self._prefixes, title):
-            return Rank.TITLE_PREFIXES
+            return MatchRank.TITLE_PREFIXES
         if self._matches(self._phrase, summary):
-            return Rank.SUMMARY_PHRASE
+            return MatchRank.SUMMARY_PHRASE
         # A long text contains most words somewhere, so they must be adjacent there.
         in_long_text = len(self._text) >= MIN_PHRASE_LENGTH and self._is_in_long_text(entry)
         if in_long_text and entry.kind == "protocol":
-            return Rank.PAGE_PHRASE
+            return MatchRank.PAGE_PHRASE
         if self._matches(self._prefixes, summary):
-            return Rank.SCATTERED_WORDS
+            return MatchRank.SCATTERED_WORDS
         if in_long_text:
-            return Rank.NARRATION_PHRASE
-        return Rank.SUBSTRINGS if self._has_substrings(summary) else None
+            return MatchRank.NARRATION_PHRASE
+        return MatchRank.SUBSTRINGS if self._has_substrings(summary) else None
 
-    def _rank_run(self, run: Entry) -> Rank | None:
+    def _rank_run(self, run: Entry) -> MatchRank | None:
         """Rank an earlier run, an entry of the kind "continue". It follows the lesson that it
         played, unless the query asks for such runs.
         """
         if not self._has_substrings(_join_summary(run)):
             return None
         asks_for_runs = self._text.startswith(("earlier", "continue"))
-        return Rank.RESOLVED if asks_for_runs else Rank.SUBSTRINGS
+        return MatchRank.RESOLVED if asks_for_runs else MatchRank.SUBSTRINGS
 
     def _has_substrings(self, text: str) -> bool:
         return all(word in text.lower() for word in self._text.split())

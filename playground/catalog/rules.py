@@ -32,7 +32,7 @@ _NEXT_LABEL = re.compile(r"#|\*\*\w+[:.]?\*\*|[A-Z]\w*(?::|\s\s|\s*$)")
 """The heading of another section, as in "# Model", "**Model**", "Model:" or "Model  text"."""
 
 
-class Rules(NamedTuple):
+class StatedRules(NamedTuple):
     """A protocol's rules, each as one line of Markdown without its number.
 
     preamble  the text before the first rule, if any
@@ -50,18 +50,18 @@ class RulesSection(NamedTuple):
     """The rules of a docstring, and the text around them."""
 
     before: str
-    rules: Rules
+    rules: StatedRules
     after: str
 
 
-def read_rules(doc: str) -> Rules | None:
-    """Return the rules of a docstring, or None if no section `Rules` has a numbered list."""
+def read_rules(doc: str) -> StatedRules | None:
+    """Return the rules of a docstring, or None if no section `StatedRules` has a numbered list."""
     section = find_rules_section(doc)
     return section.rules if section else None
 
 
 def find_rules_section(doc: str) -> RulesSection | None:
-    """Split a docstring around the first heading `Rules` that has a numbered list."""
+    """Split a docstring around the first heading `StatedRules` that has a numbered list."""
     lines = doc.expandtabs().replace("\N{NO-BREAK SPACE}", " ").splitlines()
     for start, line in enumerate(lines):
         heading = _HEADING.match(line.lstrip())
@@ -120,7 +120,7 @@ def _is_blank(line: str) -> bool:
     return not line.strip() or _UNDERLINE.fullmatch(line) is not None
 
 
-def _split_rules(lines: Sequence[str]) -> Rules:
+def _split_rules(lines: Sequence[str]) -> StatedRules:
     """Join the lines of the section into its preamble and one text for each rule."""
     paragraphs: list[list[str]] = [[]]  # the preamble, and then each rule
     previous: re.Match[str] | None = None
@@ -132,7 +132,7 @@ def _split_rules(lines: Sequence[str]) -> Rules:
         else:
             paragraphs[-1] += line.split()
     preamble, *items = (" ".join(words) for words in paragraphs)
-    return Rules(preamble, tuple(filter(None, items)))
+    return StatedRules(preamble, tuple(filter(None, items)))
 
 
 def _begins_rule(number: re.Match[str], previous: re.Match[str] | None, words: list[str]) -> bool:

@@ -26,7 +26,7 @@ from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
 from playground.teaching.compare.differences import goal_facts, output_facts, violation_facts
 from playground.teaching.compare.lanes import SideBySide
-from playground.teaching.compare.overview.drawing import Look, draw_overview
+from playground.teaching.compare.overview.drawing import OverviewLook, draw_overview
 from playground.teaching.compare.overview.recorder import Overview
 from playground.teaching.compare.partition_status import PartitionStatus, phases
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary
@@ -141,7 +141,7 @@ class ComparisonPrinter:
 
     def _print_overview(self, columns: int, asking: bool) -> None:
         """Draw the lanes' sides, unless they read as they did the last time."""
-        lines = draw_overview(self._overview.describe_lanes(asking), Look(columns)).lines
+        lines = draw_overview(self._overview.describe_lanes(asking), OverviewLook(columns)).lines
         texts = [*map(plain_text, lines)]
         if texts != self._drawn:
             self._drawn = texts

@@ -29,7 +29,7 @@ from playground.text.english import format_count
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.teaching.grading.rows import Row
+    from playground.teaching.grading.rows import GradeRow
     from playground.teaching.grading.submissions import Submission
 
 Files = Annotated[
@@ -101,14 +101,16 @@ def _check_options(as_json: bool, as_csv: bool, time: float) -> None:
         raise BadInput("--time should be a number of seconds, not nan")
 
 
-def _is_one_unreadable_file(rows: list[Row], submissions: Sequence[Submission]) -> bool:
+def _is_one_unreadable_file(rows: list[GradeRow], submissions: Sequence[Submission]) -> bool:
     """Check whether the only file, named by the user, is unreadable. That needs no table."""
     if len(rows) != 1 or rows[0].kind != "unreadable":
         return False
     return all(submission.explicit for submission in submissions)
 
 
-def _print_report(all_rows: list[Row], warnings: list[str], as_json: bool, as_csv: bool) -> int:
+def _print_report(
+    all_rows: list[GradeRow], warnings: list[str], as_json: bool, as_csv: bool
+) -> int:
     """Print the gradebook and return the exit status. Raises PartialResult after Ctrl-C."""
     from playground.teaching.grading import rows as row_formats
     from playground.teaching.grading.gradebook import choose_rows
@@ -135,7 +137,7 @@ def _print_report(all_rows: list[Row], warnings: list[str], as_json: bool, as_cs
     return _choose_status(rows)
 
 
-def _choose_status(rows: list[Row]) -> int:
+def _choose_status(rows: list[GradeRow]) -> int:
     if any(row.kind in ("unreadable", "ungraded") for row in rows):
         return EXIT_BAD_INPUT
     return EXIT_OK if all(row.solved for row in rows) else EXIT_FAILED
@@ -148,14 +150,14 @@ def _is_output(path: Path) -> bool:
     return False
 
 
-def _print_rows(rows: list[Row]) -> None:
+def _print_rows(rows: list[GradeRow]) -> None:
     has_claims = any(row.claim for row in rows)
     claim = ["claim"] if has_claims else []
     heads = ("file", "challenge", *claim, "verdict", "moves", "par", "")
     print_table(heads, (_format_cells(row, has_claims) for row in rows))
 
 
-def _format_cells(row: Row, has_claims: bool) -> list[str]:
+def _format_cells(row: GradeRow, has_claims: bool) -> list[str]:
     challenge = row.challenge if row.kind == "challenge" else row.judged_by
     claim = [row.claim or None] if has_claims else []
     cells = (row.file, challenge or None, *claim, row.verdict, row.moves, row.par, row.why)

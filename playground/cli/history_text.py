@@ -22,7 +22,7 @@ from playground.views import aftermath
 from playground.views.node_view import node_view
 from playground.views.selection import Selection
 from playground.views.stage.lifelines import Lifelines, draw_names, spread_lifelines
-from playground.views.stage.past import MAX_SCANNED_STEPS, Past
+from playground.views.stage.past import MAX_SCANNED_STEPS, StagePast
 from playground.views.stage.scene import Look, Scene
 from playground.views.stage.whole_rows import draw_whole_row
 from playground.views.step_log import DiagramStep, StepLog
@@ -45,7 +45,7 @@ class HistoryPrinter:
         self._out = out
         self._speed = speed
         self._columns = terminal_width() or MAX_COLUMNS
-        self._past = Past(StepLog(session))
+        self._past = StagePast(StepLog(session))
 
     def fits(self) -> bool:
         """Check whether each of the present nodes has room for a lifeline with its whole name."""

@@ -19,7 +19,7 @@ from playground.cli.interrupts import PartialResult
 from playground.cli.lincheck_text import print_steps, print_unknown
 from playground.cli.lincheck_timeline_json import report
 from playground.cli.out import escape_controls, print_json, print_text, terminal_width
-from playground.formats.timeline.answers import Answer, Verdict, answer_timeline
+from playground.formats.timeline.answers import Answer, TimelineVerdict, answer_timeline
 from playground.formats.timeline.drawing import draw_timeline
 from playground.formats.timeline.labels import format_value
 from playground.formats.timeline.sentences import (
@@ -45,7 +45,7 @@ def check_timeline(
     try:
         answer = answer_timeline(timeline, guarantee, seconds)
     except KeyboardInterrupt:
-        answer = Answer(Verdict(None, reason="the check was interrupted"))
+        answer = Answer(TimelineVerdict(None, reason="the check was interrupted"))
         interrupted = True
     facts = report(timeline, guarantee, answer, guessed, perf_counter() - began)
     if not as_json:
@@ -93,7 +93,7 @@ def _print_answer(timeline: Timeline, guarantee: str, answer: Answer) -> None:
         print_text(sentence, "warn" if is_warning else "dim")
 
 
-def _print_results(timeline: Timeline, meaning: str, verdict: Verdict) -> None:
+def _print_results(timeline: Timeline, meaning: str, verdict: TimelineVerdict) -> None:
     """Print the results that each ? can have, and which of them are possible together."""
     is_single = len(timeline.asked) == 1
     if is_single:
@@ -124,7 +124,7 @@ def _describe_combinations(possible: int, total: int) -> str:
     )
 
 
-def _print_orders(timeline: Timeline, verdict: Verdict) -> None:
+def _print_orders(timeline: Timeline, verdict: TimelineVerdict) -> None:
     print_text("An order for each:")
     labels = [f"{_list_values(results)}:" for results in verdict.outcomes]
     width = max(map(len, labels))

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.formats.timeline.answers import Answer, Verdict, rank_value
+from playground.formats.timeline.answers import Answer, TimelineVerdict, rank_value
 from playground.formats.timeline.drawing import draw_timeline
 from playground.formats.timeline.labels import format_call
 from playground.formats.timeline.sentences import describe_assumptions, describe_conflict
@@ -61,7 +61,7 @@ class _Encoder:
         self.timeline = timeline
         self.guarantee = guarantee
 
-    def encode_verdict(self, verdict: Verdict) -> str:
+    def encode_verdict(self, verdict: TimelineVerdict) -> str:
         words = {True: self.guarantee, False: f"not {self.guarantee}", None: "unknown"}
         return words[verdict.holds]
 
@@ -97,14 +97,14 @@ class _Encoder:
         keys = self.timeline.keys
         return [{"key": key, "value": self.encode_value(initial.at(key))} for key in keys]
 
-    def encode_questions(self, verdict: Verdict) -> list[dict[str, Any]]:
+    def encode_questions(self, verdict: TimelineVerdict) -> list[dict[str, Any]]:
         questions = []
         for index, bar in enumerate(self.timeline.asked):
             results = None if verdict.holds is None else verdict.list_results(index)
             questions.append({"bar": self.encode_bar(bar), "results": self.encode_value(results)})
         return questions
 
-    def encode_outcomes(self, verdict: Verdict) -> list[dict[str, Any]] | None:
+    def encode_outcomes(self, verdict: TimelineVerdict) -> list[dict[str, Any]] | None:
         if verdict.holds is None or not self.timeline.asked:
             return None
         return [

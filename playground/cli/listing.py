@@ -69,10 +69,10 @@ def _print_rows(rows: list[_Row], by_family: bool) -> None:
 
 def _select(installed: list[Entry], query: str) -> list[Entry]:
     """Return the matches, leaving out mere mentions if a name, title or summary fits."""
-    from playground.catalog.entry_search import Rank, search
+    from playground.catalog.entry_search import MatchRank, search
 
     found = search(installed, query)
-    strong = [match for match in found if match.rank <= Rank.SUMMARY_PHRASE]
+    strong = [match for match in found if match.rank <= MatchRank.SUMMARY_PHRASE]
     return [match.entry for match in strong or found]
 
 

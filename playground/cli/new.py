@@ -84,7 +84,7 @@ def _create_protocol(path: Path) -> None:
 def _create_change(path: Path, of: str, typed: list[str]) -> None:
     """Write subclasses with copies of these methods. Without any, list those of the protocol."""
     from playground.catalog.catalog import load
-    from playground.cli.new_change import Draft, find_method, list_methods, print_methods
+    from playground.cli.new_change import ChangeDraft, find_method, list_methods, print_methods
 
     protocol = load(resolve_name(of, ("protocol",)))
     if is_program(protocol.name):
@@ -105,7 +105,7 @@ def _create_change(path: Path, of: str, typed: list[str]) -> None:
     except BadInput:
         print_methods(methods)
         raise
-    draft = Draft(protocol, path, chosen)
+    draft = ChangeDraft(protocol, path, chosen)
     with _create_all([path]):
         write_text(draft.write(), path)
     copied = join_words(dict.fromkeys(each.title for each in chosen))

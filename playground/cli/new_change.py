@@ -151,7 +151,7 @@ def _is_inherited_by(method: Method, role: str) -> bool:
     return any(base.__name__.lower() == role.lower() for base in subclasses)
 
 
-class Draft:
+class ChangeDraft:
     """The source of a file with a subclass of each class that defines a chosen method.
 
     The file begins with `from PROTOCOL import *`. Whatever else the copied methods use is imported

@@ -33,7 +33,7 @@ CACHED_PARTS = 1 << 14
 COLLECTIONS = (tuple, frozenset, Map)
 
 
-class Contents(NamedTuple):
+class Contained(NamedTuple):
     """What a value contains, at any depth.
 
     numbers  its ranked numbers, without those up to 0, which mean "none"
@@ -45,8 +45,8 @@ class Contents(NamedTuple):
     size: int = 1
 
 
-UNMARKED = Contents()
-TIME = Contents(has_times=True)
+UNMARKED = Contained()
+TIME = Contained(has_times=True)
 
 
 class _Shape:
@@ -73,23 +73,23 @@ class _Shape:
 UNDECLARED = _Shape(Any)
 
 
-def survey(value: Any, shape: _Shape = UNDECLARED) -> Contents:
+def survey(value: Any, shape: _Shape = UNDECLARED) -> Contained:
     """Return what a value contains."""
     if value is None or type(value) is str:
         return UNMARKED
     shape = shape.select(value)
     if isinstance(value, int):
-        return Contents(frozenset([value])) if value > 0 and shape.is_ranked else UNMARKED
+        return Contained(frozenset([value])) if value > 0 and shape.is_ranked else UNMARKED
     return TIME if shape.is_time else _survey_parts(value, shape)
 
 
 @lru_cache(maxsize=CACHED_PARTS)
-def _survey_parts(value: Any, shape: _Shape) -> Contents:
+def _survey_parts(value: Any, shape: _Shape) -> Contained:
     found = [survey(part, part_shape) for part, part_shape in _list_parts(value, shape)]
     if not found:
-        return Contents(size=1 + len(value)) if isinstance(value, COLLECTIONS) else UNMARKED
+        return Contained(size=1 + len(value)) if isinstance(value, COLLECTIONS) else UNMARKED
     numbers, times, sizes = zip(*found, strict=True)
-    return Contents(frozenset().union(*numbers), any(times), 1 + sum(sizes))
+    return Contained(frozenset().union(*numbers), any(times), 1 + sum(sizes))
 
 
 def normalise(

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from urllib.parse import unquote
 
 
-class Frame(NamedTuple):
+class StackFrame(NamedTuple):
     file: str
     line: str
 
@@ -57,17 +57,17 @@ def find_error_place(report: str) -> str:
     return f"{path}:{line}"
 
 
-def _list_frames(report: str) -> Iterator[Frame]:
+def _list_frames(report: str) -> Iterator[StackFrame]:
     """Yield the frames, innermost first."""
     if missing := _MISSING_IMPORT.search(report):
         yield from _find_import(file=missing[2], name=missing[1])
-    yield from map(Frame._make, reversed(_PYTHON_FRAME.findall(report)))
+    yield from map(StackFrame._make, reversed(_PYTHON_FRAME.findall(report)))
     for found in _FRAME.finditer(report):
-        yield Frame._make(filter(None, found.groups()))
+        yield StackFrame._make(filter(None, found.groups()))
 
 
-def _find_import(file: str, name: str) -> Iterator[Frame]:
+def _find_import(file: str, name: str) -> Iterator[StackFrame]:
     with suppress(OSError, ValueError):
         for number, line in enumerate(Path(file).read_text().splitlines(), 1):
             if re.search(rf"""(from|import)[ (]*["'][^"']*{re.escape(name)}["'/]""", line):
-                yield Frame(file, str(number))
+                yield StackFrame(file, str(number))

@@ -1,6 +1,6 @@
 """What `finish` does for a program: it settles a run in steps, which can be shown and undone.
 
-`settling.settle` says what happens at the end of a test, to any `Cluster`. This module has two
+`settling.settle` says what happens at the end of a test, to any `CalmCluster`. This module has two
 clusters that turn its calls into steps of a world, one for virtual time and one for real time.
 
 A weak store such as seq-kv may answer from an earlier state, and here that choice is made by rule.
@@ -63,7 +63,8 @@ class _Storm(Exception):
 
 
 def finish(run: SteppedRun, workload: Workload, max_steps: int = MAX_STEPS) -> None:
-    """Continue a run without partitions to its end. Raises Violated, Abandoned and CannotStep."""
+    """Continue a run without partitions to its end. Raises ProgramViolated, Abandoned and
+    CannotStep."""
     # The steps must follow from the world alone, or a replay would take others.
     run.in_flight = list(run.world.network)
     real_time_program = next((node.program for node in run.nodes if node.real_time), None)

@@ -8,7 +8,7 @@ from itertools import islice
 
 from playground.maelstrom.errors import excerpt
 from playground.maelstrom.exit_cause import describe_logged_error
-from playground.maelstrom.reactions import Past
+from playground.maelstrom.reactions import InputPath
 
 MAX_REACTIONS = 2_000
 """How far back a log is read."""
@@ -19,7 +19,7 @@ _ENTRY_END = re.compile(r"\n(?![\s{}\[\]])")
 _TIMESTAMP = re.compile(r"^\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z? ")
 
 
-def log_entries(past: Past | None) -> Iterator[str]:
+def log_entries(past: InputPath | None) -> Iterator[str]:
     """Yield the entries, newest first.  Indented lines and data dumps continue an entry, and the
     virtual date is left out."""
     for each in islice(past.walk_back() if past else (), MAX_REACTIONS):
@@ -33,7 +33,7 @@ def split_log(log: str) -> Iterator[str]:
             yield excerpt(" ".join(words), MAX_LENGTH)
 
 
-def join_log(past: Past) -> str:
+def join_log(past: InputPath) -> str:
     """Return all that a node has logged."""
     return "".join(each.reaction.log for each in past.path())
 

@@ -26,7 +26,7 @@ from playground.maelstrom.messages import (
     sender_of,
 )
 from playground.maelstrom.process import REAL_SETUP_LIMIT, SECOND, WAKE_LIMIT, Stimulus, Wait
-from playground.maelstrom.reactions import SETUP_CLIENT, Past, Program
+from playground.maelstrom.reactions import SETUP_CLIENT, InputPath, Program
 from playground.maelstrom.services import SERVICES
 from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
 from playground.protocol.display import Pane, describe, label_as
@@ -90,7 +90,7 @@ class Node(Role):
     standby: Map[Pid, Role]  # the services that start when a node first sends to them
 
     life: int = stable(0)  # the number of its recoveries
-    past: Past | None = None  # None before it starts, and while it is down
+    past: InputPath | None = None  # None before it starts, and while it is down
     awaited: str = ""  # the set-up message that it has yet to acknowledge
     backlog: tuple[str, ...] = ()  # requests of clients that wait for the end of the set-up
     answer: JsonMessage | None = None  # its last message to a client

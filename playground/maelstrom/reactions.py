@@ -4,8 +4,8 @@ Every reaction is remembered, so undo and redo need no process.  A new input goe
 that has had exactly the same history.  If there is none, a new process replays that history, and
 its reactions must equal the remembered ones, or the program is reported as not deterministic.
 
-The histories of a node form a tree of `Past` objects, with one child for each next input.  A live
-process belongs to exactly one of them, and moves on to the child with each input.
+The histories of a node form a tree of `InputPath` objects, with one child for each next input.  A
+live process belongs to exactly one of them, and moves on to the child with each input.
 """
 
 from __future__ import annotations
@@ -59,7 +59,9 @@ ruled out for Python with one thread and for JavaScript with any number. Other l
 CONTEXT_LENGTH = 20
 """The characters that an error shows before the first difference between two lines."""
 
-_processes: dict[Past, Process] = {}  # by the history that each has had, least recently used first
+_processes: dict[
+    InputPath, Process
+] = {}  # by the history that each has had, least recently used first
 _latest_programs: dict[tuple[Path, tuple[str, ...], str], Program] = {}
 
 
@@ -84,7 +86,7 @@ class Program:
         self.fingerprint = sources.fingerprint(path)
         self.kinds: dict[type[JsonMessage], None] = {}
         self.counts = Counter[str]()
-        self._roots: dict[tuple[Origin, bool], Past] = {}
+        self._roots: dict[tuple[Origin, bool], InputPath] = {}
         self._commands: dict[bool, list[str]] = {}  # by whether it runs with a shim
         self._spares: dict[Origin, Process] | None = None  # while processes are prefetched
         self.is_patient = True
@@ -99,8 +101,9 @@ class Program:
     def __reduce__(self) -> tuple[Any, ...]:
         """Pickle the name of the program, and what has been learned about how to start it.
 
-        Unpickling reuses the program of that name if this process has one. A `Past` is compared by
-        identity, so unpickled histories must join that program's trees to find its processes.
+        Unpickling reuses the program of that name if this process has one. An `InputPath` is
+        compared by identity, so unpickled histories must join that program's trees to find its
+        processes.
         """
         state = {
             "sends_ids": self.sends_ids,
@@ -109,11 +112,11 @@ class Program:
         }
         return _unpickle_program, (self.path, self.arguments, self.workload), state
 
-    def root(self, origin: Origin) -> Past:
+    def root(self, origin: Origin) -> InputPath:
         """Return the empty history of one life of a node."""
         key = origin, self.sends_ids
         if key not in self._roots:
-            self._roots[key] = Past(self, origin, None, "", Reaction())
+            self._roots[key] = InputPath(self, origin, None, "", Reaction())
         return self._roots[key]
 
     @contextmanager
@@ -188,14 +191,14 @@ class ParsedOutput(NamedTuple):
     failure: str
 
 
-class Past:
+class InputPath:
     """The inputs that a node has had, and its reactions: a path in a tree of histories."""
 
     def __init__(
         self,
         program: Program,
         origin: Origin,
-        parent: Past | None,
+        parent: InputPath | None,
         stimulus: Stimulus,
         reaction: Reaction,
     ) -> None:
@@ -205,7 +208,7 @@ class Past:
         self.stimulus = stimulus
         self.reaction = reaction
         self.length: int = parent.length + 1 if parent else 0
-        self.children: dict[Stimulus, Past] = {}
+        self.children: dict[Stimulus, InputPath] = {}
         name = f"{parent.digest} {stimulus}" if parent else repr(origin)
         self.digest: str = blake2b(name.encode(), digest_size=8).hexdigest()
 
@@ -216,7 +219,7 @@ class Past:
         steps = [(past.stimulus, past.reaction) for past in self.path()]
         return _unpickle_past, (self.program, self.origin, steps)
 
-    def path(self) -> list[Past]:
+    def path(self) -> list[InputPath]:
         """Return the history after each input, oldest first."""
         return list(self.walk_back())[::-1]
 
@@ -225,7 +228,7 @@ class Past:
         """Whether the node has received nothing but `init` and `topology`."""
         return all(_is_setup(past.stimulus) for past in self.walk_back())
 
-    def walk_back(self) -> Iterator[Past]:
+    def walk_back(self) -> Iterator[InputPath]:
         past = self
         while past.parent is not None:
             yield past
@@ -240,7 +243,7 @@ class Past:
         )
         return ParsedOutput(tuple(messages), failure)
 
-    def after(self, stimulus: Stimulus) -> Past:
+    def after(self, stimulus: Stimulus) -> InputPath:
         """Return the history with one more input.  Raises CannotRun."""
         if stimulus in self.children:
             return self.children[stimulus]
@@ -277,9 +280,9 @@ class Past:
         survived = self.parent if self.parent and self.reaction.fatal else self
         survived._replay().close()
 
-    def _add_child(self, stimulus: Stimulus, reaction: Reaction) -> Past:
+    def _add_child(self, stimulus: Stimulus, reaction: Reaction) -> InputPath:
         if stimulus not in self.children:
-            self.children[stimulus] = Past(self.program, self.origin, self, stimulus, reaction)
+            self.children[stimulus] = InputPath(self.program, self.origin, self, stimulus, reaction)
         return self.children[stimulus]
 
     def _replay(self) -> Process:
@@ -357,7 +360,7 @@ def _is_setup(stimulus: Stimulus) -> bool:
     return isinstance(stimulus, Wait) or json.loads(stimulus)["src"] == SETUP_CLIENT
 
 
-def _repeat_setup(process: Process, path: list[Past]) -> None:
+def _repeat_setup(process: Process, path: list[InputPath]) -> None:
     """Initialize a real-time process again, waiting for each answer."""
     for past in path:
         if not isinstance(past.stimulus, Wait):
@@ -383,7 +386,7 @@ def _close_on_error(process: Process) -> Iterator[None]:
 
 def _unpickle_past(
     program: Program, origin: Origin, steps: list[tuple[Stimulus, Reaction]]
-) -> Past:
+) -> InputPath:
     past = program.root(origin)
     for stimulus, reaction in steps:
         past = past._add_child(stimulus, reaction)

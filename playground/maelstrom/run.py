@@ -12,7 +12,7 @@ from playground.maelstrom.workloads.base import History
 from playground.protocol import Pid, Property
 
 
-class Violated(Exception):
+class ProgramViolated(Exception):
     def __init__(self, broken: Property) -> None:
         self.property = broken
 
@@ -37,7 +37,7 @@ class SteppedRun:
         self._properties = properties
 
     def apply(self, action: Action) -> None:
-        """Take one step. Raises Violated if it breaks a property, and CannotStep."""
+        """Take one step. Raises ProgramViolated if it breaks a property, and CannotStep."""
         self.poll()
         before = self.world
         step = perform(before, action)
@@ -49,7 +49,7 @@ class SteppedRun:
         if self.world.ghosts is not before.ghosts:  # the observations, all that the properties read
             for each in self._properties:
                 if not each(self.world):
-                    raise Violated(each)
+                    raise ProgramViolated(each)
 
     @property
     def operations(self) -> History:

@@ -48,7 +48,7 @@ def name_commonest(envelopes: Iterable[Envelope]) -> str:
     return f" (the commonest in flight was {kind})"
 
 
-class Cluster(Protocol):
+class CalmCluster(Protocol):
     """Nodes and their clients, on a network without faults."""
 
     @property
@@ -79,7 +79,7 @@ class Cluster(Protocol):
         """Let the nodes' next timers fire."""
 
 
-def settle(cluster: Cluster, workload: Workload, pauses: Sequence[int] = PAUSES) -> None:
+def settle(cluster: CalmCluster, workload: Workload, pauses: Sequence[int] = PAUSES) -> None:
     """Ask every node until its answer is right or its time is up. Raises Abandoned.
 
     Each attempt waits for its pause, and then reads at the nodes that have not been right yet, up
@@ -103,7 +103,7 @@ def settle(cluster: Cluster, workload: Workload, pauses: Sequence[int] = PAUSES)
             return
 
 
-def _probe(cluster: Cluster, workload: Workload, client: Pid) -> bool:
+def _probe(cluster: CalmCluster, workload: Workload, client: Pid) -> bool:
     """Read at a client's node, and return whether the answer shows all that it should.
 
     The workload's `current` decides that. Its `is_answered` also accepts the errors that are
@@ -124,7 +124,7 @@ def _probe(cluster: Cluster, workload: Workload, client: Pid) -> bool:
 
 
 def _read(
-    cluster: Cluster, workload: Workload, client: Pid, staleness: Staleness = "most"
+    cluster: CalmCluster, workload: Workload, client: Pid, staleness: Staleness = "most"
 ) -> Operation:
     """Send the probe, or the requests of a scan until one fails. Return the last operation."""
     scan = workload.scan(lambda: cluster.operations) if workload.scan else [workload.probe]

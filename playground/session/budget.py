@@ -39,12 +39,12 @@ def estimate_step(state: State) -> int:
     return base + (parts + facts + len(state.flights)) // ITEMS_PER_UNIT
 
 
-class Budget:
+class WorkBudget:
     """The work that is left for one or more lookaheads."""
 
     def __init__(self, work: int = LOOKAHEAD_WORK) -> None:
         self._left = work
-        self._whole: Budget | None = None
+        self._whole: WorkBudget | None = None
         self._steps = 0
         self._step_work = 0
 
@@ -52,9 +52,9 @@ class Budget:
     def is_spent(self) -> bool:
         return self._left <= 0
 
-    def share(self, fraction: float) -> Budget:
+    def share(self, fraction: float) -> WorkBudget:
         """Return a part of the work that is left. What it spends is also spent here."""
-        part = Budget(int(self._left * fraction))
+        part = WorkBudget(int(self._left * fraction))
         part._whole = self
         return part
 

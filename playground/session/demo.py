@@ -9,7 +9,7 @@ from playground.protocol.demos import Demo
 from playground.session.schedule import enabled_timers
 from playground.session.session import Session
 from playground.session.spelling import spell_event
-from playground.session.transcript import Entry
+from playground.session.transcript import TranscriptEntry
 from playground.session.transitions import MessageAction, SessionAction
 from playground.text import commands as c
 from playground.text.grammar import parse
@@ -33,7 +33,7 @@ def find_cue(session: Session, demo: Demo) -> str | None:
     return cue if all(_is_part_of_demo(entry, demo) for entry in later) else None
 
 
-def _is_part_of_demo(entry: Entry, demo: Demo) -> bool:
+def _is_part_of_demo(entry: TranscriptEntry, demo: Demo) -> bool:
     """Check whether an executed command is one of the demo's cues, or only lets the run go on."""
     before = entry.end.step - 1  # a cue takes one step, and is listed under the step before it
     is_cue = before in demo.cues and parse(demo.cues[before]) == entry.command

@@ -22,7 +22,7 @@ from playground.core.monitor import Monitor
 from playground.core.repairs import Release, Reports
 from playground.core.requests import ClientRequest
 from playground.protocol import Map, Pid, Property
-from playground.session.budget import LOOKAHEAD_WORK, Budget
+from playground.session.budget import LOOKAHEAD_WORK, WorkBudget
 from playground.session.history import History
 from playground.session.live import SettlingSchedule
 from playground.session.release import Trials
@@ -47,7 +47,7 @@ SETTLING_WORK = LOOKAHEAD_WORK // 2
 """The budget for telling who is affected. A third is for the live run, which may never end."""
 
 
-class Attempt(NamedTuple):
+class Retry(NamedTuple):
     """A kind of message that a node keeps sending in a cycle, as on each timeout."""
 
     pid: Pid
@@ -66,7 +66,7 @@ class Stall(NamedTuple):
     word: Literal["blocked", "livelock"]
     until: Release | None = None
     despite: Release | None = None
-    attempts: tuple[Attempt, ...] = ()
+    attempts: tuple[Retry, ...] = ()
     is_race: bool = False
 
     @property
@@ -119,7 +119,7 @@ def foresee_from(state: State, properties: tuple[Property, ...]) -> Computation[
     open_goals = [p for p in properties if statuses[p.name] == "open"]
     judgement = Judgement(statuses)
     if open_goals:
-        future = yield from look_ahead(state, properties, budget=Budget())
+        future = yield from look_ahead(state, properties, budget=WorkBudget())
         unknown = frozenset(p.name for p in open_goals if future.is_undecided(p.name))
         if not required_inputs(future.state.world):  # else it only waits for the user
             statuses |= {p.name: future.goal_status(p, cycle=False) for p in open_goals}
@@ -131,7 +131,7 @@ def _complete(
     state: State,
     properties: tuple[Property, ...],
     judgement: Judgement,
-    attempts: Mapping[str, tuple[Attempt, ...]],
+    attempts: Mapping[str, tuple[Retry, ...]],
 ) -> Computation[Outlook]:
     """`attempts` are those in the cycles that the run itself has completed, by goal."""
     statuses = judgement.statuses
@@ -198,23 +198,23 @@ def _explain_cycle(trials: Trials, goal: Property) -> Computation[Stall]:
     return Stall("livelock")
 
 
-def _observe_attempts(state: State, goal: Property) -> Computation[tuple[Attempt, ...]]:
+def _observe_attempts(state: State, goal: Property) -> Computation[tuple[Retry, ...]]:
     """Go round a cycle once more from one of its states, and return the attempts in it."""
     results = []
 
     def record(_: State, __: SessionAction, result: Transition) -> None:
         results.append(result)
 
-    yield from look_ahead(state, (goal,), record, Budget())
+    yield from look_ahead(state, (goal,), record, WorkBudget())
     return _list_attempts(results)
 
 
-def _list_attempts(results: Iterable[Transition]) -> tuple[Attempt, ...]:
+def _list_attempts(results: Iterable[Transition]) -> tuple[Retry, ...]:
     """Return what the nodes send unprompted or, if only messages drive the cycle, all they send."""
     sending = [each for each in results if each.step.sent]
     unprompted = [each for each in sending if not isinstance(each.action, Deliver)]
     sent = (envelope for each in unprompted or sending for envelope in each.step.sent)
-    return tuple(dict.fromkeys(Attempt(each.src, type(each.message).__name__) for each in sent))
+    return tuple(dict.fromkeys(Retry(each.src, type(each.message).__name__) for each in sent))
 
 
 def _settle(
@@ -232,7 +232,7 @@ def _settle(
         return is_settled(now) or live.is_steady.is_cycling
 
     monitor = Monitor(stuck, state.world.rules.observed)
-    budget = Budget(SETTLING_WORK)
+    budget = WorkBudget(SETTLING_WORK)
     live_budget = budget.share(1 / 3)
     live = SettlingSchedule(properties, is_done, by_rank=True)
     start = release_held(state, monitor)

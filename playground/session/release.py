@@ -25,14 +25,14 @@ from playground.core.repairs import (
     list_repeats,
 )
 from playground.protocol import Property
-from playground.session.budget import Budget
+from playground.session.budget import WorkBudget
 from playground.session.live import LiveSchedule
 from playground.session.state import State
 from playground.session.transitions import SessionAction, advance
 from playground.session.verdicts import (
     LIVE_STEPS,
     Computation,
-    Continuation,
+    FairOutcome,
     look_ahead_with_owed_inputs,
     run_schedule,
 )
@@ -51,8 +51,8 @@ class Trials:
         self._properties = properties
         self._goals = goals
         self._monitor = Monitor(goals, state.world.rules.observed)
-        self._budget = Budget()
-        self._results: dict[tuple[Repair, ...], Continuation | None] = {}
+        self._budget = WorkBudget()
+        self._results: dict[tuple[Repair, ...], FairOutcome | None] = {}
         self.fault_ends = Release(state.world, list_fault_ends(state.world))
         is_report_due = _Oracle(properties).next(state) is not None
         self.due_reports = Release(state.world, (Reports(),) if is_report_due else ())
@@ -104,7 +104,7 @@ class Trials:
         future = yield from self.run(repairs)
         return future is not None and goal in future.goals
 
-    def run(self, repairs: tuple[Repair, ...]) -> Computation[Continuation | None]:
+    def run(self, repairs: tuple[Repair, ...]) -> Computation[FairOutcome | None]:
         """Return the fair continuation after these repairs, or None if one can't be made."""
         if repairs not in self._results:
             repaired = yield from self._apply(Release(self._state.world, repairs))
@@ -127,13 +127,16 @@ class Trials:
                 return None
         return state
 
-    def _continue(self, state: State) -> Computation[Continuation]:
+    def _continue(self, state: State) -> Computation[FairOutcome]:
         budget = self._budget.share(TRIAL_SHARE)
         return look_ahead_with_owed_inputs(state, self._goals, None, budget)
 
 
 def give_reports(
-    state: State, properties: tuple[Property, ...], monitor: Monitor, budget: Budget | None = None
+    state: State,
+    properties: tuple[Property, ...],
+    monitor: Monitor,
+    budget: WorkBudget | None = None,
 ) -> Computation[State]:
     """Return the state after the failure detector's reports that are due."""
     return run_schedule(_Oracle(properties), state, monitor, LIVE_STEPS, budget=budget)

@@ -41,7 +41,7 @@ from playground.session.outlook import Outlook, foresee
 from playground.session.resolve import Resolver
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule, why_not_deliverable
 from playground.session.state import InFlightMessage, State
-from playground.session.transcript import Entry, make_entry
+from playground.session.transcript import TranscriptEntry, make_entry
 from playground.session.transitions import (
     CrashInStep,
     MessageAction,
@@ -108,7 +108,7 @@ class Session:
         self._verdicts: tuple[State, Judgement] | None = None
         self._outlook: tuple[State, Outlook] | None = None
         self._last_run: tuple[Schedule, State] | None = None  # a schedule and where it stopped
-        self.transcript: list[Entry] = []
+        self.transcript: list[TranscriptEntry] = []
         self.listeners: list[Callable[[str], None]] = []  # called with each executed command
 
     @property

@@ -22,7 +22,7 @@ class Position(NamedTuple):
         return cls(history.branch.owner(history.step), history.step)
 
 
-class Entry(NamedTuple):
+class TranscriptEntry(NamedTuple):
     """A command, the position that it led to, and the message that it named by id, if any."""
 
     command: c.Command
@@ -30,7 +30,7 @@ class Entry(NamedTuple):
     message: Envelope | None = None
 
 
-def make_entry(history: History, command: c.Command) -> Entry:
+def make_entry(history: History, command: c.Command) -> TranscriptEntry:
     """Record the command that has just been executed."""
     message = None
     if isinstance(command, c.MessageCommand | c.EditCommand) and command.which.id:
@@ -39,4 +39,4 @@ def make_entry(history: History, command: c.Command) -> Entry:
     elif isinstance(command, c.ReplayCommand) and command.which.id:
         action = history.action(history.step)
         message = action.envelope if isinstance(action, ReplayMessage) else None
-    return Entry(command, Position.of(history), message)
+    return TranscriptEntry(command, Position.of(history), message)

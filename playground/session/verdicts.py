@@ -33,7 +33,7 @@ from playground.protocol.detector import Oracle
 from playground.session.blame import Blame as Blame
 from playground.session.blame import blame as blame
 from playground.session.blame import is_guaranteed as is_guaranteed
-from playground.session.budget import LOOKAHEAD_WORK, Budget, estimate_step
+from playground.session.budget import LOOKAHEAD_WORK, WorkBudget, estimate_step
 from playground.session.environment import list_requests, unsubmitted_requests
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SettlingSchedule
@@ -105,7 +105,7 @@ class Judgement(NamedTuple):
     statuses: Mapping[str, Status]
     unknown: frozenset[str] = frozenset()
     cycles: Mapping[str, range] = Map()
-    future: Continuation | None = None
+    future: FairOutcome | None = None
 
 
 def verdicts(
@@ -120,7 +120,7 @@ def verdicts(
     unreached = [p for p in properties if statuses[p.name] == "open"]
     if not (state.step and unreached):  # at step 0 there has been no input yet
         return Judgement(statuses)
-    budget = Budget(work)
+    budget = WorkBudget(work)
     future = yield from look_ahead(state, properties, budget=budget)
     names = {p.name for p in unreached}
     unknown = set(filter(future.is_undecided, names))
@@ -159,7 +159,7 @@ def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, St
 
 
 def _try_inputs(
-    state: State, goals: tuple[Property, ...], requests: list[Ask], budget: Budget
+    state: State, goals: tuple[Property, ...], requests: list[Ask], budget: WorkBudget
 ) -> Computation[tuple[set[str], set[str]]]:
     """Return the goals that a stalled run would reach if users submitted further inputs, and those
     for which that is unknown.
@@ -190,13 +190,15 @@ def find_goals_on_request(
     reported = yield from look_past_inputs(state, reports, properties)
     idle = reported or (yield from look_ahead(state, properties))
     missed = tuple(p for p in properties if p.kind == "eventually" and p.name not in idle.goals)
-    reached, _ = yield from _try_inputs(state, missed, reports + list_requests(workload), Budget())
+    reached, _ = yield from _try_inputs(
+        state, missed, reports + list_requests(workload), WorkBudget()
+    )
     return reached
 
 
 def look_ahead_with_owed_inputs(
-    state: State, goals: tuple[Property, ...], watch: Watcher | None, budget: Budget
-) -> Computation[Continuation]:
+    state: State, goals: tuple[Property, ...], watch: Watcher | None, budget: WorkBudget
+) -> Computation[FairOutcome]:
     """Continue fairly. Whenever the run stalls, supply the inputs that users must eventually give,
     such as the release of a lock, as a goal's verdict does.
     """
@@ -215,8 +217,8 @@ def look_past_inputs(
     asks: Sequence[Ask],
     goals: tuple[Property, ...],
     watch: Watcher | None = None,
-    budget: Budget | None = None,
-) -> Computation[Continuation | None]:
+    budget: WorkBudget | None = None,
+) -> Computation[FairOutcome | None]:
     """Submit inputs and continue fairly. Return None if there are none, or one is refused."""
     if not asks:
         return None
@@ -325,7 +327,7 @@ def find_due_report(state: State) -> Ask | None:
     return next(crash_reports(world), None) if due else None
 
 
-class Continuation(NamedTuple):
+class FairOutcome(NamedTuple):
     """The outcome of a fair continuation: its period (see FairRun) and its last state."""
 
     period: int | None
@@ -363,14 +365,14 @@ def look_ahead(
     state: State,
     properties: tuple[Property, ...],
     watch: Watcher | None = None,
-    budget: Budget | None = None,
-) -> Computation[Continuation]:
+    budget: WorkBudget | None = None,
+) -> Computation[FairOutcome]:
     """Continue fairly from a state, releasing held messages but keeping crashes and partitions.
 
     Once all goals are reached, stop before the next timer, because a protocol whose logs keep
     growing never repeats a state.
     """
-    budget = budget or Budget()
+    budget = budget or WorkBudget()
     goals = [p for p in properties if p.kind == "eventually"]
     monitor = Monitor(goals, state.world.rules.observed)
     state = release_held(state, monitor)
@@ -391,15 +393,15 @@ def look_ahead(
     # Retries kept piling up, perhaps only because no failure detector has named a new leader.
     piles_up = lacks_report and ran_out
     if not (deposes or piles_up):
-        return Continuation(run.period, end)
+        return FairOutcome(run.period, end)
     live = SettlingSchedule(properties, are_reached, by_rank=True)
     end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch, budget)
     if deposes and live.is_steady(end):  # this counts as a cycle in which the nodes do not change
-        return Continuation(1, end)
-    return Continuation(None if budget.is_spent else run.period, end)
+        return FairOutcome(1, end)
+    return FairOutcome(None if budget.is_spent else run.period, end)
 
 
-def _choose_fair_budget(budget: Budget, may_storm: bool, lacks_report: bool) -> Budget:
+def _choose_fair_budget(budget: WorkBudget, may_storm: bool, lacks_report: bool) -> WorkBudget:
     """Return the budget of the fair run, which leaves some work if a live run may follow."""
     if may_storm:
         return budget.share(SHARE_BEFORE_STORM)
@@ -419,10 +421,10 @@ def run_schedule(
     monitor: Monitor,
     steps: int,
     watch: Watcher | None = None,
-    budget: Budget | None = None,
+    budget: WorkBudget | None = None,
 ) -> Computation[State]:
     """Return the state after up to `steps` steps of a schedule, or once the budget is spent."""
-    budget = budget or Budget()
+    budget = budget or WorkBudget()
     for _ in range(steps):
         yield
         if budget.is_spent:

@@ -15,7 +15,7 @@ from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
 from playground.text.markdown import WEB_LINK
 from playground.text.pages.images import is_turned, load_image
-from playground.text.pages.inline import ImageReference, Remark
+from playground.text.pages.inline import ImageReference, LineRemark
 from playground.text.pages.reader import read_page
 from playground.text.places import locate_lines
 from playground.text.styled_text import clip, plain_text
@@ -45,13 +45,13 @@ def check_page(place: CoursePlace) -> list[BadInput]:
         if isinstance(block, Paragraph) and _is_omitted_item(block):
             item = clip(plain_text(block.marked_cells), MAX_QUOTED_LENGTH)
             sentence = f'slides and handouts leave out "{item}", as it says what to type or press'
-            remarks.append(Remark(0, sentence))
+            remarks.append(LineRemark(0, sentence))
         elif isinstance(block, Table) and not fits_slide(block):
             sentence = (
                 "this table is too wide for a slide, or one of its rows too high, and is shown as "
                 "a list; split it, or shorten its cells"
             )
-            remarks.append(Remark(block.source_line, sentence))
+            remarks.append(LineRemark(block.source_line, sentence))
         elif isinstance(block, ImageReference):
             remarks += _check_image(block, place.file.path.parent)
     return _locate(remarks, place.file.source, place.file.path, ("part", place.number, "text"))
@@ -62,14 +62,14 @@ def _is_omitted_item(paragraph: Paragraph) -> bool:
     return bool(paragraph.mark) and not omit_instructions([paragraph])
 
 
-def _check_image(reference: ImageReference, folder: Path) -> Iterator[Remark]:
+def _check_image(reference: ImageReference, folder: Path) -> Iterator[LineRemark]:
     try:
         if not is_turned(load_image(reference, folder)):
             return
         fault = "is turned by its EXIF data, which TeX and LibreOffice ignore; save it as a PNG"
     except BadInput as bad:
         fault = f"is not drawn: {bad.sentence}"
-    yield Remark(reference.source_line, f"the image {reference.name} {fault}")
+    yield LineRemark(reference.source_line, f"the image {reference.name} {fault}")
 
 
 def check_narration(path: Path) -> list[BadInput]:
@@ -95,7 +95,7 @@ def _list_narration(value: object, keys: Keys) -> Iterator[tuple[Keys, str]]:
                 yield from _list_narration(item, (*keys, key))
 
 
-def _check_text(text: str, key: str | int) -> Iterator[Remark]:
+def _check_text(text: str, key: str | int) -> Iterator[LineRemark]:
     is_plain = key == "question"  # unlike other narration, it cannot link to the web
     page = read_page(text if is_plain else WEB_LINK.sub(r"\g<text>", text))
     link = "a link" if is_plain else "a link other than [text](https://…)"
@@ -107,11 +107,13 @@ def _check_text(text: str, key: str | int) -> Iterator[Remark]:
         elif isinstance(block, ImageReference):
             found.append((block.source_line, "an image"))
     for source_line, what in found:
-        yield Remark(source_line, f"{what} is not drawn in `{key}`; put it on a page of a course")
+        yield LineRemark(
+            source_line, f"{what} is not drawn in `{key}`; put it on a page of a course"
+        )
     yield from page.findings.foreign
 
 
-def _locate(remarks: Iterable[Remark], source: str, path: Path, keys: Keys) -> list[BadInput]:
+def _locate(remarks: Iterable[LineRemark], source: str, path: Path, keys: Keys) -> list[BadInput]:
     """Turn remarks on the text under `keys` into warnings with the lines of the file."""
     ordered = sorted(set(remarks))
     lines = locate_lines(source, keys) if ordered else []

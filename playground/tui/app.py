@@ -187,7 +187,7 @@ class Playground(BaseApp):
         if entry.kind == "comparison":
             self._replace_screens(compare.Compare(open_comparison(name, until)))
         elif entry.kind == "course":
-            self._replace_screens(course.Contents(find_start(name, entry.week)))
+            self._replace_screens(course.ContentsScreen(find_start(name, entry.week)))
         elif name == menu_entries.MISSED_ENTRY:
             self._show_review(reviews.Review(AnswerRecord().list_missed()))
         elif name == menu_entries.SCORE_ENTRY:
@@ -286,7 +286,7 @@ class Playground(BaseApp):
     def _show_score(self, place: CoursePlace) -> None:
         """Show the present score of a part's week, or the contents if it has none."""
         page = find_score_page(place.file, place.part.week, AnswerRecord())
-        self._close_and_show(score.Score(page) if page else course.Contents(place))
+        self._close_and_show(score.Score(page) if page else course.ContentsScreen(place))
 
     def action_following(self) -> None:
         """Open the next question of a review, or else the next lesson."""
@@ -327,7 +327,7 @@ class Playground(BaseApp):
         try:
             script = place.script
             if script is None:
-                screen = course.Page(place)
+                screen = course.PageScreen(place)
             elif comparisons.exists(str(script)):
                 screen = compare.Compare(open_comparison(str(script), place.part.start), part)
             else:
@@ -449,10 +449,10 @@ class Playground(BaseApp):
         self._close_session()  # before the menu looks for what can be continued
         if isinstance(shown, compare.Compare) and shown.place is None:
             self.push_screen(menu.Menu(_entry_of(shown)))  # it has no journal, so it stays below
-        elif shown is None or shown.place is None or isinstance(shown, course.Contents):
+        elif shown is None or shown.place is None or isinstance(shown, course.ContentsScreen):
             self.switch_screen(menu.Menu(_entry_of(shown)))
         else:
-            self.switch_screen(course.Contents(shown.place))
+            self.switch_screen(course.ContentsScreen(shown.place))
 
     def _close_session(self) -> None:
         if self.opened is not None:

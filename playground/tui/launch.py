@@ -65,7 +65,7 @@ def run(
         app = Playground(config=config, lanes=open_comparison(name, until))
     elif name and courses.exists(name):
         place = _find_course_part(name, until)
-        app = Playground(config=config, first=lambda: course.Contents(place))
+        app = Playground(config=config, first=lambda: course.ContentsScreen(place))
     elif follow:
         first = notes.Notes if follow == "notes" else audience.Audience
         app = Playground(config=config, first=first)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from playground.core.repairs import Release
 from playground.protocol import Pid
-from playground.session.outlook import Attempt, Stall
+from playground.session.outlook import Retry, Stall
 from playground.text.english import join_words
 from playground.values import naturally
 from playground.views.partitions import node_list
@@ -60,7 +60,7 @@ def _describe_repeats(release: Release) -> str:
     return "clients retry"  # beside other repairs, who takes over from whom would not fit
 
 
-def _describe_attempts(attempts: Sequence[Attempt]) -> str:
+def _describe_attempts(attempts: Sequence[Retry]) -> str:
     if not attempts:
         return ""
     pids = naturally({each.pid for each in attempts})

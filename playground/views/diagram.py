@@ -23,7 +23,7 @@ from playground.views.grouping import list_nodes_by_fact
 from playground.views.lanes import MIN_NOTE_COLUMNS, Lanes
 from playground.views.message_labels import MIN_NAME_COLUMNS, Labels, Payload
 from playground.views.stage.history import RowPainter
-from playground.views.stage.past import Row, make_stroke
+from playground.views.stage.past import StrokeRow, make_stroke
 from playground.views.stage.strip import Slot, choose_slot
 from playground.views.step_log import DiagramStep
 
@@ -127,7 +127,7 @@ def _list_warnings(event: StepRecord, mark: Cell | None) -> list[Cell]:
 def _draw_step(lanes: Lanes, moment: DiagramStep, is_now: bool, labels: Labels | None) -> Line:
     labels = labels or Labels(list_payloads([moment]))
     label = labels[moment.payload] if moment.payload else None
-    row = Row(make_stroke(moment), is_now, violates=False, mark=None)
+    row = StrokeRow(make_stroke(moment), is_now, violates=False, mark=None)
     lifelines = lanes.place_lifelines(lanes.end + 1 if lanes.tight else lanes.columns)
     [cells] = _OneLinePainter(row, lifelines, label).draw()
     # Faint lifelines would be darker than those of the dimmed rows.

@@ -73,7 +73,7 @@ _TALLY = re.compile(r"(?P<count>\d+)(?:/(?P<needed>\d+)(?: ✓)?| ✓)(?P<rest> 
 """What `tally` writes, perhaps with more words: "1/2", "2/2 ✓ votes" or "3 ✓ for #1"."""
 
 
-class Fact(NamedTuple):
+class StepFact(NamedTuple):
     """What some nodes did: "p1,p2", "sent", "Vote yes to c". The `brief` rest is "Vote to c"."""
 
     rank: int
@@ -83,7 +83,7 @@ class Fact(NamedTuple):
     nodes: str = ""
 
 
-def list_facts(step: StepRecord, before: State, after: State) -> list[Fact]:
+def list_facts(step: StepRecord, before: State, after: State) -> list[StepFact]:
     """Return the facts of a step between two states, the most important first."""
     found = [(pid, _describe_output(output)) for pid, output in _sort_outputs(step, after)]
     changed = [step.pid] if step.pid else dict.fromkeys(change.pid for change in step.changes)
@@ -99,7 +99,7 @@ def list_facts(step: StepRecord, before: State, after: State) -> list[Fact]:
     return major or facts or [*dict.fromkeys(_list_timer_facts(step, before, after))]
 
 
-def _rank_beside_outputs(fact: Fact, facts: Sequence[Fact]) -> Fact:
+def _rank_beside_outputs(fact: StepFact, facts: Sequence[StepFact]) -> StepFact:
     """Rank a row lower that repeats an output: after "decided A", a phase or the value A."""
     if fact.verb != "set":
         return fact
@@ -123,15 +123,15 @@ def _sort_outputs(step: StepRecord, after: State) -> list[tuple[Pid, Event]]:
     return sorted(step.told, key=rank)
 
 
-def _describe_output(output: Event) -> Fact:
+def _describe_output(output: Event) -> StepFact:
     name, parts = split_label(output)
     if name.lower() in OUTPUT_VERBS:
-        return Fact(OUTPUT, name.lower(), _spell(parts[:1], parts[1:]), _spell(parts[:1]))
+        return StepFact(OUTPUT, name.lower(), _spell(parts[:1], parts[1:]), _spell(parts[:1]))
     words = [name, *parts[:1]]
-    return Fact(OUTPUT, "reported", _spell(words, parts[1:]), _spell(words))
+    return StepFact(OUTPUT, "reported", _spell(words, parts[1:]), _spell(words))
 
 
-def _list_sends(step: StepRecord) -> Iterator[Fact]:
+def _list_sends(step: StepRecord) -> Iterator[StepFact]:
     """Yield a fact for each kind of message, with what all of them say and the cause does not."""
     known = split_label(step.what)[1] if isinstance(step.what, Message) else ()
     envelopes = (flight.envelope for flight in step.sent)
@@ -149,18 +149,18 @@ def _list_sends(step: StepRecord) -> Iterator[Fact]:
         senders = _name_nodes(each.src for each in group)
         receivers = _name_nodes(each.dst for each in group)
         if receivers == step.src and is_refusal(first):
-            yield Fact(SEND, "refused", line("with ", *spelt), line("with ", name), senders)
+            yield StepFact(SEND, "refused", line("with ", *spelt), line("with ", name), senders)
         else:
             is_mutual = senders == receivers and senders != group[0].src
             to = line(" among themselves" if is_mutual else f" to {receivers}")
-            yield Fact(SEND, "sent", spelt + to, _spell([name]) + to, senders)
+            yield StepFact(SEND, "sent", spelt + to, _spell([name]) + to, senders)
 
 
 def _spell(words: Sequence[str], details: Sequence[str] = ()) -> Line:
     return line((" ".join(words), "strong"), f" ({', '.join(details)})" if details else "")
 
 
-def _list_card_facts(pid: Pid, before: State, after: State) -> Iterator[Fact]:
+def _list_card_facts(pid: Pid, before: State, after: State) -> Iterator[StepFact]:
     if pid in before.world.down or pid in after.world.down:  # a crash resets the card
         return
     view = node_view(pid, before, after)
@@ -169,7 +169,7 @@ def _list_card_facts(pid: Pid, before: State, after: State) -> Iterator[Fact]:
     yield from (_describe_row(row) for row in view.rows if row.was not in (None, row.now))
 
 
-def _list_timer_facts(step: StepRecord, before: State, after: State) -> Iterator[Fact]:
+def _list_timer_facts(step: StepRecord, before: State, after: State) -> Iterator[StepFact]:
     """Yield the timers that the step's node has started, restarted or stopped."""
     fired = step.done.timer if isinstance(step.done, Fire) else None
     for key in naturally(before.world.timers | after.world.timers):
@@ -178,17 +178,17 @@ def _list_timer_facts(step: StepRecord, before: State, after: State) -> Iterator
             continue
         name = line(f"its {type(timer.bare).__name__} timer")
         if key not in before.world.timers:
-            yield Fact(MINOR, "started", name, nodes=pid)
+            yield StepFact(MINOR, "started", name, nodes=pid)
         elif key not in after.world.timers:
             if timer != fired:
-                yield Fact(MINOR, "stopped", name, nodes=pid)
+                yield StepFact(MINOR, "stopped", name, nodes=pid)
         elif timer == fired:
-            yield Fact(MINOR, "restarted", line("the timer"), nodes=pid)
+            yield StepFact(MINOR, "restarted", line("the timer"), nodes=pid)
         elif before.clock.running.get(key) != after.clock.running.get(key):
-            yield Fact(MINOR, "restarted", name, nodes=pid)
+            yield StepFact(MINOR, "restarted", name, nodes=pid)
 
 
-def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[Fact]:
+def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
     """Yield "became candidate" for a status's first part, and "entered term 2" for a number."""
     was = old.status.lower().split(SEPARATOR)
     role, *others = new.status.split(SEPARATOR)
@@ -198,33 +198,33 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[Fact]:
         if part.lower() in was:
             continue
         if re.fullmatch(r"\w+ \d+", part):
-            yield Fact(ROW, "entered", _spell([part]))
+            yield StepFact(ROW, "entered", _spell([part]))
         elif part != role:
-            yield Fact(MINOR, "set", line("its status to ", (part, "strong")))
+            yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
         elif _ROLE_NAME.fullmatch(part):
-            yield Fact(ROLE, "became", _spell([part]))
+            yield StepFact(ROLE, "became", _spell([part]))
         else:
-            yield Fact(ROLE, "set", line("its status to ", (part, "strong")))
+            yield StepFact(ROLE, "set", line("its status to ", (part, "strong")))
 
 
-def _describe_row(row: VariableRow) -> Fact:
+def _describe_row(row: VariableRow) -> StepFact:
     name = f'"{row.title}"' if row.title.endswith((" at", " by", " for", " to")) else row.title
     if row.is_empty:
-        return Fact(MINOR, "cleared", line(name))
+        return StepFact(MINOR, "cleared", line(name))
     if tally := _TALLY.fullmatch(row.now):
         return _describe_tally(name, *tally.groups(""))
     if fact := _describe_entry(row, name):
         return fact
     if width(row.now) > MAX_VALUE_COLUMNS:
-        return Fact(ROW, "changed", line(f"its {name}"))
+        return StepFact(ROW, "changed", line(f"its {name}"))
     if row.title == "voted for":  # Raft's name for it, which many protocols have taken over
-        return Fact(ROW, "voted", line("for ", (row.now, "strong")))
+        return StepFact(ROW, "voted", line("for ", (row.now, "strong")))
     first, *others = row.now.split(SEPARATOR)
     is_role = name in ("role", "state", "phase") and re.fullmatch("[a-z -]+", row.now)
-    return Fact(ROLE if is_role else ROW, "set", line(f"{name} to ", *_spell([first], others)))
+    return StepFact(ROLE if is_role else ROW, "set", line(f"{name} to ", *_spell([first], others)))
 
 
-def _describe_entry(row: VariableRow, name: str) -> Fact | None:
+def _describe_entry(row: VariableRow, name: str) -> StepFact | None:
     """Describe the change to a collection by a single entry, if that is possible."""
     if not (row.listing and row.entry):
         return None
@@ -232,33 +232,35 @@ def _describe_entry(row: VariableRow, name: str) -> Fact | None:
     entry = make_visible(row.listing.items[index])
     pair = re.fullmatch(r"(\w+):(\S+)", entry)
     if pair and not row.listing.keep_end:  # a log is no map
-        return Fact(ROW, "set", line(f"{name} for {pair[1]} to ", (pair[2], "strong")))
+        return StepFact(ROW, "set", line(f"{name} for {pair[1]} to ", (pair[2], "strong")))
     if not row.grew:
         return None
     if re.fullmatch("[A-Z]{4,}", name):  # a value such as ATTACK, with those who support it
-        return Fact(ROW, "counted", line((entry, "strong"), f" for {name}"))
-    return Fact(ROW, "added", line((entry, "strong"), f" to {name}"), line(f"an entry to {name}"))
+        return StepFact(ROW, "counted", line((entry, "strong"), f" for {name}"))
+    return StepFact(
+        ROW, "added", line((entry, "strong"), f" to {name}"), line(f"an entry to {name}")
+    )
 
 
-def _describe_tally(name: str, count: str, needed: str, rest: str) -> Fact:
+def _describe_tally(name: str, count: str, needed: str, rest: str) -> StepFact:
     """Say "has 1 of 2 promises". What is counted may also follow the value, as in "1/2 votes"."""
     rank = TALLY if int(count) else MINOR
     amount = (f"{count} of {needed}" if needed else count, "strong")
     if rest.endswith("s"):
-        return Fact(rank, "has", line(amount, rest))
+        return StepFact(rank, "has", line(amount, rest))
     if rest.strip().isalpha():  # a phase, as in "1/2 stored"
         rest = f" ({rest.strip()})"
     if name.endswith("s"):
-        return Fact(rank, "has", line(amount, f" {name}{rest}"))
+        return StepFact(rank, "has", line(amount, f" {name}{rest}"))
     if name == "leader":  # a candidate's card counts its votes there
-        return Fact(rank, "has", line(amount, " votes"))
+        return StepFact(rank, "has", line(amount, " votes"))
     if name == "quorum":
-        return Fact(rank, "has", line(amount, f" nodes in its quorum{rest}"))
-    return Fact(rank, "set", line(f"{name} to ", amount, rest))
+        return StepFact(rank, "has", line(amount, f" nodes in its quorum{rest}"))
+    return StepFact(rank, "set", line(f"{name} to ", amount, rest))
 
 
 def fit_facts(
-    facts: Sequence[Fact], columns: float, cause: Fact | None = None, would: bool = False
+    facts: Sequence[StepFact], columns: float, cause: StepFact | None = None, would: bool = False
 ) -> Line:
     """State the facts after their `cause`, in a sentence without its full stop.
 
@@ -268,7 +270,7 @@ def fit_facts(
     return next((each for each in sentences if line_width(each) <= columns), ())
 
 
-def _list_versions(facts: Sequence[Fact], cause: Fact | None) -> Iterator[list[Fact]]:
+def _list_versions(facts: Sequence[StepFact], cause: StepFact | None) -> Iterator[list[StepFact]]:
     """Yield ever shorter lists of facts.
 
     The content of the cause goes first, since the preview has shown it. Changes to the card go
@@ -290,11 +292,11 @@ def _list_versions(facts: Sequence[Fact], cause: Fact | None) -> Iterator[list[F
     yield brief_opening
 
 
-def _shorten(fact: Fact) -> Fact:
+def _shorten(fact: StepFact) -> StepFact:
     return fact._replace(rest=fact.brief or fact.rest)
 
 
-def _join_facts(facts: Sequence[Fact], would: bool) -> Line:
+def _join_facts(facts: Sequence[StepFact], would: bool) -> Line:
     """Join facts as in "p1 committed A and B, and sent Ack to c; p2 committed A"."""
     cells: Line = ()
     for nodes, own in groupby(facts, lambda fact: fact.nodes):
@@ -306,7 +308,7 @@ def _join_facts(facts: Sequence[Fact], would: bool) -> Line:
     return cells
 
 
-def _write_clause(facts: Sequence[Fact], would: bool) -> Line:
+def _write_clause(facts: Sequence[StepFact], would: bool) -> Line:
     """Write facts that have the same verb."""
     verb = facts[0].verb
     tag = "refusal" if verb == "refused" else ""

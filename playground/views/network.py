@@ -341,7 +341,7 @@ BELOW = 1
 """Where a link runs. An arc's value is its direction on the vertical axis."""
 
 
-class Route(NamedTuple):
+class GridRoute(NamedTuple):
     """The position of a link in the grid of nodes.
 
     The link runs straight right or down, or as an `arc` above or below its row.
@@ -353,7 +353,7 @@ class Route(NamedTuple):
     arc: int
 
 
-def _route_links(graph: _Graph, grid: Grid) -> list[Route] | None:
+def _route_links(graph: _Graph, grid: Grid) -> list[GridRoute] | None:
     """Route every link through the grid, or return None if that is impossible."""
     name_at = {(x, y): name for y, row in enumerate(grid) for x, name in enumerate(row) if name}
     unrouted = {*graph.pairs}
@@ -362,7 +362,7 @@ def _route_links(graph: _Graph, grid: Grid) -> list[Route] | None:
         ends = name_at[start], name_at[end]
         if (pair := frozenset(ends)) in unrouted:
             unrouted.remove(pair)
-            routes.append(Route(start, end, graph.link(*ends), arc))
+            routes.append(GridRoute(start, end, graph.link(*ends), arc))
     return None if unrouted else routes
 
 
@@ -385,7 +385,7 @@ class _GridCanvas(_Canvas):
     indented by `2 * frame` columns, and vertical links are too, so that they meet the label.
     """
 
-    def __init__(self, scale: Scale, graph: _Graph, grid: Grid, routes: list[Route]) -> None:
+    def __init__(self, scale: Scale, graph: _Graph, grid: Grid, routes: list[GridRoute]) -> None:
         super().__init__(scale)
         self._labels = dict(_labels(graph, grid))
         self._xs = self._column_positions(len(grid[0]), routes)
@@ -400,7 +400,7 @@ class _GridCanvas(_Canvas):
             else:
                 self._draw_across(route)
 
-    def _column_positions(self, count: int, routes: list[Route]) -> list[int]:
+    def _column_positions(self, count: int, routes: list[GridRoute]) -> list[int]:
         """Return where each column of the grid begins.
 
         A column is as wide as its widest node with a link of the least length. A link whose labels
@@ -421,12 +421,12 @@ class _GridCanvas(_Canvas):
             widths[start[0]] = max(widths[start[0]], needed)
         return [0, *accumulate(widths)]
 
-    def _draw_across(self, route: Route) -> None:
+    def _draw_across(self, route: GridRoute) -> None:
         start, end, link, _ = route
         x = self._xs[start[0]] + self.node_width(self._labels[start]) + 1
         self.put(x, start[1] * self._pitch, link.draw_across(self._xs[end[0]] - x - 1), link.tag)
 
-    def _draw_down(self, route: Route) -> None:
+    def _draw_down(self, route: GridRoute) -> None:
         start, end, link, _ = route
         frame = self.scale.frame
         top = start[1] * self._pitch + frame + 1
@@ -434,7 +434,7 @@ class _GridCanvas(_Canvas):
         for y, text in enumerate(link.draw_down(bottom - top), top):
             self.put(self._xs[start[0]] + 2 * frame, y, text, link.tag)
 
-    def _draw_arc(self, route: Route) -> None:
+    def _draw_arc(self, route: GridRoute) -> None:
         """Draw a link around a row: an arrowhead or a stub at each node, and a line beyond them."""
         start, end, link, arc = route
         frame = self.scale.frame

@@ -73,7 +73,7 @@ class Landmark(NamedTuple):
     pid: Pid | None = None
 
 
-class Span(Record):
+class StepSpan(Record):
     """A summary of consecutive steps.
 
     ran     the number of steps that each node took, in the order of the nodes
@@ -92,12 +92,12 @@ class Span(Record):
     counts: tuple[tuple[str, int], ...]
 
 
-class Overview:
+class RunOverview:
     """Summarizes the current branch of a session."""
 
     def __init__(self, session: Session) -> None:
         self._session = session
-        self._spans: dict[tuple[Branch, int, int, int], Span] = {}
+        self._spans: dict[tuple[Branch, int, int, int], StepSpan] = {}
         """By branch, first step, last step and number of nodes."""
         self._scanned: dict[Branch, tuple[int, list[Landmark]]] = {}
         """For each branch, how many of its steps were scanned for Byzantine faults, and those."""
@@ -111,7 +111,7 @@ class Overview:
     def __len__(self) -> int:
         return self._session.history.branch.tip
 
-    def span(self, first: int, last: int) -> Span:
+    def span(self, first: int, last: int) -> StepSpan:
         """Summarize steps `first` to `last`, which must not exceed the end of the branch."""
         self._drop_stale_caches()
         key = self._session.history.branch, first, last, len(self._session.history.pids)
@@ -132,7 +132,7 @@ class Overview:
             self._tip = None
             self._landmarks_for = None
 
-    def _summarize(self, first: int, last: int) -> Span:
+    def _summarize(self, first: int, last: int) -> StepSpan:
         history = self._session.history
         pids = self._session.history.pids
         # The steps by the index of their node. Those in which several nodes ran count for all.
@@ -143,7 +143,7 @@ class Overview:
             downs.append(down)
             if since < first:
                 break
-        return Span(
+        return StepSpan(
             first,
             last,
             ran=tuple(ran[i] + ran[ALL_NODES] for i in range(len(pids))),
@@ -246,7 +246,7 @@ BAR_BLOCKS = " ▏▎▍▌▋▊▉█"
 """A column that is filled by 0 to 8 eighths."""
 
 
-def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = False) -> Line:
+def overview_line(lanes: Lanes, span: StepSpan, size: int, now: int, chosen: bool = False) -> Line:
     """Return the row for a span of at most `size` steps."""
     is_now = span.first <= now <= span.last
     is_future = span.first > now
@@ -268,7 +268,7 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
     )
 
 
-def _draw_gutter(span: Span) -> str:
+def _draw_gutter(span: StepSpan) -> str:
     """Return a row's piece of the vertical line in the margin that shows a partition's duration."""
     was_cut, is_cut = span.cut
     if was_cut != is_cut:
@@ -278,7 +278,7 @@ def _draw_gutter(span: Span) -> str:
     return "║" if is_cut else " "
 
 
-def _draw_lanes(lanes: Lanes, span: Span, size: int) -> Line:
+def _draw_lanes(lanes: Lanes, span: StepSpan, size: int) -> Line:
     """Draw each lifeline with its landmarks, and a bar for the steps that its node took.
 
     A bar is full at twice a node's even share, so that a busy leader stands out: in a row of 100
@@ -303,7 +303,7 @@ def _draw_lanes(lanes: Lanes, span: Span, size: int) -> Line:
     return strip.finish()
 
 
-def span_lines(span: Span, pids: Sequence[Pid]) -> list[Line]:
+def span_lines(span: StepSpan, pids: Sequence[Pid]) -> list[Line]:
     """Describe a span: its landmarks, its actions, and the steps per node."""
     marks = [line((f"{m.kind.sign} ", m.kind.tag), f"event {m.step}: {m.what}") for m in span.marks]
     counts = ", ".join(f"{count} {label}" for label, count in span.counts)
@@ -312,7 +312,7 @@ def span_lines(span: Span, pids: Sequence[Pid]) -> list[Line]:
     return [*marks, line((counts, "strong")), line(("events per node ", "dim"), per_node)]
 
 
-def time_bar(overview: Overview, now: int, chosen: int, columns: int) -> Line:
+def time_bar(overview: RunOverview, now: int, chosen: int, columns: int) -> Line:
     """Draw the whole branch as a bar, with the current and the selected step and the landmarks."""
     tip = len(overview)
     if not tip or columns < MIN_BAR_COLUMNS:

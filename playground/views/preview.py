@@ -28,7 +28,7 @@ from playground.views.node_view import crash_step
 from playground.views.step_summary import summarize_step
 from playground.views.trace import (
     NESTING_PREFIX,
-    Call,
+    TracedCall,
     TraceLine,
     list_calls,
     parse_source,
@@ -73,7 +73,7 @@ def preview(session: Session, flight: InFlightMessage) -> Preview:
         return Preview(title, effects=instead)
     event, calls, alarms = _trace_delivery(session, state, flight)
     if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
-        calls = [Call(getattr(role, role.handlers[kind]).__code__)]
+        calls = [TracedCall(getattr(role, role.handlers[kind]).__code__)]
     rule = parse_source(calls[0].code).docstring if calls else ""
     code = tuple(list_calls(calls, name_first=False))
     if event is None:
@@ -88,7 +88,7 @@ class _TracedDelivery(NamedTuple):
     """A delivery's record, or None if it is impossible, with its handlers and any warning."""
 
     event: StepRecord | None
-    calls: list[Call]
+    calls: list[TracedCall]
     alarms: tuple[str, ...]
 
 
@@ -175,7 +175,7 @@ def _code_lines(code: Sequence[TraceLine], columns: int) -> Iterator[Line]:
 
 def past_lines(event: StepRecord, before: State, action: SessionAction, columns: int) -> list[Line]:
     """Describe a past step: its command, its effects, and the code that it ran."""
-    calls: list[Call] = []
+    calls: list[TracedCall] = []
     if not isinstance(action, CrashInStep):  # its code is that of the step that it cuts short
         with suppress(CannotStep):  # a nondeterministic handler may fail this time
             _, calls = trace_handlers(partial(advance, before, action, Monitor((), ())))

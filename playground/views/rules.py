@@ -17,7 +17,7 @@ from typing import NamedTuple
 from playground.catalog.catalog import Bug, load
 from playground.catalog.changes import find_unchanged
 from playground.catalog.protocol_index import bundled_files, name_module
-from playground.catalog.rules import Rules, read_rules
+from playground.catalog.rules import StatedRules, read_rules
 from playground.protocol import Role
 from playground.protocol.roles import kinds
 from playground.protocol.typed_values import choices_of, parameters_of
@@ -41,7 +41,7 @@ class RuleSheet(NamedTuple):
 
     protocol: str
     title: str
-    rules: Rules
+    rules: StatedRules
     departures: tuple[str, ...] = ()
     settings: tuple[str, ...] = ()
     briefly: tuple[str, ...] = ()
@@ -115,7 +115,7 @@ def collect_lane_sheets(sessions: dict[str, Session], discreet: bool) -> list[Ru
     return [*merged.values()]
 
 
-def _list_unstated_options(session: Session, rules: Rules) -> list[str]:
+def _list_unstated_options(session: Session, rules: StatedRules) -> list[str]:
     """Return the switches of the set-up that differ from their defaults, and that no rule names."""
     stated = " ".join(rules.items)
     hints = parameters_of(session.protocol.module.setup)
@@ -130,7 +130,7 @@ def _list_unstated_options(session: Session, rules: Rules) -> list[str]:
     return options
 
 
-def _read_module_rules(module: ModuleType | None) -> Rules | None:
+def _read_module_rules(module: ModuleType | None) -> StatedRules | None:
     is_protocol = module is not None and callable(getattr(module, "setup", None))
     return read_rules(cleandoc(module.__doc__ or "")) if module and is_protocol else None
 

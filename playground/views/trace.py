@@ -3,8 +3,8 @@
 The step runs under `sys.settrace`. A *handler* is a protocol's function that the engine calls
 through `run_on_copy`. A *helper* is a function that a traced one calls, if it is a role's method or
 lies in the same folder. Nothing else is traced, and neither is a function whose name begins with
-"__", or a lambda or comprehension within a traced one. The result is a tree of `Call`s, in which a
-call site keeps only its last call, so a loop does not lengthen the listing.
+"__", or a lambda or comprehension within a traced one. The result is a tree of `TracedCall`s, in
+which a call site keeps only its last call, so a loop does not lengthen the listing.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ class TraceLine(NamedTuple):
 
 
 @dataclass
-class Call:
+class TracedCall:
     """One call of a function.
 
     lines      the numbers of the lines that ran, each with the explanation of its condition or ""
@@ -68,7 +68,7 @@ class Call:
     code: CodeType
     pid: str = ""
     lines: dict[int, str] = field(default_factory=dict)
-    helpers: dict[tuple[int, CodeType], Call] = field(default_factory=dict)
+    helpers: dict[tuple[int, CodeType], TracedCall] = field(default_factory=dict)
     times: int = field(default=1, compare=False)
     truncated: bool = False
 
@@ -77,7 +77,7 @@ class Call:
         return self.code.co_qualname.rpartition("<locals>.")[2]
 
 
-def trace_handlers(run: Callable[[], T]) -> tuple[T, list[Call]]:
+def trace_handlers(run: Callable[[], T]) -> tuple[T, list[TracedCall]]:
     """Return the result of `run` and the handlers that it called, in order."""
     tracer = _Tracer()
     previous = sys.gettrace()
@@ -90,9 +90,9 @@ def trace_handlers(run: Callable[[], T]) -> tuple[T, list[Call]]:
 
 class _Tracer:
     def __init__(self) -> None:
-        self.handlers: list[Call] = []
+        self.handlers: list[TracedCall] = []
         self._stack: list[FrameType] = []
-        self._calls: dict[FrameType, Call] = {}
+        self._calls: dict[FrameType, TracedCall] = {}
 
     def enter(self, frame: FrameType, _event: str, _: Any) -> Any:
         """Python calls this for each new frame. Return the frame's tracer, or None to skip it."""
@@ -104,16 +104,16 @@ class _Tracer:
         self._stack.append(frame)
         return self._trace_event
 
-    def _enter_handler(self, frame: FrameType) -> Call | None:
+    def _enter_handler(self, frame: FrameType) -> TracedCall | None:
         caller = frame.f_back
         if caller is None or caller.f_code is not run_on_copy.__code__ or _is_in_engine(frame):
             return None
         if frame.f_code.co_name.startswith("__"):
             return None
-        self.handlers.append(Call(frame.f_code, caller.f_locals["node"].pid))
+        self.handlers.append(TracedCall(frame.f_code, caller.f_locals["node"].pid))
         return self.handlers[-1]
 
-    def _enter_helper(self, frame: FrameType) -> Call | None:
+    def _enter_helper(self, frame: FrameType) -> TracedCall | None:
         caller = self._stack[-1]
         if not _is_helper(frame, caller):
             return None
@@ -123,7 +123,7 @@ class _Tracer:
             parent.truncated = True
             return None
         earlier = parent.helpers.get(site)
-        parent.helpers[site] = Call(frame.f_code, times=earlier.times + 1 if earlier else 1)
+        parent.helpers[site] = TracedCall(frame.f_code, times=earlier.times + 1 if earlier else 1)
         return parent.helpers[site]
 
     def _trace_event(self, frame: FrameType, event: str, _: Any) -> Any:
@@ -203,7 +203,7 @@ def _find_end_of_head(node: ast.stmt) -> int:
     return (last.end_lineno or 0) + 1
 
 
-def list_calls(calls: Sequence[Call], name_first: bool = True) -> list[TraceLine]:
+def list_calls(calls: Sequence[TracedCall], name_first: bool = True) -> list[TraceLine]:
     """Return the handlers in full, each helper below the statement that called it."""
     lines: list[TraceLine] = []
     for index, call in enumerate(calls):
@@ -213,7 +213,9 @@ def list_calls(calls: Sequence[Call], name_first: bool = True) -> list[TraceLine
     return lines
 
 
-def _list_call(call: Call, shown: list[Call], whole: bool = False) -> Iterator[TraceLine]:
+def _list_call(
+    call: TracedCall, shown: list[TracedCall], whole: bool = False
+) -> Iterator[TraceLine]:
     """Yield the lines of a call. For a helper, list only the path taken, and skip repeats."""
     body = parse_source(call.code)
     ran = {n for n in body.lines if not call.lines.keys().isdisjoint(body.spans[n])}
@@ -228,7 +230,9 @@ def _list_call(call: Call, shown: list[Call], whole: bool = False) -> Iterator[T
         yield TraceLine("(further calls are not traced)", False)
 
 
-def _list_helpers(call: Call, statement: range, shown: list[Call]) -> Iterator[TraceLine]:
+def _list_helpers(
+    call: TracedCall, statement: range, shown: list[TracedCall]
+) -> Iterator[TraceLine]:
     """Yield the helpers that a statement called, unless already `shown`, and add them to that."""
     for (site, _), helper in call.helpers.items():
         if site in statement and helper not in shown:
@@ -239,7 +243,7 @@ def _list_helpers(call: Call, statement: range, shown: list[Call]) -> Iterator[T
                 yield each._replace(text=NESTING_PREFIX + each.text)
 
 
-def last_condition(call: Call) -> str:
+def last_condition(call: TracedCall) -> str:
     """Return the last condition that a handler evaluated, if it did nothing afterwards.
 
     This is the condition that explains why a message was ignored, as in `if ballot < promised`

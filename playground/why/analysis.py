@@ -38,7 +38,7 @@ from playground.text.errors import BadInput
 from playground.text.verdict import STUCK
 from playground.views.progress import list_rows
 from playground.views.violation import find_violation
-from playground.why.change import Change
+from playground.why.change import ReplayChange
 from playground.why.cycles import find_cycle, find_preemptions
 from playground.why.explanation import Explanation
 from playground.why.facts import find_facts
@@ -207,7 +207,7 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     is_violation = found.blame is not None  # `_examine_run` sets it only for a violation
     replayer = Replayer(found.run, found.failed, blocked=not is_violation)
     if replayer.blocked:
-        unchanged = yield from replayer.replay(Change())
+        unchanged = yield from replayer.replay(ReplayChange())
         if not unchanged.fails:  # a fair continuation escapes from the livelock
             yield from _examine_escape(found, replayer, unchanged)
             return

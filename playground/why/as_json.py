@@ -16,7 +16,7 @@ from playground.why.phrases import describe_fact, describe_faults
 from playground.why.races.other_order import Contrast, Effect
 from playground.why.races.race import LateMessage, Race
 from playground.why.replies import Replies
-from playground.why.waiting.waits import Wait
+from playground.why.waiting.waits import MessageWait
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation
@@ -86,7 +86,7 @@ def _lost_state_json(lost: LostState) -> dict[str, Any]:
     }
 
 
-def _wait_json(wait: Wait) -> dict[str, Any]:
+def _wait_json(wait: MessageWait) -> dict[str, Any]:
     return {
         "nodes": wait.pids,
         "message": wait.kind,

@@ -1,7 +1,7 @@
 """Describes how a replay differs from the recorded run. `replay` applies such a change.
 
 A *move* is a step of the recorded run, and is given by its index. A message is given by its
-`Origin`, the move that sent it and its route, because its id and contents may be different in the
+`Lineage`, the move that sent it and its route, because its id and contents may be different in the
 replay.
 
 For example, to undo the loss of a message in move 7, a change omits move 7, and says that the
@@ -17,7 +17,7 @@ from typing import NamedTuple
 from playground.core.monitor import Monitor
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
-from playground.why.run import Origin
+from playground.why.run import Lineage
 
 Stepper = Callable[[State, SessionAction, Monitor], Transition]
 """A replacement for `advance`."""
@@ -31,7 +31,7 @@ class Owed(NamedTuple):
     """
 
     since: int
-    includes: Callable[[Origin], bool]
+    includes: Callable[[Lineage], bool]
     early: bool = False
 
 
@@ -44,13 +44,13 @@ class Flip(NamedTuple):
     """
 
     before: int
-    messages: tuple[Origin, ...]
+    messages: tuple[Lineage, ...]
     causes: tuple[int, ...] = ()
     relayed: bool = False
 
 
 @dataclass(frozen=True)
-class Change:
+class ReplayChange:
     """How a replay differs from the run. Moves are given by index.
 
     omitted   moves that are left out
@@ -66,7 +66,7 @@ class Change:
     omitted: frozenset[int] = frozenset()
     steppers: Mapping[int, Stepper] = field(default_factory=dict)
     owed: tuple[Owed, ...] = ()
-    overdue: Mapping[int, frozenset[Origin]] = field(default_factory=dict)
+    overdue: Mapping[int, frozenset[Lineage]] = field(default_factory=dict)
     first: State | None = None
     at_end: Callable[[State], State] | None = None
     flip: Flip | None = None
@@ -77,10 +77,10 @@ class Change:
         return self.prompt is not None or self.flip is not None
 
 
-def combine(changes: Iterable[Change]) -> Change:
+def combine(changes: Iterable[ReplayChange]) -> ReplayChange:
     """Merge changes into one. Changes of order (`flip` and `prompt`) are not carried over."""
     parts = list(changes)
-    return Change(
+    return ReplayChange(
         omitted=frozenset(index for part in parts for index in part.omitted),
         steppers={index: stepper for part in parts for index, stepper in part.steppers.items()},
         owed=tuple(owed for part in parts for owed in part.owed),

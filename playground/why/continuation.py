@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import NamedTuple, TypeVar
 
 from playground.protocol import Property
-from playground.session.budget import LOOKAHEAD_WORK, Budget
+from playground.session.budget import LOOKAHEAD_WORK, WorkBudget
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
@@ -50,7 +50,7 @@ def continue_fairly(
     def record(before: State, action: SessionAction, result: Transition) -> None:
         recorded[before.step] = ReplayedStep(move, before, action, result)
 
-    budget = Budget(work)
+    budget = WorkBudget(work)
     future = yield from _count(look_ahead_with_owed_inputs(state, (goal,), record, budget), spend)
     # A schedule that was given up may have recorded steps beyond the last one.
     steps = [taken for step, taken in recorded.items() if step < future.state.step]

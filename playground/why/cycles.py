@@ -21,7 +21,7 @@ from playground.core.cycles import CycleDetector
 from playground.protocol import Message, Pid
 from playground.session.long_run import Slices
 from playground.session.verdicts import is_progress
-from playground.why.change import Change
+from playground.why.change import ReplayChange
 from playground.why.replay import Replayer
 from playground.why.run import Move, ReplayedStep, trace_causes
 
@@ -100,7 +100,7 @@ def _find_gains(
 
     Return what each node's attempt gains, and the replayed steps.
     """
-    outcome = yield from replayer.replay(Change(omitted))
+    outcome = yield from replayer.replay(ReplayChange(omitted))
     steps = [*takewhile(lambda taken: not isinstance(taken.action, Fire | Ask), outcome.steps)]
     # The replay begins at the first omitted move, but a chain of messages may begin earlier.
     shared = replayer.run.moves[: min(omitted, default=None)]

@@ -30,7 +30,7 @@ from playground.why.rows import Row
 from playground.why.run import Move, RecordedRun
 from playground.why.waiting.deadlock import Deadlock
 from playground.why.waiting.standstill import Standstill
-from playground.why.waiting.waits import Wait
+from playground.why.waiting.waits import MessageWait
 from playground.why.wording import describe_causes, describe_verdict
 
 
@@ -88,7 +88,7 @@ class Explanation:
     awaited: list[Fault] = field(default_factory=list)
     bug: Decisive | None = None
     lost: list[LostState] = field(default_factory=list)
-    waits: list[Wait] = field(default_factory=list)
+    waits: list[MessageWait] = field(default_factory=list)
     stuck: list[Pid] = field(default_factory=list)
     stalled: Rerun | None = None
     standstill: Standstill | None = None

@@ -1,6 +1,6 @@
 """Finds the faults that a schedule needs, by replaying it without the others.
 
-Each fault comes with the `Change` that undoes it. Leaving the fault's move out is not enough,
+Each fault comes with the `ReplayChange` that undoes it. Leaving the fault's move out is not enough,
 because a message that is never delivered is as good as lost. So the messages that a loss, crash or
 partition kept from arriving are *owed*: the replay delivers them as well.
 
@@ -9,7 +9,7 @@ still fails and has not traded a fault for another one. So the failure occurs wi
 result alone. This holds for the given schedule: another schedule may fail with fewer.
 
 A *move* is a step of the recorded run (see `run`), given by its index. A message is given by its
-`Origin`: the move that sent it, and its route. A *breach* is a violation of one of the model's
+`Lineage`: the move that sent it, and its route. A *breach* is a violation of one of the model's
 assumptions, and a state lists its breaches under `outside`.
 
 For example, a run drops a Nack, crashes a3, and violates agreement. A replay without the crash
@@ -61,10 +61,10 @@ from playground.session.transitions import (
     advance,
 )
 from playground.session.verdicts import run_to_end
-from playground.why.change import Change, Owed, combine
+from playground.why.change import Owed, ReplayChange, combine
 from playground.why.good_order import ORDER_ASSUMPTIONS, step_in_order
 from playground.why.replay import Replayer, Rerun
-from playground.why.run import Move, Origin, RecordedRun, ReplayedStep
+from playground.why.run import Lineage, Move, RecordedRun, ReplayedStep
 from playground.why.subsets import shrink
 from playground.why.succession import list_successions
 
@@ -103,7 +103,7 @@ class Fault(NamedTuple):
     kind: Kind
     position: int
     move: Move
-    undo: Change
+    undo: ReplayChange
 
 
 def list_faults(run: RecordedRun, blocked: bool = False) -> list[Fault]:
@@ -117,13 +117,13 @@ def list_faults(run: RecordedRun, blocked: bool = False) -> list[Fault]:
     """
     faults = []
     cut_at: dict[Link, int] = {}
-    effects = defaultdict[int, list[Change]](list)  # by the position of their partition
+    effects = defaultdict[int, list[ReplayChange]](list)  # by the position of their partition
     for index, move in enumerate(run.moves):
         if isinstance(move.action, Cut):
             cut_at |= dict.fromkeys(move.action.links - move.before.world.cuts, index)
         for kind, undo in _classify(run, index, move):
             successions = list_successions(run, index) if blocked else frozenset()
-            fault = Fault(kind, index, move, combine([undo, Change(successions)]))
+            fault = Fault(kind, index, move, combine([undo, ReplayChange(successions)]))
             partitions = {cut_at[link] for link in _list_cuts_behind(move) if link in cut_at}
             for position in partitions:
                 effects[position].append(fault.undo)
@@ -203,7 +203,7 @@ def _replay_with(
 ) -> Slices[Rerun]:
     """Replay the run with only the `kept` faults. It does not fail if that takes another fault."""
     change = combine([undo_others(faults, kept), _keep_order(replayer, faults, kept)])
-    outcome = yield from replayer.replay(combine([change, Change(at_end=at_end)]))
+    outcome = yield from replayer.replay(combine([change, ReplayChange(at_end=at_end)]))
     if outcome.fails and _has_other_fault(replayer.run, outcome, kept):
         return outcome._replace(fails=False, error="")
     return outcome
@@ -225,7 +225,7 @@ def list_awaited(faults: list[Fault], release: Release) -> list[Fault]:
     return awaited[::-1]
 
 
-def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Change:
+def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> ReplayChange:
     """Return the change that keeps a replay from making up for an undone fault with bad timing.
 
     From the first undone fault on, each delivery or advance of time first takes the steps that the
@@ -244,7 +244,7 @@ def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> C
         if index not in kept_positions
         and isinstance(moves[index].result.action, Deliver | Tick | Elapse)
     )
-    return Change(steppers=dict.fromkeys(ordered, partial(step_in_order, replayer.spend)))
+    return ReplayChange(steppers=dict.fromkeys(ordered, partial(step_in_order, replayer.spend)))
 
 
 def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> bool:
@@ -290,20 +290,20 @@ def _replays_unsent(first: State, steps: Sequence[Move | ReplayedStep]) -> bool:
     return False
 
 
-def undo_others(faults: list[Fault], kept: list[Fault]) -> Change:
+def undo_others(faults: list[Fault], kept: list[Fault]) -> ReplayChange:
     """Return the change that undoes all faults except the `kept` ones."""
     kept_positions = {fault.position for fault in kept}
     return combine(fault.undo for fault in faults if fault.position not in kept_positions)
 
 
-def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
+def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, ReplayChange]]:
     """Yield the kind of fault that a move is, with the change that undoes it, or else nothing."""
-    omit = Change(omitted=frozenset({index}))
+    omit = ReplayChange(omitted=frozenset({index}))
     hidden_fault = _find_hidden_fault(move)
     match move.action:
         case MessageAction("drop"):
             dropped = Owed(index, lambda origin: origin == move.message)
-            yield "drop", Change(omit.omitted, owed=(dropped,))
+            yield "drop", ReplayChange(omit.omitted, owed=(dropped,))
         case MessageAction("duplicate"):
             yield "duplicate", omit
         case ReplayMessage():
@@ -321,11 +321,11 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
         case Recover(pid, amnesia=True):
             # The node still recovers, but with its disk.
             keep_disk = {index: lambda state, _, monitor: advance(state, Recover(pid), monitor)}
-            yield "amnesia", Change(steppers=keep_disk)
+            yield "amnesia", ReplayChange(steppers=keep_disk)
         case Corrupt(pid):
             # The messages that the honest node sends, but the traitor did not, are owed.
             withheld = _restrict_to_unsent(run, lambda origin: origin.route.src == pid)
-            yield "corrupt", Change(omit.omitted, owed=(Owed(index, withheld),))
+            yield "corrupt", ReplayChange(omit.omitted, owed=(Owed(index, withheld),))
         case Cut(links):  # even of links that are cut, since a replay may lack the earlier cut
             yield "partition", _undo_cut(run, index, links)
         case SetClock():
@@ -335,9 +335,9 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
         case Tick() | Elapse() if hidden_fault:
             # The round still ends, or time passes, but the messages in flight arrive first.
             late = frozenset(run.origins[key] for key in move.before.flights)
-            yield hidden_fault, Change(overdue={index: late})
+            yield hidden_fault, ReplayChange(overdue={index: late})
         case MessageAction("deliver") if hidden_fault:
-            yield hidden_fault, Change(overdue={index: _list_overtaken(run, move)})
+            yield hidden_fault, ReplayChange(overdue={index: _list_overtaken(run, move)})
         case MessageAction() | CrashInStep():
             pass  # nothing is lost; a run holds a `CrashInStep` as a `Crash`
         case other if not isinstance(other, OrdinaryAction | RepairAction):
@@ -368,7 +368,7 @@ def _find_hidden_fault(step: Move | ReplayedStep) -> Kind | None:
     return None
 
 
-def _list_overtaken(run: RecordedRun, move: Move) -> frozenset[Origin]:
+def _list_overtaken(run: RecordedRun, move: Move) -> frozenset[Lineage]:
     """Return the messages that were ahead of a delivered one on its link."""
     assert move.flight is not None and move.message is not None
     ahead = (run.origins[f.key] for f in move.before.in_flight() if f.order < move.flight.order)
@@ -387,7 +387,7 @@ def find_crash(run: RecordedRun, index: int, pid: Pid) -> int | None:
     return None
 
 
-def _undo_crash(run: RecordedRun, index: int, down_at: int, pid: Pid) -> Change:
+def _undo_crash(run: RecordedRun, index: int, down_at: int, pid: Pid) -> ReplayChange:
     """Leave out a crash, the recovery and the reports in between, and deliver what was missed.
 
     The crash of move `index` takes effect in move `down_at`. The missed messages are those that
@@ -398,7 +398,7 @@ def _undo_crash(run: RecordedRun, index: int, down_at: int, pid: Pid) -> Change:
         run, lambda origin: origin.route.src == pid and origin.move == down_at
     )
 
-    def is_missed(origin: Origin) -> bool:
+    def is_missed(origin: Lineage) -> bool:
         return is_unsent(origin) or (origin.route.dst == pid and origin.move < up_at)
 
     # With rounds or clocks, a missed message arrives at once, even if a later move delivers it.
@@ -407,7 +407,7 @@ def _undo_crash(run: RecordedRun, index: int, down_at: int, pid: Pid) -> Change:
     omitted.update(i for i in range(down_at, up_at) if _is_report_about(pid, run.moves[i]))
     if up_at < len(run.moves):  # else the node never recovers
         omitted.add(up_at)
-    return Change(frozenset(omitted), owed=(Owed(down_at, is_missed, early),))
+    return ReplayChange(frozenset(omitted), owed=(Owed(down_at, is_missed, early),))
 
 
 def _is_report_about(pid: str, move: Move | ReplayedStep) -> bool:
@@ -420,21 +420,21 @@ def _is_report_about(pid: str, move: Move | ReplayedStep) -> bool:
     return False
 
 
-def _undo_cut(run: RecordedRun, index: int, links: frozenset[tuple[str, str]]) -> Change:
+def _undo_cut(run: RecordedRun, index: int, links: frozenset[tuple[str, str]]) -> ReplayChange:
     """Leave out a cut, and deliver what is sent on its links until they are healed."""
     healed = _find_move(
         run, index, lambda move: isinstance(move.action, Heal) and not links & move.after.world.cuts
     )
 
-    def is_missed(origin: Origin) -> bool:
+    def is_missed(origin: Lineage) -> bool:
         return origin.route.link in links and origin.move < healed
 
-    return Change(frozenset({index}), owed=(Owed(index, is_missed, early=True),))
+    return ReplayChange(frozenset({index}), owed=(Owed(index, is_missed, early=True),))
 
 
 def _restrict_to_unsent(
-    run: RecordedRun, includes: Callable[[Origin], bool]
-) -> Callable[[Origin], bool]:
+    run: RecordedRun, includes: Callable[[Lineage], bool]
+) -> Callable[[Lineage], bool]:
     """Restrict a condition to the messages that the original run did not send."""
     # Built on first use, since most faults of a long run are listed but never undone.
     list_known = cache(lambda: frozenset(run.origins.values()))

@@ -30,7 +30,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance
 from playground.values import replace
-from playground.why.change import Change, combine
+from playground.why.change import ReplayChange, combine
 from playground.why.replay import Replayer
 from playground.why.rules import Rule, find_rule
 from playground.why.run import START, UNWATCHED, RecordedRun, ReplayedStep
@@ -113,7 +113,7 @@ class _Correction(NamedTuple):
     """
 
     move: int
-    change: Change
+    change: ReplayChange
     step: ReplayedStep | None
 
 
@@ -139,7 +139,7 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
         indices = [corrections[i].move for i in remedies]
         shown = corrections[remedies[0]].step
     else:
-        all_correct = yield from replayer.replay(Change(first=correct_start))
+        all_correct = yield from replayer.replay(ReplayChange(first=correct_start))
         if all_correct.fails or all_correct.error:
             return found._replace(error=all_correct.error)
         switch = yield from _find_last_switch(replayer, converter)
@@ -162,18 +162,18 @@ def _list_corrections(
     corrections = []
     first = converter.make_faulty(correct_start)
     if first.world != run.first.world:
-        corrections.append(_Correction(START, Change(first=first), None))
+        corrections.append(_Correction(START, ReplayChange(first=first), None))
     for index in range(len(run.moves)):
         yield replayer.spend()
         step = _as_replayed(run, index)
         if converter.compare(step):
-            change = Change(steppers={index: converter.step_correctly})
+            change = ReplayChange(steppers={index: converter.step_correctly})
             corrections.append(_Correction(index, change, step))
     if replayer.blocked:
-        unchanged = yield from replayer.replay(Change())
+        unchanged = yield from replayer.replay(ReplayChange())
         if differing := next(filter(converter.compare, unchanged.steps), None):
             corrections.append(
-                _Correction(len(run.moves), Change(at_end=converter.correct), differing)
+                _Correction(len(run.moves), ReplayChange(at_end=converter.correct), differing)
             )
     return corrections
 
@@ -192,7 +192,7 @@ def _find_last_switch(replayer: Replayer, converter: _Converter) -> Slices[int]:
     low, high = START, len(replayer.run.moves)
     while high - low > 1:
         middle = (low + high) // 2
-        if (yield from replayer.is_remedy(Change(steppers={middle: converter.switch}))):
+        if (yield from replayer.is_remedy(ReplayChange(steppers={middle: converter.switch}))):
             low = middle
         else:
             high = middle

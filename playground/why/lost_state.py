@@ -27,7 +27,7 @@ from playground.session.outlook import Stall
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
 from playground.values import replace
-from playground.why.change import Change
+from playground.why.change import ReplayChange
 from playground.why.facts import Variable, list_changes
 from playground.why.faults import Fault
 from playground.why.replay import Replayer
@@ -79,7 +79,7 @@ def find_lost_state(
         # The replay calls this in place of its usual step function, for that one move.
         stepper = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
         at_end = partial(_end_faults, replayer.monitor) if repaired else None
-        return replayer.is_remedy(Change(steppers={loss.move: stepper}, at_end=at_end))
+        return replayer.is_remedy(ReplayChange(steppers={loss.move: stepper}, at_end=at_end))
 
     # Few failures depend on the fields of a node that stays down, which one replay shows.
     if stays_down and not (yield from suffices([*range(len(loss.values))])):

@@ -1,11 +1,11 @@
-"""Replays a run with a `Change`, and tells whether it still fails.
+"""Replays a run with a `ReplayChange`, and tells whether it still fails.
 
 A replay follows the *moves*, which are the steps of the recorded run. The change makes some of them
 impossible, and those are skipped, so that every replay is a real run of the protocol that keeps to
 the original schedule as far as it can.
 
 A safety property fails if it is violated by the end of the schedule. A goal fails unless a fair
-continuation reaches it. If that is given up, the replay has no result and raises `Undecided`.
+continuation reaches it. If that is given up, the replay has no result and raises `ReplayGivenUp`.
 
 Matching messages
 -----------------
@@ -54,9 +54,9 @@ from playground.session.transitions import (
 )
 from playground.session.verdicts import FairRun
 from playground.values import replace
-from playground.why.change import Change, Flip, Stepper
+from playground.why.change import Flip, ReplayChange, Stepper
 from playground.why.continuation import continue_fairly
-from playground.why.run import START, Move, Origin, RecordedRun, ReplayedStep, Route, list_origins
+from playground.why.run import START, Lineage, Move, RecordedRun, ReplayedStep, Route, list_origins
 
 MAX_REPLAYED_STEPS = 40_000
 """The number of steps that all replays for one explanation may take. It bounds the user's wait."""
@@ -77,7 +77,7 @@ class OutOfSteps(Exception):
     """Raised when the replays have used up their steps. Its message says so to the user."""
 
 
-class Undecided(OutOfSteps):
+class ReplayGivenUp(OutOfSteps):
     """Raised when a continuation was given up, so that its replay neither fails nor passes."""
 
     def __init__(self) -> None:
@@ -131,7 +131,7 @@ class Replayer:
             if move.message and move.result.action and not isinstance(move.result.action, Deliver)
         }
 
-    def replay(self, change: Change) -> Slices[Rerun]:
+    def replay(self, change: ReplayChange) -> Slices[Rerun]:
         """Replay the run with a change, yielding the steps spent so far. Raises OutOfSteps."""
         replay = _Replay(self, change)
         for index in range(replay.begin, len(self.run.moves)):
@@ -147,7 +147,7 @@ class Replayer:
         if self.blocked:
             end = yield from continue_fairly(last, self.property, len(self.run.moves), self.spend)
             if end.is_undecided:
-                raise Undecided
+                raise ReplayGivenUp
             fails = self.property.name not in end.last.goals
             steps = replay.steps + end.steps
             outcome = Rerun(fails, steps, end.last, last.outside, end.repeats)
@@ -169,7 +169,7 @@ class Replayer:
                 break
             yield self.spent
 
-    def is_remedy(self, change: Change) -> Slices[bool]:
+    def is_remedy(self, change: ReplayChange) -> Slices[bool]:
         """Check whether a change avoids the failure, other than by making the code raise."""
         outcome = yield from self.replay(change)
         return not outcome.fails and not outcome.error
@@ -193,7 +193,7 @@ class _Replay:
     in flight. A change of order *forces* their delivery, and the later move finds them gone.
     """
 
-    def __init__(self, replayer: Replayer, change: Change) -> None:
+    def __init__(self, replayer: Replayer, change: ReplayChange) -> None:
         run = replayer.run
         self._replayer = replayer
         self._change = change
@@ -209,19 +209,19 @@ class _Replay:
             state = run.moves[self.begin].before if self.begin < len(run.moves) else run.last
             origins = run.origins
         self._taken_early: set[int] = set()  # the moves that have been taken ahead of their turn
-        self._keys: dict[Origin, int] = {}  # the key that each message has in this replay
-        self._sent: list[Origin] = []  # the oldest first
-        self._new: dict[Route, list[Origin]] = defaultdict(list)  # those that no move has claimed
+        self._keys: dict[Lineage, int] = {}  # the key that each message has in this replay
+        self._sent: list[Lineage] = []  # the oldest first
+        self._new: dict[Route, list[Lineage]] = defaultdict(list)  # those that no move has claimed
         # For each condition of `_deliver_unreserved`: how many messages of `_sent` it has
         # tested, and those that passed but could not be delivered yet.
-        self._waiting: dict[Callable[[Origin], bool], tuple[int, list[Origin]]] = {}
+        self._waiting: dict[Callable[[Lineage], bool], tuple[int, list[Lineage]]] = {}
         self._register((key, origins[key]) for key in sorted(state.flights))
         # The verdicts start afresh, for the properties that this replay watches.
         no_goals = type(state.goals)()
         unchecked = replace(state, broken=(), goals=no_goals)
         self.state = record_verdicts(unchecked, replayer.monitor.first(state.world))
 
-    def _register(self, messages: Iterable[tuple[int, Origin]]) -> None:
+    def _register(self, messages: Iterable[tuple[int, Lineage]]) -> None:
         """Remember messages that have been put in flight, each given by its key and origin."""
         for key, origin in messages:
             self._keys[origin] = key
@@ -229,7 +229,7 @@ class _Replay:
             if self._is_new(origin):
                 self._new[origin.route].append(origin)
 
-    def _is_new(self, origin: Origin) -> bool:
+    def _is_new(self, origin: Lineage) -> bool:
         return origin not in self._replayer.known
 
     def follow(self, index: int) -> None:
@@ -316,7 +316,7 @@ class _Replay:
             if not any(self._force_delivery(index, origin) for origin in new):
                 return
 
-    def _force_delivery(self, index: int, origin: Origin) -> bool:
+    def _force_delivery(self, index: int, origin: Lineage) -> bool:
         """Deliver a message if that is possible, in place of any later move that delivers it."""
         key = self._keys.get(origin, NO_KEY)
         if key in self.state.flights and self.state.flights[key].held:
@@ -341,7 +341,7 @@ class _Replay:
         for origin in self._list_ahead(key):
             self._force_delivery(index, origin)
 
-    def _list_ahead(self, key: int) -> list[Origin]:
+    def _list_ahead(self, key: int) -> list[Lineage]:
         """Return the messages that were sent before this one on its link, if that is FIFO.
 
         Some of them may have arrived already.
@@ -404,7 +404,7 @@ class _Replay:
                 self._keys[edited] = self._keys.pop(move.message)
 
     def _deliver_unreserved(
-        self, index: int, includes: Callable[[Origin], bool], early: bool = False
+        self, index: int, includes: Callable[[Lineage], bool], early: bool = False
     ) -> None:
         """Deliver the messages in flight that `includes` selects, but not the replies to them.
 
@@ -417,7 +417,7 @@ class _Replay:
         if tested == len(self._sent) and not waiting:
             return
         candidates = [*waiting, *filter(includes, self._sent[tested:])]
-        still_waiting: list[Origin] = []
+        still_waiting: list[Lineage] = []
         self._waiting[includes] = len(self._sent), still_waiting
         for origin in candidates:
             flight = self.state.flights.get(self._keys.get(origin, NO_KEY))
@@ -457,7 +457,7 @@ class _Replay:
         return True
 
 
-def _find_first_change(replayer: Replayer, change: Change) -> int:
+def _find_first_change(replayer: Replayer, change: ReplayChange) -> int:
     """Return the first move that a replay must take anew, or the length of the run if none."""
     moves = replayer.run.moves
     changed = [*change.omitted, *change.steppers, *change.overdue]

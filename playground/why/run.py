@@ -6,7 +6,7 @@ differ in one case: a session records a crash in the middle of a step after that
 sets the crash point before it, so that all moves can be applied one after the other.
 
 A replay may send other messages than the run, which shifts all later ids. So a message is
-identified by its `Origin`: the move that sent it, its route, and its position on that route.
+identified by its `Lineage`: the move that sent it, its route, and its position on that route.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ class Route(NamedTuple):
         return self.src, self.dst
 
 
-class Origin(NamedTuple):
+class Lineage(NamedTuple):
     """Identifies a message across replays, in which its id and contents may differ.
 
     move     the index of the move that sent it
@@ -70,7 +70,7 @@ class Move(NamedTuple):
 
     step: int
     action: SessionAction
-    message: Origin | None
+    message: Lineage | None
     before: State
     result: Transition
 
@@ -118,7 +118,7 @@ class RecordedRun(NamedTuple):
 
     first: State
     moves: list[Move]
-    origins: dict[int, Origin]
+    origins: dict[int, Lineage]
 
     @property
     def last(self) -> State:
@@ -137,7 +137,7 @@ def route_of(envelope: Envelope) -> Route:
     return Route(envelope.src, envelope.dst, type(envelope.message).__name__, envelope.path)
 
 
-def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int, Origin]]:
+def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int, Lineage]]:
     """Yield the key and origin of each message that a move has put in flight.
 
     A state numbers its messages with consecutive keys, so they are those from `first_key` on.
@@ -147,7 +147,7 @@ def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int,
         if key in state.flights:
             route = route_of(state.flights[key].envelope)
             seen[route] += 1
-            yield key, Origin(move, route, seen[route])
+            yield key, Lineage(move, route, seen[route])
 
 
 def trace_causes(steps: Sequence[Move | ReplayedStep]) -> list[int]:

@@ -25,7 +25,7 @@ from playground.why.subsets import shrink
 from playground.why.waiting.deadlock import find_deadlock
 from playground.why.waiting.repairs import continue_after, list_repairs
 from playground.why.waiting.standstill import observe_standstill
-from playground.why.waiting.waits import Wait, find_waits
+from playground.why.waiting.waits import MessageWait, find_waits
 
 
 def explain_stall(
@@ -54,7 +54,7 @@ def explain_stall(
     found.missing_inputs = yield from _find_missing_inputs(replayer, stalled, workload)
 
 
-def _is_bypassed(wait: Wait, release: Release | None) -> bool:
+def _is_bypassed(wait: MessageWait, release: Release | None) -> bool:
     """Check whether a wait is only for crashed nodes that the verdict does without, as it names the
     end of another fault. Citing it would blame them.
     """

@@ -15,11 +15,11 @@ from playground.session.session import Session
 from playground.session.waiting import Unanswered, list_unanswered, summarize_unanswered
 from playground.views.event_text import event_text
 from playground.why.analysis import MAX_STEPS
-from playground.why.change import Change
+from playground.why.change import ReplayChange
 from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault, find_needed, list_faults
-from playground.why.replay import OutOfSteps, Replayer, Rerun, Undecided
+from playground.why.replay import OutOfSteps, Replayer, ReplayGivenUp, Rerun
 from playground.why.rows import Row, make_row
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
@@ -42,13 +42,13 @@ class _RequestReplayer(Replayer):
         super().__init__(run, never_reached, blocked=False)
         self._requests = requests
 
-    def replay(self, change: Change) -> Slices[Rerun]:
+    def replay(self, change: ReplayChange) -> Slices[Rerun]:
         rerun = yield from super().replay(change)
         move = len(self.run.moves)
         end = yield from continue_fairly(rerun.last, never_reached, move, self.spend)
         fails = not self._requests.isdisjoint(_list_open(end.last.requests))
         if fails and end.is_undecided:
-            raise Undecided
+            raise ReplayGivenUp
         steps = rerun.steps + end.steps
         return rerun._replace(fails=fails, steps=steps, last=end.last, repeats=end.repeats)
 
@@ -93,7 +93,7 @@ def _replay(replayer: Replayer) -> Slices[Explanation | None]:
         never_reached, "blocked", run.last.step, run, faults=list_faults(run, blocked=True)
     )
     try:
-        stalled = yield from replayer.replay(Change())
+        stalled = yield from replayer.replay(ReplayChange())
         if not stalled.fails:
             return None
         found.stalled = stalled

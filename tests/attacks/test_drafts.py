@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.attacks.forger import Forger
-from playground.attacks.rows import Draft, Row
+from playground.attacks.rows import Draft, DraftRow
 from playground.attacks.trials import describe_draft
 from playground.catalog.catalog import load, names
 from playground.session.session import Session
@@ -15,7 +15,7 @@ from tests.helpers import played
 from tests.sweeps import sweep
 
 
-def row_of(forger: Forger, draft: Draft, name: str) -> Row:
+def row_of(forger: Forger, draft: Draft, name: str) -> DraftRow:
     return [row for row in forger.list_rows(draft) if row.name == name][-1]
 
 

@@ -11,13 +11,13 @@ from playground.catalog import course, protocol_index, scenarios
 from playground.catalog.entries import list_installed
 from playground.catalog.introductions import assign_introductions, find_introduced
 from playground.catalog.resolver import find_candidates
-from playground.catalog.rules import Rules, read_rules
+from playground.catalog.rules import StatedRules, read_rules
 from playground.views.explain.page_text import split_sections
 
 MAX_RULES = 7
 MAX_WORDS = 120
 
-TWO_RULES = Rules("", ("Send it to all.", "Wait for a majority."))
+TWO_RULES = StatedRules("", ("Send it to all.", "Wait for a majority."))
 
 SPELLINGS = {
     "aligned": "Rules    1. Send it\n            to all.\n         2. Wait for a majority.",
@@ -36,7 +36,7 @@ SPELLINGS = {
 }
 
 
-def read_bundled() -> dict[str, Rules | None]:
+def read_bundled() -> dict[str, StatedRules | None]:
     sources = {name: path.read_text("utf-8") for name, path in protocol_index.files().items()}
     docs = {name: protocol_index.parse_docstring(source) for name, source in sources.items()}
     return {name: read_rules(cleandoc(doc)) for name, doc in docs.items()}
@@ -51,13 +51,13 @@ def test_rules_are_read_as_people_type_them(spelling: str, following: str) -> No
 
 def test_a_wrapped_sentence_may_continue_with_a_number() -> None:
     doc = "T\n\nRules    1. Go to phase\n            2. Then wait\n         2. Wait for\n  1.5 s."
-    assert read_rules(doc) == Rules("", ("Go to phase 2. Then wait", "Wait for 1.5 s."))
+    assert read_rules(doc) == StatedRules("", ("Go to phase 2. Then wait", "Wait for 1.5 s."))
 
 
 def test_a_sentence_may_precede_the_rules_and_there_may_be_many() -> None:
     listed = "".join(f"\n  {n:2}. Rule {n}." for n in range(1, 13))
     found = read_rules(f"T\n\nRules:\nThere are n nodes.{listed}")
-    assert found == Rules("There are n nodes.", tuple(f"Rule {n}." for n in range(1, 13)))
+    assert found == StatedRules("There are n nodes.", tuple(f"Rule {n}." for n in range(1, 13)))
 
 
 def test_an_unnumbered_section_stays_prose() -> None:
@@ -111,4 +111,4 @@ def test_outside_a_course_a_later_lesson_introduces_nothing() -> None:
 @pytest.mark.parametrize("continuation", ["Question", "Then: it resends."])
 def test_a_line_that_looks_like_a_label_does_not_cut_the_list(continuation: str) -> None:
     doc = f"T\n\nRules:\n1. Send a\n{continuation}\n2. Reply.\nCosts:\n1. One.\n2. Two.\n"
-    assert read_rules(doc) == Rules("", (f"Send a {continuation}", "Reply."))
+    assert read_rules(doc) == StatedRules("", (f"Send a {continuation}", "Reply."))

@@ -89,7 +89,7 @@ class Rig:
     def __init__(self, folder: Path) -> None:
         pytest.importorskip("distributed")
         self.folder, self.parts = folder, {}
-        self.tasks: list[connection.Task] = []
+        self.tasks: list[connection.WorkerTask] = []
         with socket.socket() as free:
             free.bind(("127.0.0.1", 0))
             self.port = free.getsockname()[1]

@@ -12,7 +12,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.scenario import load
 from playground.teaching.grading.grader import warnings
-from playground.teaching.grading.rows import Row, as_csv
+from playground.teaching.grading.rows import GradeRow, as_csv
 from playground.teaching.grading.students import find_student
 from playground.teaching.grading.submissions import collect
 from playground.teaching.grading.worker import JobLimits, Worker
@@ -72,8 +72,8 @@ def test_a_challenge_matched_by_the_shell_never_judges_silently(cli):
 
 
 def test_a_challenge_whose_own_search_has_failed_does_not_judge_silently():
-    task = Row("task.toml", kind="unreadable", judged_by="task.toml")
-    [warning] = warnings([task, Row("s.toml", kind="solution", judged_by="task.toml")])
+    task = GradeRow("task.toml", kind="unreadable", judged_by="task.toml")
+    [warning] = warnings([task, GradeRow("s.toml", kind="solution", judged_by="task.toml")])
     assert warning.startswith("task.toml set the goal for 1 solution")
 
 
@@ -194,7 +194,7 @@ def test_the_worker_survives_jobs_that_exceed_their_limits():
     "name", ["=1+1.toml", "+a", "-a", "@a", " =a", "007", "1e5", "MAR1", "1-2"]
 )
 def test_names_stay_text_in_a_spreadsheet(name):
-    assert as_csv([Row(name)]).decode().splitlines()[1].startswith(f"'{name},")
+    assert as_csv([GradeRow(name)]).decode().splitlines()[1].startswith(f"'{name},")
 
 
 def test_a_solution_names_its_challenge_without_folders():

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.teaching.grading.rows import Row, as_csv
+from playground.teaching.grading.rows import GradeRow, as_csv
 from playground.teaching.grading.students import Student, find_student
 from tests.cli.challenges import GOOD, TASK, write
 
@@ -68,15 +68,15 @@ def test_other_paths_name_no_student(path):
 
 
 def test_the_released_columns_keep_their_places():
-    assert read_csv(Row("s.toml"))[0] == [*RELEASED_COLUMNS, "student_id"]
-    heads, cells = read_csv(Row("s.toml", claim="impossible", student=Student("sam", "12345")))
+    assert read_csv(GradeRow("s.toml"))[0] == [*RELEASED_COLUMNS, "student_id"]
+    heads, cells = read_csv(GradeRow("s.toml", claim="impossible", student=Student("sam", "12345")))
     assert heads == [*RELEASED_COLUMNS, "claim", "student_id"]
     assert cells[-2:] == ["impossible", "12345"]
 
 
 @pytest.mark.parametrize("number", ["0042", "170000000012345"])
 def test_a_number_that_a_spreadsheet_would_change_is_marked_as_text(number):
-    _, cells = read_csv(Row("s.toml", student=Student("Sam", number)))
+    _, cells = read_csv(GradeRow("s.toml", student=Student("Sam", number)))
     assert cells[-1] == f"'{number}"
 
 

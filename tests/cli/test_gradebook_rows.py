@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from playground.teaching.grading.gradebook import choose_rows
-from playground.teaching.grading.rows import Row
+from playground.teaching.grading.rows import GradeRow
 from playground.teaching.grading.students import Student
 from tests.cli.challenges import BEGIN, GOOD, TASK, solution, write
 
@@ -139,7 +139,7 @@ def test_files_that_the_shell_has_listed_share_a_row_too(cli):
 
 
 def make_row(file, **fields):
-    return Row(file, **{"judged_by": "task.toml", "student": Student("a"), **fields})
+    return GradeRow(file, **{"judged_by": "task.toml", "student": Student("a"), **fields})
 
 
 def test_files_rank_by_verdict_and_then_by_moves():

@@ -13,7 +13,7 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.settings import parse_settings
-from playground.cli.new_change import Draft, Method, list_methods
+from playground.cli.new_change import ChangeDraft, Method, list_methods
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import workload
@@ -44,7 +44,7 @@ def record_run(session: Session) -> tuple[list[str], list[str], dict[str, Any]]:
 
 def compare_with_original(name: str, methods: Sequence[Method], path: Path) -> None:
     original = catalog.load(name)
-    draft = Draft(original, path, methods)
+    draft = ChangeDraft(original, path, methods)
     path.write_text(draft.write(), encoding="utf-8")
     setup = parse_settings(draft.settings)
     changed = Session(catalog.load(str(path)), setup)

@@ -9,7 +9,7 @@ import pytest
 from playground.maelstrom import finishing, settling
 from playground.maelstrom.process import SECOND
 from playground.maelstrom.timed import cluster, trial
-from playground.maelstrom.timed.schedule import Load, Schedule
+from playground.maelstrom.timed.schedule import Load, TimedSchedule
 from playground.text.errors import BadInput
 from tests.cli.running import Cli
 from tests.maelstrom.programs import echo_program, opened, wrap
@@ -91,7 +91,7 @@ def test_no_node_gets_its_topology_before_all_have_answered_init() -> None:
     slow = 'if body["type"] == "init":\n        time.sleep(me == "n1")'
     program.write_text(program.read_text().replace('if body["type"] == "init":', slow))
     session = opened(program, "broadcast", nodes=2)
-    timed = cluster.TimedCluster(session.world, Schedule((), 0, "seed", Load()), lambda: None)
+    timed = cluster.TimedCluster(session.world, TimedSchedule((), 0, "seed", Load()), lambda: None)
     with closing(timed.hosts):
         timed.boot()
         timed.pass_time(SECOND)

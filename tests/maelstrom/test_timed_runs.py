@@ -13,7 +13,7 @@ from playground.maelstrom.clients import Operation
 from playground.maelstrom.definition import neighbours
 from playground.maelstrom.process import SECOND
 from playground.maelstrom.timed.measures import list_stable_latencies
-from playground.maelstrom.timed.schedule import Load, Partition, draw_full_schedule
+from playground.maelstrom.timed.schedule import Load, TimedPartition, draw_full_schedule
 from playground.maelstrom.workloads.sets import Add, Read
 from playground.protocol import Model
 from tests.maelstrom.programs import EXAMPLES, echo_program
@@ -117,7 +117,7 @@ def test_every_partition_separates_some_nodes_and_the_first_outlasts_a_timeout(s
     nodes = [f"n{i}" for i in range(size)]
     schedule = draw_full_schedule(Load(300, rate=0), nodes, Model(links=("lossy",)), "seed")
     assert schedule.events[0].at == 0 and schedule.events[1].at > 5 * SECOND
-    assert {event.what for event in schedule.events[1::2]} == {Partition()}
+    assert {event.what for event in schedule.events[1::2]} == {TimedPartition()}
     for _, partition in schedule.events[::2]:
         assert any(partition.separates(*pair) for pair in combinations(nodes, 2))
 

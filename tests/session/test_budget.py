@@ -6,11 +6,11 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.session import schedule
-from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, Budget, estimate_step
+from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, WorkBudget, estimate_step
 from playground.session.verdicts import look_ahead, run_to_end
 from playground.text.styled_text import plain_text
 from playground.why import describe_no_failure, explain, explain_in_slices, explain_unanswered
-from playground.why.replay import Undecided
+from playground.why.replay import ReplayGivenUp
 from tests.helpers import playback, played, with_workload
 from tests.session.goals import judge_goals
 from tests.why.explanations import lesson
@@ -128,7 +128,7 @@ def test_a_scenario_that_expects_a_block_beyond_the_budget_passes(counter):
 def test_a_growing_state_gets_fewer_steps_from_the_same_budget():
     state = after_workload("azure_stream", "crash en1", "crash en2").state
     work = 200_000
-    future = run_to_end(look_ahead(state, load("azure_stream").properties, budget=Budget(work)))
+    future = run_to_end(look_ahead(state, load("azure_stream").properties, budget=WorkBudget(work)))
     assert future.is_undecided("answered")
     assert estimate_step(future.state) > 1.5 * estimate_step(state)
     assert future.state.step - state.step < 0.8 * work / estimate_step(state)
@@ -136,7 +136,7 @@ def test_a_growing_state_gets_fewer_steps_from_the_same_budget():
 
 def test_what_a_share_spends_is_spent_of_the_whole_budget():
     state = played("paxos").state
-    whole = Budget(2 * estimate_step(state))
+    whole = WorkBudget(2 * estimate_step(state))
     half = whole.share(0.5)
     half.spend(state)
     assert half.is_spent and not whole.is_spent
@@ -176,7 +176,7 @@ def test_why_blames_no_fault_after_a_continuation_that_was_given_up(counter):
 def test_why_names_no_needed_faults_if_a_replay_without_one_was_given_up(counter):
     found = explain(played(counter, "ask c Begin", "crash c", "crash s"))
     assert found.verdict == "blocked"
-    assert found.needed is None and found.limit == str(Undecided())
+    assert found.needed is None and found.limit == str(ReplayGivenUp())
 
 
 def test_why_shows_progress_while_it_waits_for_the_verdict(counter):

@@ -13,7 +13,7 @@ from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.views.overview import Overview
+from playground.views.overview import RunOverview
 from playground.views.step_log import StepLog
 from tests.helpers import find_run_until
 from tests.session.samples import FAILING
@@ -85,7 +85,7 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     path.write_text(FAILING, encoding="utf-8")
     session = Session(load(str(path)))
     session.say("ask a Start")
-    log, overview = StepLog(session), Overview(session)
+    log, overview = StepLog(session), RunOverview(session)
 
     def told() -> tuple[str, object, object, object]:
         return log[2].event.action, log.clock(2), overview.span(1, 2), overview.landmarks()
@@ -100,8 +100,8 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     assert told() == (
         "crash",
         StepLog(session).clock(2),
-        Overview(session).span(1, 2),
-        Overview(session).landmarks(),
+        RunOverview(session).span(1, 2),
+        RunOverview(session).landmarks(),
     )
 
 

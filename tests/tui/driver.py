@@ -18,7 +18,7 @@ from textual.widgets import Input
 from playground.catalog.course import CoursePlace, load
 from playground.session.session import Session
 from playground.tui.app import Playground
-from playground.tui.screens.course import Contents
+from playground.tui.screens.course import ContentsScreen
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
 from tests.tui.clock import clock, run_ready_tasks
@@ -196,7 +196,7 @@ async def playing(
 
 def contents(path: Path) -> Playground:
     """Return an app that shows a course's table of contents."""
-    return Playground(first=lambda: Contents(CoursePlace(load(path))))
+    return Playground(first=lambda: ContentsScreen(CoursePlace(load(path))))
 
 
 @asynccontextmanager

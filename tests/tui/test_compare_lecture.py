@@ -52,7 +52,7 @@ async def test_a_lecture_continues_in_the_next_part_of_a_course() -> None:
         for _ in range(9):
             if d.where == "Lecture":
                 await d.press("space")
-        assert d.where == "Page"
+        assert d.where == "PageScreen"
         await d.press("space")
         await d.until(lambda: d.where == "CompareLecture")
 

@@ -29,7 +29,7 @@ async def test_space_leads_through_a_course_and_m_back_to_its_parts() -> None:
     async with starting(contents(path), (90, 30)) as d:
         assert "Paxos: backoff ends the duel" in d.text() and "6 minutes" in d.text()
         await d.press("space")
-        assert "Read this." in d.text() and d.where == "Page"
+        assert "Read this." in d.text() and d.where == "PageScreen"
         await d.press("space")
         assert d.where == "Play"
         while d.play.opened.scripted or d.play.narrator.open:
@@ -40,7 +40,7 @@ async def test_space_leads_through_a_course_and_m_back_to_its_parts() -> None:
         await d.press("space")
         assert d.where == "Compare" and d.app.opened is None
         await d.press("m")
-        assert d.where == "Contents" and "▸   3′  Three generals" in d.text()
+        assert d.where == "ContentsScreen" and "▸   3′  Three generals" in d.text()
         await d.press("m")
         assert d.where == "Menu"
 
@@ -76,9 +76,9 @@ async def test_an_index_opens_the_lesson_of_a_slide_at_its_step() -> None:
         await d.press("enter")
         assert d.where == "Compare" and "step 2 of" in d.text()
         await d.press("m", "home", "pagedown")
-        assert d.where == "Contents" and "▸ Agenda" in d.text()
+        assert d.where == "ContentsScreen" and "▸ Agenda" in d.text()
         await d.press("space")
-        assert d.where == "Page" and "Nothing to play." in d.text() and "min" not in d.text()
+        assert d.where == "PageScreen" and "Nothing to play." in d.text() and "min" not in d.text()
 
 
 @on_screen

@@ -110,7 +110,7 @@ async def test_commands_in_a_course_fire_no_keys():
         type_at_once(d, ":drop m1\n")
         await d.until(lambda: "no run for commands" in d.notices())
         await d.press("escape")
-        assert d.where == "Page"
+        assert d.where == "PageScreen"
         type_at_once(d, " :crash S1\n")
         await d.until(lambda: d.where == "Lecture" and DIVERGED in d.text())
         assert d.log() == ["crash S1"]

@@ -4,10 +4,10 @@ import pytest
 
 from playground.text.grammar import COMMAND_WORDS
 from playground.tui.app import Playground, open_comparison
-from playground.tui.keys.actions import PLAY_ACTIONS, PlayAction, Scope, action_for
+from playground.tui.keys.actions import PLAY_ACTIONS, KeyScope, PlayAction, action_for
 from playground.tui.screens.compare import Compare
 from playground.tui.screens.compare_lecture import CompareLecture
-from playground.tui.screens.course import Contents, Page
+from playground.tui.screens.course import ContentsScreen, PageScreen
 from playground.tui.screens.lecture import Lecture
 from playground.tui.screens.menu import Menu
 from playground.tui.screens.recap import Recap
@@ -16,9 +16,9 @@ from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import DUEL, on_screen, starting
 
 BORROWERS = [
-    (Lecture, Scope.LECTURE),
-    (Compare, Scope.COMPARISON),
-    (CompareLecture, Scope.COMPARISON),
+    (Lecture, KeyScope.LECTURE),
+    (Compare, KeyScope.COMPARISON),
+    (CompareLecture, KeyScope.COMPARISON),
 ]
 
 
@@ -33,7 +33,9 @@ def test_an_action_must_state_its_scope():
     assert all(isinstance(action, PlayAction) for action in PLAY_ACTIONS)
 
 
-@pytest.mark.parametrize("screen", [Menu, Contents, Page, Score, Recap, *dict(BORROWERS)])
+@pytest.mark.parametrize(
+    "screen", [Menu, ContentsScreen, PageScreen, Score, Recap, *dict(BORROWERS)]
+)
 def test_a_screen_has_a_method_for_each_of_its_own_actions(screen):
     assert [action.name for action in screen.ACTIONS if not has_method(screen, action)] == []
 

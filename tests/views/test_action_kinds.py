@@ -6,7 +6,7 @@ import pytest
 
 from playground.session.transitions import SessionAction
 from playground.teaching.slides.diagram.record import record_run
-from playground.views.overview import Overview
+from playground.views.overview import RunOverview
 from tests.helpers import played
 
 PAXOS = "consensus/paxos", "ask p1 Propose value=A"
@@ -36,7 +36,7 @@ def test_each_kind_of_action_is_counted_in_the_overview_and_drawn_on_slides(kind
     session = played(*RUNS[kind])
     history, last = session.history, session.state.step
     assert type(history.action(last)).__name__ == kind
-    assert [count for _, count in Overview(session).span(last, last).counts] == [1]
+    assert [count for _, count in RunOverview(session).span(last, last).counts] == [1]
     moves = [(history.action(n), result) for n, result in history.walk(1, last)]
     step = record_run(history.at(0), moves)[-1]
     assert step.events or step.sent or step.ended or step.is_moment

@@ -6,7 +6,7 @@ from playground.core import Fire
 from playground.text.styled_text import plain_text, width
 from playground.views.node_rows import VariableRow, label_layer_rows
 from playground.views.node_view import NodeView
-from playground.views.stage.cards import Overflow, draw_body
+from playground.views.stage.cards import HeaderRest, draw_body
 from playground.views.timers import TimerView
 from tests.helpers import played
 from tests.readability import card, make_scene
@@ -28,7 +28,7 @@ def body(
     scene = make_scene(played("consensus/paxos").state, detailed=detailed)
     view = NodeView("p2", role, up, rows, **more)
     scene.views = [view]
-    entries = draw_body(scene, view, Overflow(rest, rest_bug), columns, lines)
+    entries = draw_body(scene, view, HeaderRest(rest, rest_bug), columns, lines)
     return [re.sub(" +▾", " ▾", plain_text(entry.cells)) for entry in entries]
 
 

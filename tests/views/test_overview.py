@@ -9,7 +9,7 @@ import pytest
 from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
 from playground.views.lanes import Lanes
-from playground.views.overview import ZOOM_LEVELS, Overview, overview_line, step_at, time_bar
+from playground.views.overview import ZOOM_LEVELS, RunOverview, overview_line, step_at, time_bar
 from playground.views.step_log import StepLog
 from tests.helpers import played
 
@@ -34,7 +34,7 @@ def session() -> Session:
 
 
 def test_a_row_counts_its_steps_correctly(session: Session) -> None:
-    step_log, overview = StepLog(session), Overview(session)
+    step_log, overview = StepLog(session), RunOverview(session)
     pids = session.world.rules.pids
     assert len(overview) == session.state.step > 10
     for first in range(1, len(overview) + 1, 10):
@@ -53,7 +53,7 @@ def test_crashes_and_partitions_match_the_steps_on_any_branch(
     session.say("goto 8")
     session.say("crash a3")
     session.say("cut p1>a2")
-    step_log, overview = StepLog(session), Overview(session)
+    step_log, overview = StepLog(session), RunOverview(session)
     assert len(overview) == session.state.step == 10
     for n in range(1, len(overview) + 1):
         span = overview.span(n, n)
@@ -65,11 +65,11 @@ def test_crashes_and_partitions_match_the_steps_on_any_branch(
 
 def test_edits_are_counted() -> None:
     session = played("consensus/paxos", "ask p1 Propose value=A", "edit m1 n=(9,p1)")
-    assert dict(Overview(session).span(1, 2).counts) == {"asked": 1, "edited": 1}
+    assert dict(RunOverview(session).span(1, 2).counts) == {"asked": 1, "edited": 1}
 
 
 def test_landmarks_are_in_order_and_include_a_new_bookmark(session: Session) -> None:
-    overview = Overview(session)
+    overview = RunOverview(session)
     told = [(m.kind.sign, m.what) for m in overview.landmarks()]
     assert told[:6] == [
         ("✖", "a1 crashes"),
@@ -91,7 +91,7 @@ def test_landmarks_are_in_order_and_include_a_new_bookmark(session: Session) -> 
 def test_a_row_of_any_size_has_the_width_of_its_lanes(
     session: Session, size: int, columns: int
 ) -> None:
-    overview = Overview(session)
+    overview = RunOverview(session)
     lanes = Lanes.fit(session.world.rules.pids, columns, len(overview))
     line = overview_line(lanes, overview.span(1, min(size, len(overview))), size, 0)
     assert plain_text(line)[lanes.left + lanes.x("p2")] in "│┊!█▏▎▍▌▋▊▉"
@@ -102,7 +102,7 @@ def test_a_row_of_any_size_has_the_width_of_its_lanes(
 def test_the_bar_of_a_run_shows_now_and_leads_where_it_is_clicked(
     session: Session, columns: int
 ) -> None:
-    overview = Overview(session)
+    overview = RunOverview(session)
     tip = len(overview)
     for now in (0, 3, tip):
         bar = time_bar(overview, now, now, columns)

@@ -16,7 +16,7 @@ from playground.web import links
 from playground.web.shared import collect
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.opening import FirstScreen, open_link
-from playground.web.visitor.page import Arrival, Page
+from playground.web.visitor.page import Arrival, WebPage
 from tests.web.material import write_class
 
 TASK = "week1/labs/task.toml"
@@ -34,7 +34,7 @@ class Class:
         self.correct("Put words", "Week 2: put words", "week2/labs/task.toml")
         (home / "visitor").mkdir()
         monkeypatch.chdir(home / "visitor")
-        self.host = VisitorHost(Page(lambda *_: None, Arrival(100, 30)), [], [])
+        self.host = VisitorHost(WebPage(lambda *_: None, Arrival(100, 30)), [], [])
         self.publish(TASK)
 
     def publish(self, *names: str) -> None:
@@ -44,7 +44,7 @@ class Class:
         shared = collect([str(self.lecturer / name) for name in names])
         shared.copy_to(Path())
         self.host = VisitorHost(
-            Page(lambda *_: None, Arrival(100, 30)), shared.listed, [*shared.files]
+            WebPage(lambda *_: None, Arrival(100, 30)), shared.listed, [*shared.files]
         )
         self._monkeypatch.setattr(modules, "_allowed_folders", [Path.cwd()])
         self._monkeypatch.setattr(hosts, "current", self.host)

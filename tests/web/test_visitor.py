@@ -31,7 +31,7 @@ from playground.web.visitor.driver import FromPage
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run
 from playground.web.visitor.opening import FirstScreen, open_link
-from playground.web.visitor.page import Arrival, Page
+from playground.web.visitor.page import Arrival, WebPage
 from tests.parted import COMPARISON, write
 from tests.tui.driver import Driver, on_screen, starting
 from tests.web.material import write_class
@@ -43,7 +43,7 @@ class Browser:
     def __init__(self, lecturer: Path) -> None:
         self.sent: dict[str, Any] = {}
         self.lecturer = lecturer
-        self.page = Page(self.sent.__setitem__, Arrival(100, 30))
+        self.page = WebPage(self.sent.__setitem__, Arrival(100, 30))
         shared = collect([str(lecturer / name) for name in ("week1.toml", "labs/task.toml")])
         shared.copy_to(Path())
         self.host = VisitorHost(self.page, shared.listed, [*shared.files])
@@ -239,7 +239,7 @@ def test_a_copied_link_names_its_lesson_and_survives_changes_to_the_course(brows
 @pytest.mark.parametrize("part", ["page.gone", "../lecturer/week1.toml", "raft", "courses/cap"])
 def test_a_link_to_a_part_that_is_gone_opens_the_contents(browser: Browser, part: str) -> None:
     first = browser.open(f"?open=week1&part={part}")
-    assert first.screen.func.__name__ == "Contents" and "has no part" in first.problem
+    assert first.screen.func.__name__ == "ContentsScreen" and "has no part" in first.problem
 
 
 def test_a_released_number_opens_its_lesson_after_that_has_left_the_course(
@@ -264,7 +264,7 @@ async def test_a_reload_resumes_a_run_in_its_course_and_as_a_lecture(browser: Br
         await d.until(lambda: d.where == "Lecture")
         assert state(d.session) == before and d.play.opened.place.number == 1
         await from_page(d, "action", "menu")
-        assert d.where == "Contents"
+        assert d.where == "ContentsScreen"
 
 
 @on_screen

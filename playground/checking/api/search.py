@@ -28,7 +28,7 @@ from playground.checking.api.protocols import (
     refuse_argument,
 )
 from playground.checking.audit.audit import Audit, is_audited
-from playground.checking.model_checker.driver import Driver, Finding, Start
+from playground.checking.model_checker.driver import Driver, DriverResult, Start
 from playground.checking.model_checker.errors import Raised, SearchError
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.result import (
@@ -317,7 +317,7 @@ def _add_inputs(faults: Faults | None, inputs: Sequence[Ask]) -> Faults:
 
 def _make_verifier(
     world: World, checked: tuple[Property, ...], liveness: bool, is_selected: bool
-) -> Callable[[Driver], Finding]:
+) -> Callable[[Driver], DriverResult]:
     """Return the check for a driver to run. Properties that the caller has selected are required
     even if the model does not guarantee them.
     """
@@ -330,7 +330,7 @@ def _make_verifier(
 
 def _drive(
     first: Start,
-    verify: Callable[[Driver], Finding],
+    verify: Callable[[Driver], DriverResult],
     request: _Request,
     homes: Sequence[ModuleType] = (),
     forging: Session | None = None,

@@ -13,7 +13,12 @@ from playground.checking.audit.equality import find_conflated
 from playground.checking.audit.falsify import find_never_false
 from playground.checking.audit.hidden_state import find_changes, take_snapshot
 from playground.checking.audit.reopened_goals import refuse_reopened
-from playground.checking.audit.trial import Trial, list_file_properties, list_workload, make_trial
+from playground.checking.audit.trial import (
+    AuditRuns,
+    list_file_properties,
+    list_workload,
+    make_trial,
+)
 from playground.checking.audit.unhandled import find_unhandled
 from playground.checking.model_checker.packed.dispatches import Dispatch
 from playground.core import Action, Ask
@@ -62,7 +67,7 @@ class Audit:
         # A verdict that vouches for nothing needs no test. And if the code has a memory, further
         # runs would add to it.
         is_tested = not find_changes(session, self._before) and bool(upheld)
-        trial = make_trial(session, asks, forgeries) if is_tested else Trial()
+        trial = make_trial(session, asks, forgeries) if is_tested else AuditRuns()
         changes = find_changes(session, self._before, trial) if is_tested else []
         self._refuse_slips([failed.name] if failed else upheld, asks)
         observed = [*changes, *find_conflated(session, trial), *find_unhandled(session, sent)]

@@ -14,7 +14,7 @@ from typing import Any
 
 from playground.checking.audit.contents import is_own, list_parts, read_contents
 from playground.checking.audit.inventory import Held, find_written_eq
-from playground.checking.audit.trial import Trial
+from playground.checking.audit.trial import AuditRuns
 from playground.checking.audit.variables import locate_member
 from playground.protocol import Role
 from playground.protocol.containment import bounded
@@ -28,7 +28,7 @@ MAX_LINES = 100_000
 """The most lines of the user's `__eq__` methods to run."""
 
 
-def find_conflated(session: Session, trial: Trial) -> list[Remark]:
+def find_conflated(session: Session, trial: AuditRuns) -> list[Remark]:
     """Return a remark for each class of the user's with equal values of different contents."""
     groups: dict[Hashable, list[Any]] = {}
     for held in _list_candidates(trial):
@@ -43,7 +43,7 @@ def find_conflated(session: Session, trial: Trial) -> list[Remark]:
     return [*remarks.values()]
 
 
-def _list_candidates(trial: Trial) -> list[Held]:
+def _list_candidates(trial: AuditRuns) -> list[Held]:
     """Return the irregular values. A node with an attribute beside its fields is one, and may equal
     a regular node, so all nodes of its role are added.
     """

@@ -18,10 +18,10 @@ from warnings import catch_warnings
 from playground.catalog.modules import is_users_module
 from playground.checking.audit.constants import Constants, collect_constants
 from playground.checking.audit.examples import Examples, Place
-from playground.checking.audit.metering import Meter, OutOfLines, TimeLimit
+from playground.checking.audit.metering import LineMeter, OutOfLines, TimeLimit
 from playground.checking.audit.scrambled_view import ScrambledView, collect_examples
 from playground.checking.audit.scrambling import Scrambler
-from playground.checking.audit.trial import Trial
+from playground.checking.audit.trial import AuditRuns
 from playground.checking.model_checker.properties.view import track_reads, watch_role
 from playground.core import World
 from playground.protocol import Property, Role
@@ -49,7 +49,7 @@ _Outcome = Literal["true", "false", "error"]
 
 
 def find_never_false(
-    session: Session, trial: Trial, properties: Iterable[Property]
+    session: Session, trial: AuditRuns, properties: Iterable[Property]
 ) -> list[Property]:
     """Return those of the user's own properties and goals that were true in all scrambled states.
 
@@ -114,7 +114,7 @@ class _Attempt:
         self._worlds = worlds
         self._lacks_records = not all(map(examples.has_instance, _list_records(p, constants)))
         self._scrambler = Scrambler(examples, constants)
-        self._meter = Meter(MAX_LINES)
+        self._meter = LineMeter(MAX_LINES)
         self._reads = set[Place]()
         self._roles = {type(part) for world in worlds for part in world.members(Role)}
 

@@ -24,9 +24,9 @@ from playground.checking.audit.contents import (
     is_own,
     read_contents,
 )
-from playground.checking.audit.trial import Trial
+from playground.checking.audit.trial import AuditRuns
 from playground.checking.audit.variables import (
-    Scope,
+    Namespace,
     list_reached,
     locate_member,
     make_scope,
@@ -50,14 +50,14 @@ _REMEDY = "if a step depends on it, keep it in a field of a role"
 class Reading(NamedTuple):
     """What a variable held, as far as `limit` parts show it."""
 
-    scope: Scope
+    scope: Namespace
     name: str
     value: Any
     limit: int
     contents: Contents
 
 
-class Snapshot:
+class MemorySnapshot:
     """The contents of every variable that a protocol can reach.
 
     readings  by the identity of the variable's scope, and its name
@@ -67,10 +67,10 @@ class Snapshot:
 
     def __init__(self) -> None:
         self.readings: dict[tuple[int, str], Reading] = {}
-        self.scopes: dict[int, tuple[Scope, list[str]]] = {}
+        self.scopes: dict[int, tuple[Namespace, list[str]]] = {}
         self.used: set[str] = set()
         self._functions: set[FunctionType] = set()
-        self._todo: list[tuple[Scope, str]] = []
+        self._todo: list[tuple[Namespace, str]] = []
         self._parts = 0
 
     def add(self, root: object) -> None:
@@ -81,7 +81,7 @@ class Snapshot:
                 self._read(scope, name)
         self._todo.clear()
 
-    def _read(self, scope: Scope, name: str) -> None:
+    def _read(self, scope: Namespace, name: str) -> None:
         key = id(scope.variables), name
         if key in self.readings:
             return
@@ -117,9 +117,9 @@ class Snapshot:
         self.add(type(node))
 
 
-def take_snapshot(session: Session) -> Snapshot:
+def take_snapshot(session: Session) -> MemorySnapshot:
     """Read everything that the session's protocol can reach."""
-    snapshot = Snapshot()
+    snapshot = MemorySnapshot()
     module = session.protocol.module
     # Its siblings come first, so that an object that it imports is named where it is defined.
     for holder in (*_list_siblings(module), module):
@@ -139,7 +139,9 @@ def _list_siblings(protocol: ModuleType) -> list[ModuleType]:
     return [each for each in modules if vars(each).get("__file__") in files] if files else []
 
 
-def find_changes(session: Session, before: Snapshot, trial: Trial | None = None) -> list[Remark]:
+def find_changes(
+    session: Session, before: MemorySnapshot, trial: AuditRuns | None = None
+) -> list[Remark]:
     """Return a remark for each variable that has changed since the snapshot or cannot be compared,
     and for the state outside the fields that the trial has seen.
 
@@ -159,7 +161,7 @@ def find_changes(session: Session, before: Snapshot, trial: Trial | None = None)
     return remarks
 
 
-def _find_changed_variables(before: Snapshot) -> Iterator[Remark]:
+def _find_changed_variables(before: MemorySnapshot) -> Iterator[Remark]:
     reported: set[int] = set()  # an object may have several names, and gets one remark
     for reading in before.readings.values():
         remark = None
@@ -171,7 +173,7 @@ def _find_changed_variables(before: Snapshot) -> Iterator[Remark]:
                 reported.add(id(reading.value))
 
 
-def _review(reading: Reading, before: Snapshot) -> Remark | None:
+def _review(reading: Reading, before: MemorySnapshot) -> Remark | None:
     scope = reading.scope
     name = reading.name
     now = read_contents(scope.variables.get(name), reading.limit)
@@ -190,7 +192,7 @@ def _review(reading: Reading, before: Snapshot) -> Remark | None:
     return None
 
 
-def _find_new_variables(before: Snapshot) -> Iterator[Remark]:
+def _find_new_variables(before: MemorySnapshot) -> Iterator[Remark]:
     for scope, names in before.scopes.values():
         for name in scope.list_names():
             is_import = type(scope.variables.get(name)) is ModuleType
@@ -198,7 +200,7 @@ def _find_new_variables(before: Snapshot) -> Iterator[Remark]:
                 yield _report_change(scope, name, ())
 
 
-def _report_change(scope: Scope, name: str, path: tuple[str, ...]) -> Remark:
+def _report_change(scope: Namespace, name: str, path: tuple[str, ...]) -> Remark:
     """Describe a change of a variable, in the part to which the names in `path` lead."""
     if scope.role and name in scope.role.names():
         return _report_field(scope.role, name)
@@ -214,12 +216,12 @@ def _report_field(owner: type, field: str) -> Remark:
     return Remark("state", *locate_member(owner, field), problem, remedy)
 
 
-def _make_remark(scope: Scope, name: str, problem: str) -> Remark:
+def _make_remark(scope: Namespace, name: str, problem: str) -> Remark:
     line = find_definition(scope.file, scope.prefix + name)
     return Remark("state", scope.file, line, problem, _REMEDY)
 
 
-def _find_mutated(trial: Trial) -> Iterator[Remark]:
+def _find_mutated(trial: AuditRuns) -> Iterator[Remark]:
     """Yield a remark for each field with an object that a later step changed in place."""
     reported: set[tuple[type, str]] = set()
     for value, owner, field, contents in trial.inventory.held:
@@ -230,7 +232,7 @@ def _find_mutated(trial: Trial) -> Iterator[Remark]:
             yield _report_field(owner, field)
 
 
-def _find_stale(trial: Trial) -> Iterator[Remark]:
+def _find_stale(trial: AuditRuns) -> Iterator[Remark]:
     nodes = {id(node): node for world in trial.worlds for node in world.nodes.values()}
     parts = (part for node in nodes.values() for _, part in stack(node))
     for role, name in find_stale_properties(parts):
@@ -239,7 +241,7 @@ def _find_stale(trial: Trial) -> Iterator[Remark]:
         yield Remark("state", *locate_member(role, name), f"{problem}: {effect}", "use @property")
 
 
-def _find_handles(trial: Trial, before: Snapshot) -> Iterator[Remark]:
+def _find_handles(trial: AuditRuns, before: MemorySnapshot) -> Iterator[Remark]:
     """Yield a remark for the first use of a handle, unless one in a variable has got a remark."""
     used = (reading for reading in before.readings.values() if reading.name in before.used)
     use = trial.handles.first_use

@@ -36,7 +36,7 @@ class OutOfLines(BaseException):
     """A meter has run out. This is no Exception, which the protocol's code might catch."""
 
 
-class Meter:
+class LineMeter:
     """Counts the lines that run in a protocol's files."""
 
     def __init__(self, lines: int) -> None:

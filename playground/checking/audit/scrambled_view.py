@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 from playground.checking.audit.constants import collect_constants, list_members
 from playground.checking.audit.examples import Examples, Place
 from playground.checking.audit.scrambling import Scrambler
-from playground.checking.audit.trial import Trial
+from playground.checking.audit.trial import AuditRuns
 from playground.checking.model_checker.properties.view import ALL_FIELDS
 from playground.core import World
 from playground.core.system import SystemView
@@ -32,7 +32,7 @@ _TRAITORS = "traitors"
 _CLOCKS = "clocks"
 
 
-def collect_examples(trial: Trial) -> Examples:
+def collect_examples(trial: AuditRuns) -> Examples:
     """Learn the values of the trial, and the constants that the roles' code could assign."""
     examples = Examples()
     parts = {id(part): part for world in trial.worlds for part in world.members(Role)}

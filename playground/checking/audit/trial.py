@@ -61,7 +61,7 @@ TIMER_CHANCE = 0.2
 
 
 @dataclass
-class Trial:
+class AuditRuns:
     """What the runs saw.
 
     worlds   those that they passed through, from the first on
@@ -88,13 +88,13 @@ def list_file_properties(session: Session) -> list[Property]:
 
 def make_trial(
     session: Session, asks: Sequence[Ask] | None = None, faults: Sequence[Action] = ()
-) -> Trial:
+) -> AuditRuns:
     """Run the workload from the session's start, which changes nothing in the session.
 
     `asks` are inputs in its place, and `faults` further ones such as forgeries. A handler that
     raises ends its run. One that loops or is slow ends the trial, which always has the first world.
     """
-    trial = Trial()
+    trial = AuditRuns()
     start = session.first_world
     trial.worlds.append(start)
     trial.sent.extend(start.network)
@@ -108,7 +108,7 @@ def make_trial(
 
 
 def _make_runs(
-    trial: Trial, session: Session, asks: Sequence[Ask], faults: Sequence[Action]
+    trial: AuditRuns, session: Session, asks: Sequence[Ask], faults: Sequence[Action]
 ) -> None:
     start = trial.worlds[0]
     monitor = Monitor(tuple(list_file_properties(session)), start.rules.observed)
@@ -147,7 +147,12 @@ def _classify(world: World, action: Action) -> tuple[type, ...]:
 
 class _Run:
     def __init__(
-        self, trial: Trial, start: World, asks: Sequence[Ask], faults: Sequence[Action], seed: int
+        self,
+        trial: AuditRuns,
+        start: World,
+        asks: Sequence[Ask],
+        faults: Sequence[Action],
+        seed: int,
     ) -> None:
         self.world = start
         self._trial = trial

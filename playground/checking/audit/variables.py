@@ -24,7 +24,7 @@ _UNWATCHED_MODULES = frozenset({"sys", "random", "playground"})
 """The search itself changes these. `accidents.chance` reports a use of `random`."""
 
 
-class Scope(NamedTuple):
+class Namespace(NamedTuple):
     """A module, class or node, with its variables.
 
     prefix  what precedes a variable's name in a remark, such as "Voter."
@@ -41,11 +41,11 @@ class Scope(NamedTuple):
         return [name for name in [*self.variables] if not is_reserved(name) and name not in hidden]
 
 
-def make_scope(holder: ModuleType | type) -> Scope:
+def make_scope(holder: ModuleType | type) -> Namespace:
     if isinstance(holder, ModuleType):
-        return Scope(vars(holder), str(vars(holder).get("__file__")))
+        return Namespace(vars(holder), str(vars(holder).get("__file__")))
     role = holder if issubclass(holder, Role) else None
-    return Scope(vars(holder), find_file(holder), f"{holder.__name__}.", role)
+    return Namespace(vars(holder), find_file(holder), f"{holder.__name__}.", role)
 
 
 def find_file(kind: type) -> str:
@@ -53,9 +53,9 @@ def find_file(kind: type) -> str:
     return getattr(sys.modules.get(kind.__module__), "__file__", None) or ""
 
 
-def list_reached(function: FunctionType, names: Iterable[str]) -> Iterator[tuple[Scope, str]]:
+def list_reached(function: FunctionType, names: Iterable[str]) -> Iterator[tuple[Namespace, str]]:
     """Yield the variables of modules that a function with these names in its code may use."""
-    home = Scope(function.__globals__, function.__code__.co_filename)
+    home = Namespace(function.__globals__, function.__code__.co_filename)
     used = [name for name in dict.fromkeys(names) if not is_reserved(name)]
     for name in used:
         if name in home.variables:
@@ -64,7 +64,9 @@ def list_reached(function: FunctionType, names: Iterable[str]) -> Iterator[tuple
         module = home.variables.get(name, sys.modules.get(name))
         if type(module) is not ModuleType or module.__name__.split(".")[0] in _UNWATCHED_MODULES:
             continue
-        scope = make_scope(module) if is_own(module) else Scope(vars(module), home.file, f"{name}.")
+        scope = (
+            make_scope(module) if is_own(module) else Namespace(vars(module), home.file, f"{name}.")
+        )
         yield from ((scope, each) for each in used if each in scope.variables)
 
 

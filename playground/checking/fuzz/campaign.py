@@ -12,7 +12,7 @@ from playground.catalog.program_names import is_program
 from playground.checking.fuzz.batches import ProtocolSampler
 from playground.checking.fuzz.coverage import summarize_reach
 from playground.checking.fuzz.finding import Finding
-from playground.checking.fuzz.goal_notes import Review, review_suspects
+from playground.checking.fuzz.goal_notes import SuspectReview, review_suspects
 from playground.checking.fuzz.planning import (
     Scope,
     list_fault_kinds,
@@ -174,7 +174,7 @@ def _fuzz_protocol(
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
         with sampler.fuzzer.meter.lines.monitor():
             found = campaign.conclude()
-            review = Review()
+            review = SuspectReview()
             if found is None and campaign.stopped != "interrupt":
                 review = review_suspects(start, sampler.fuzzer, campaign.tally.suspects)
                 found = review.finding

@@ -9,7 +9,7 @@ from operator import attrgetter
 from typing import Any
 
 from playground.checking.fuzz.runs.fuzzer import Fuzzer
-from playground.checking.model_checker.exhaustive.coverage import Line
+from playground.checking.model_checker.exhaustive.coverage import CodeLine
 from playground.checking.model_checker.random_runs.reach import Range, Reach
 from playground.checking.search.outcome import is_large
 from playground.checking.search.sentences import Sentence, describe_unrun_lines
@@ -30,8 +30,8 @@ class Reached:
 
     ranges: tuple[Range, ...]
     handlers: tuple[str, ...]
-    lines: tuple[Line, ...]
-    unrun: tuple[Line, ...] = ()
+    lines: tuple[CodeLine, ...]
+    unrun: tuple[CodeLine, ...] = ()
 
     def describe(self) -> Iterator[Sentence]:
         if self.ranges:

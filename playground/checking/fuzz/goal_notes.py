@@ -100,7 +100,7 @@ def describe_notes(notes: Sequence[GoalNote]) -> list[Sentence]:
     return sentences
 
 
-class Review(NamedTuple):
+class SuspectReview(NamedTuple):
     """What has become of the suspects. `skipped` are the goals that were not examined."""
 
     finding: Finding | None = None
@@ -109,12 +109,12 @@ class Review(NamedTuple):
 
 
 @pause_alarms()
-def review_suspects(session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect]) -> Review:
+def review_suspects(session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect]) -> SuspectReview:
     """Return a note for each goal with a suspect that a replay confirms, or else a failure, if
     shrinking shows that a suspect is a bug after all. Ctrl-C leaves out the remaining ones.
     """
     if fuzzer.plan.only_proven:  # these few runs leave the examination to `fuzz`
-        return Review(skipped=tuple(dict.fromkeys(suspect.name for suspect in suspects)))
+        return SuspectReview(skipped=tuple(dict.fromkeys(suspect.name for suspect in suspects)))
     notes: dict[str, GoalNote] = {}
     skipped = dict[str, None]()
     with suppress(KeyboardInterrupt):
@@ -127,11 +127,11 @@ def review_suspects(session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect
                 skipped[suspect.name] = None
                 continue
             if isinstance(found, Finding):
-                return Review(found)
+                return SuspectReview(found)
             if found:
                 notes[suspect.name] = found
     ordered = sorted(notes.values(), key=lambda note: [*ACQUITTALS].index(note.reason))
-    return Review(None, tuple(ordered), tuple(skipped))
+    return SuspectReview(None, tuple(ordered), tuple(skipped))
 
 
 def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | GoalNote | None:

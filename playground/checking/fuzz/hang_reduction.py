@@ -20,7 +20,7 @@ from weakref import WeakKeyDictionary
 
 from playground import values
 from playground.checking.fuzz.finding import Finding, limit_shrinking
-from playground.checking.fuzz.runs.convergence import Hang, Stall, converge
+from playground.checking.fuzz.runs.convergence import Hang, MissedGoal, converge
 from playground.checking.fuzz.runs.enough_inputs import has_further_inputs
 from playground.checking.fuzz.runs.fuzzer import Fuzzer, StallKind
 from playground.checking.fuzz.runs.hangs import find_acquittal
@@ -63,7 +63,7 @@ class HangReduction:
         fuzzer.runner.poll = lambda: None
         hang = next(shrink_hang(fuzzer, failure, self._ends_in_bug), None)
         self._dead = hang.settled if hang else None
-        self._stalls: list[Stall] = []  # of ever simpler runs
+        self._stalls: list[MissedGoal] = []  # of ever simpler runs
         if hang is None and failure.kind == "liveness":
             first = next(self._shrink_stall(failure.actions, lambda _: True), None)
             self._stalls = [first] if first else []
@@ -108,8 +108,10 @@ class HangReduction:
             self._dead = stall.faulty
             yield self._dead
 
-    def _shrink_stall(self, actions: Actions, accept: Callable[[Stall], bool]) -> Iterator[Stall]:
-        def find(run: Run) -> Stall | None:
+    def _shrink_stall(
+        self, actions: Actions, accept: Callable[[MissedGoal], bool]
+    ) -> Iterator[MissedGoal]:
+        def find(run: Run) -> MissedGoal | None:
             stall = converge(run, self._fuzzer.limits).stall
             return stall if stall and stall.goal.name == self._goal.name and accept(stall) else None
 
@@ -158,7 +160,7 @@ class HangReduction:
         ending = repair_in_vain(dead, self._goal, self._fuzzer.plan.inputs.workload)
         return self._build_finding(actions, ending.session, tuple(ending.lines), minimal)
 
-    def _confirm_live_run(self, stall: Stall, live: _LiveRun, minimal: bool) -> Finding:
+    def _confirm_live_run(self, stall: MissedGoal, live: _LiveRun, minimal: bool) -> Finding:
         found = self._build_finding(stall.faulty, live.session, live.lines, minimal)
         if live.kind == "dead_end":
             return found
@@ -198,7 +200,7 @@ def shrink_hang(fuzzer: Fuzzer, failure: Failure, accept: Callable[[Hang], bool]
     return shrink_miss(fuzzer, failure, find)
 
 
-def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
+def confirm_stall(session: Session, stall: MissedGoal) -> StallKind | None:
     """Check whether the live schedule also misses the goal, and whether it ends in a dead end. The
     fuzzer's own check fires timers at random, and may starve a correct protocol.
 
@@ -217,19 +219,21 @@ class _LiveRun(NamedTuple):
     kind: StallKind
 
 
-_live_misses = WeakKeyDictionary[Session, dict[Stall, _LiveRun]]()
+_live_misses = WeakKeyDictionary[Session, dict[MissedGoal, _LiveRun]]()
 """The confirmed stalls of each campaign's start. A live run may take seconds, which a campaign that
 has reached its deadline must not spend again."""
 
 
-def _find_live_miss(start: Session, stall: Stall, is_optional: bool = False) -> _LiveRun | None:
+def _find_live_miss(
+    start: Session, stall: MissedGoal, is_optional: bool = False
+) -> _LiveRun | None:
     known = _live_misses.setdefault(start, {})
     if stall not in known and (live := _run_live(start, stall, is_optional)):
         known[stall] = live
     return known.get(stall)
 
 
-def _run_live(start: Session, stall: Stall, is_optional: bool) -> _LiveRun | None:
+def _run_live(start: Session, stall: MissedGoal, is_optional: bool) -> _LiveRun | None:
     """Replay a stall with the live schedule, and return the run if it misses the goal.
 
     The session settles once, and again after each of the stall's rounds of new requests. Reaching

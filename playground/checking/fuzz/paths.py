@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from playground.checking.fuzz.runs.fuzzer import Fuzzer, count_batch_steps
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.fuzz.runs.shrinker import Shrinker
 from playground.checking.model_checker.errors import SearchError, Stopped
 from playground.checking.model_checker.packed.behaviour import Behaviour
@@ -20,7 +20,7 @@ SHRINK_STEPS = 60_000
 
 
 def fuzz_path(
-    plan: Plan,
+    plan: FuzzPlan,
     seed: int,
     budget: Budget,
     progress: Callable[[Status], None],
@@ -53,7 +53,7 @@ def fuzz_path(
 class _PathSampler:
     """A `campaign.Sampler` whose only failures are the path and an exception in a handler."""
 
-    def __init__(self, plan: Plan, seed: int, inspect: Callable[[Behaviour], None]) -> None:
+    def __init__(self, plan: FuzzPlan, seed: int, inspect: Callable[[Behaviour], None]) -> None:
         self._seed = seed
         self._inspect = inspect
         self._fuzzer = Fuzzer(plan, lambda _: None)

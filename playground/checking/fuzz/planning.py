@@ -14,7 +14,7 @@ from playground.checking.fuzz.past import departs_from_workload, lacks_requests
 from playground.checking.fuzz.runs.enough_inputs import with_per_request_goals
 from playground.checking.fuzz.runs.inputs import Inputs
 from playground.checking.fuzz.runs.limits import Limits
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.fuzz.runs.workload_goals import with_workload_goals
 from playground.checking.fuzz.workload import add_offered, vary_workload
 from playground.checking.model_checker.start import narrow_observations
@@ -58,11 +58,11 @@ class Scope:
     asks        inputs that may each come once; None for the protocol's workload
     vary        also repeat and vary the inputs
     properties  names; by default all that the model promises
-    reboots     see `Plan`
-    leads       see `Plan`
-    only_proven see `Plan`
+    reboots     see `FuzzPlan`
+    leads       see `FuzzPlan`
+    only_proven see `FuzzPlan`
     restarts    whether a change needs restarts of its nodes; None if that is not known
-    workload_goals  those that an earlier campaign has found; see `Plan`
+    workload_goals  those that an earlier campaign has found; see `FuzzPlan`
     """
 
     asks: tuple[Ask, ...] | None = None
@@ -80,7 +80,7 @@ class Scope:
         return bool(self.properties) and not self.only_proven
 
 
-def make_plan(session: Session, scope: Scope) -> Plan:
+def make_plan(session: Session, scope: Scope) -> FuzzPlan:
     world = session.world
     past = session.state.summarise_past()
     properties = _select_properties(session, scope.properties, past)
@@ -94,7 +94,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     traitors = _list_traitors(session)
     is_synchronous = "synchrony" in world.rules.model.provides
     changed = [pid for pid, node in world.nodes.items() if runs_change([node])]
-    plan = Plan(
+    plan = FuzzPlan(
         start=_prepare_start(world, properties, [*projections, *omens]),
         properties=properties,
         inputs=inputs,
@@ -129,7 +129,7 @@ def may_describe_workload(session: Session, p: Property) -> bool:
     return is_own and p.kind == "eventually" and not p(session.first_world)
 
 
-def make_path_plan(session: Session, scope: Scope, never: Property, may_recover: bool) -> Plan:
+def make_path_plan(session: Session, scope: Scope, never: Property, may_recover: bool) -> FuzzPlan:
     """Plan runs that check only `never`, which need not be a property of the protocol."""
     plan = make_plan(session, scope)
     world = add_observations(session.world, (never,))

@@ -23,8 +23,8 @@ from playground.checking.model_checker.random_runs.runner import Run, Runner, no
 from playground.checking.model_checker.random_runs.safety import Checker
 from playground.checking.model_checker.random_runs.transitions import Transitions
 from playground.checking.model_checker.traces.minimise import shrink_run
-from playground.checking.model_checker.traces.replay import Actions, Ended
-from playground.checking.search.exercise import Exercise, Target
+from playground.checking.model_checker.traces.replay import Actions, AttemptEnded
+from playground.checking.search.exercise import ChangeCoverage, Target
 from playground.core import Action, Ask, Crash, Deliver, Envelope, Fire, Recover, Tick
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
@@ -38,7 +38,7 @@ PROBE_STEPS = 1_500
 class Probe:
     """Random runs from a session's state. `runs` has the shortest that reached each target."""
 
-    def __init__(self, session: Session, scope: Scope, exercise: Exercise) -> None:
+    def __init__(self, session: Session, scope: Scope, exercise: ChangeCoverage) -> None:
         self.plan = make_plan(session.fork(), scope)
         self.limits = Limits(self.plan)
         self.runs: dict[Target, Actions] = {}
@@ -143,9 +143,9 @@ class _Attempt:
                 return False
             reached = self._probe.take(self._run, action)
         except Raised:
-            raise Ended(None) from None
+            raise AttemptEnded(None) from None
         if self._target in reached:
-            raise Ended(tuple(self._run.log))
+            raise AttemptEnded(tuple(self._run.log))
         return True
 
     def in_flight(self) -> list[Envelope]:

@@ -17,7 +17,7 @@ from playground.checking.search.cluster import connect_cluster
 from playground.session.session import Session
 
 if TYPE_CHECKING:
-    from playground.checking.model_checker.cluster.connection import Cluster, Task
+    from playground.checking.model_checker.cluster.connection import Cluster, WorkerTask
 
 LOOK_SECONDS = 0.02
 """The time between two looks at the reports of workers."""
@@ -51,7 +51,7 @@ class BatchWorkers:
         self.cluster = cluster
         self._stack = stack
         self.is_local = cluster is None
-        self._busy: dict[int, Task] = {}  # by the number of the batch
+        self._busy: dict[int, WorkerTask] = {}  # by the number of the batch
         self._steps: dict[int, int] = {}  # the most steps that each batch has reported
         self._looked = -inf  # when `collect` last read the reports
 

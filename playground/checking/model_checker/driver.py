@@ -104,7 +104,7 @@ class Start(NamedTuple):
     node_steps: tuple[NodeStep, ...] = ()
 
 
-class Finding(NamedTuple):
+class DriverResult(NamedTuple):
     """A result, and the actions that precede its counterexample."""
 
     result: Result
@@ -188,7 +188,7 @@ class Driver:
             return self
         return replace(self, bounds=replace(self.bounds, seconds=seconds * share))
 
-    def retry_past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:
+    def retry_past_failures(self, ask: Callable[[Driver], DriverResult]) -> DriverResult:
         """Run the search `ask`, and retry it if a forged message makes a handler or property raise.
 
         Such exceptions are tolerated only in runs that are marked as tampered, and storing that
@@ -218,7 +218,7 @@ class Driver:
         liveness: bool,
         required: Callable[[Property], bool] = lambda _: True,
         only_owed: bool = False,
-    ) -> Finding:
+    ) -> DriverResult:
         """Check the properties, and state the limits of a result without a violation.
 
         liveness   also search for dead ends and livelocks of the goals among them
@@ -232,9 +232,9 @@ class Driver:
         found = self._run_passes(plan, required)
         if broken := found.result.violation:
             return self._look_again(found, broken, plan)
-        return Finding(self._add_caveats(found.result, plan))
+        return DriverResult(self._add_caveats(found.result, plan))
 
-    def _look_again(self, found: Finding, broken: Violation, plan: _Plan) -> Finding:
+    def _look_again(self, found: DriverResult, broken: Violation, plan: _Plan) -> DriverResult:
         """Check the rivals of a finding, and return the worst that is known then."""
         goals = plan.goals if plan.are_goals_named else ()
         safety = [p for p in plan.properties if p.kind != "eventually"]
@@ -276,7 +276,7 @@ class Driver:
             are_goals_named=is_liveness_requested and not only_owed,
         )
 
-    def _run_passes(self, plan: _Plan, required: Callable[[Property], bool]) -> Finding:
+    def _run_passes(self, plan: _Plan, required: Callable[[Property], bool]) -> DriverResult:
         found = None
         if plan.checks_safety:
             driver = self.with_time_share(EXCEPTION_SEARCH_SHARE) if plan.only_goals else self
@@ -293,7 +293,7 @@ class Driver:
                 promised = [goal for goal in lasting if required(goal)]
                 found = self._check_lasting(promised, found.result, plan.are_goals_named)
         except KeyboardInterrupt:
-            return Finding(mark_interrupted(found.result if found else None))
+            return DriverResult(mark_interrupted(found.result if found else None))
         return found
 
     def _add_caveats(self, result: Result, plan: _Plan) -> Result:
@@ -313,7 +313,7 @@ class Driver:
         checked = tuple(name for name in plan.list_checked() if name not in given_up)
         return replace(result, untried=untried, assumed=assumed, checked=checked)
 
-    def check_safety(self, properties: tuple[Property, ...]) -> Finding:
+    def check_safety(self, properties: tuple[Property, ...]) -> DriverResult:
         """Search from every start until a safety property breaks."""
         began = read_clock()
         busy_workers = 0
@@ -336,22 +336,22 @@ class Driver:
         if self.distribute:  # the searches ran in parallel, so their times do not add up
             workers = min(busy_workers, self.workers)
             result = replace(result, seconds=read_clock() - began, workers=workers)
-        return Finding(result, start.prefix)  # a violation ends the loop at its own start
+        return DriverResult(result, start.prefix)  # a violation ends the loop at its own start
 
     def _check_required_safety(
         self, properties: tuple[Property, ...], required: Callable[[Property], bool]
-    ) -> Finding:
+    ) -> DriverResult:
         """Check safety, and begin again without each property that breaks but is not required."""
         given_up = list[Violation]()
         while True:
             result, prefix = self._check_safety_with_time_steps(properties)
             broken = result.violation
             if broken is None or required(broken.property):
-                return Finding(replace(result, not_promised=tuple(given_up)), prefix)
+                return DriverResult(replace(result, not_promised=tuple(given_up)), prefix)
             given_up.append(broken)
             properties = tuple(p for p in properties if p != broken.property)
 
-    def _check_safety_with_time_steps(self, properties: tuple[Property, ...]) -> Finding:
+    def _check_safety_with_time_steps(self, properties: tuple[Property, ...]) -> DriverResult:
         """Search for a safety violation. If the model is timed but no timer is ever set, time would
         never advance, so search again with time steps of 1.
         """
@@ -370,10 +370,10 @@ class Driver:
         finer = replace(self, starts=lambda: starts, bounds=_fix_size(self.bounds, UNIT_STEPS))
         again = finer.check_safety(properties)
         if again.result.stopped == "seconds":
-            return Finding(mark_cut(found.result, "the search with time steps"))
+            return DriverResult(mark_cut(found.result, "the search with time steps"))
         return again if is_final(again.result) else found
 
-    def _check_liveness(self, plan: _Plan, result: Result | None) -> Finding:
+    def _check_liveness(self, plan: _Plan, result: Result | None) -> DriverResult:
         """Search from every start for a dead end or a livelock of each goal, and merge the results
         into `result`, which is that of the safety pass.
         """
@@ -399,20 +399,20 @@ class Driver:
                     not_promised=_keep_first_per_property(result.not_promised),
                 )
                 if is_final(part):
-                    return Finding(result, start.prefix)
+                    return DriverResult(result, start.prefix)
             if part.stopped == "seconds":  # the last goal's search has run out of time
                 break
         assert result is not None
-        return Finding(result)
+        return DriverResult(result)
 
-    def _check_lasting(self, goals: list[Property], result: Result, named: bool) -> Finding:
+    def _check_lasting(self, goals: list[Property], result: Result, named: bool) -> DriverResult:
         """Search for a run in which a goal is reached and then becomes false again.
 
         Unless the user `named` the goals, runs that violate an assumption or have a Byzantine node
         are ignored.
         """
         if not goals:
-            return Finding(result)
+            return DriverResult(result)
         notes = dict[str, None]()
         max_states = NAMED_GOAL_STATES if named else UNNAMED_GOAL_STATES
         for start in self._prepare_starts():
@@ -424,13 +424,13 @@ class Driver:
             if is_excused and not named:
                 continue
             if is_final(part):
-                return Finding(merge_results(result, part), start.prefix)
+                return DriverResult(merge_results(result, part), start.prefix)
             if named and not part.complete:
                 notes[SkippedCheck.LATE_LOSSES] = None
             if part.stopped == "seconds":
                 result = mark_cut(result, "the search for a goal that is lost again")
                 break
-        return Finding(replace(result, untried=(*result.untried, *notes)))
+        return DriverResult(replace(result, untried=(*result.untried, *notes)))
 
     def _launch(self, start: Start, properties: tuple[Property, ...]) -> Callable[[], Result]:
         """Prepare a search. On a cluster it starts now, otherwise when its result is requested."""

@@ -29,7 +29,7 @@ from playground.checking.portfolio.reaching_bounds import ReachingBounds
 from playground.checking.portfolio.rising_bounds import RisingBounds
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import Turn
-from playground.checking.search.exercise import Exercise
+from playground.checking.search.exercise import ChangeCoverage
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.session.session import Session
@@ -113,7 +113,7 @@ class _Portfolio:
         self._options = options
         self._progress = progress
         self._watch = watch
-        self.exercise = Exercise(session) if session.changes else None
+        self.exercise = ChangeCoverage(session) if session.changes else None
         self._main = RisingBounds(session, options, progress, watch)
         self._main.exercise = self.exercise
         self._known = KnownBounds(session, options, progress, watch, self.exercise)

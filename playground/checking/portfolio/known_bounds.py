@@ -32,7 +32,7 @@ from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import FIRST_STATES, GROWTH, Turn
 from playground.checking.search.auto_report import AutoAttempt, KnownReport
 from playground.checking.search.counterexample import spell_input
-from playground.checking.search.exercise import Exercise
+from playground.checking.search.exercise import ChangeCoverage
 from playground.checking.search.find import find_violation
 from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.option_table import BUDGETS
@@ -73,7 +73,7 @@ class HintedSearches:
         options: SearchOptions,
         progress: Callable[[Progress], None],
         watch: Stopwatch,
-        exercise: Exercise | None,
+        exercise: ChangeCoverage | None,
     ) -> None:
         self._session = session
         self._options = options
@@ -166,7 +166,7 @@ class KnownBounds(HintedSearches):
         options: SearchOptions,
         progress: Callable[[Progress], None],
         watch: Stopwatch,
-        exercise: Exercise | None = None,
+        exercise: ChangeCoverage | None = None,
     ) -> None:
         super().__init__(session, options, progress, watch, exercise)
         states = CHANGE_STATES if session.changes else FIRST_STATES

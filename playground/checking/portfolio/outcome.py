@@ -15,7 +15,7 @@ from playground.checking.portfolio.lacked import list_lacked
 from playground.checking.portfolio.lessons import LessonStart
 from playground.checking.portfolio.random_runs import RandomRuns
 from playground.checking.search.change_verdict import ChangeCheck
-from playground.checking.search.exercise import Exercise
+from playground.checking.search.exercise import ChangeCoverage
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.checking.search.save_run import save_counterexample
@@ -37,7 +37,7 @@ class PortfolioOutcome:
     random: RandomRuns | None = None
     safety: PortfolioOutcome | None = None
     lesson: LessonStart | None = None
-    exercise: Exercise | None = None
+    exercise: ChangeCoverage | None = None
 
     @property
     def change(self) -> ChangeCheck | None:

@@ -96,14 +96,14 @@ class RandomRuns:
         return [each for each in broken if not each.outside]
 
 
-class Look(NamedTuple):
+class RandomLook(NamedTuple):
     """A fixed amount of random runs after a plain search."""
 
     scope: Scope
     steps: int
 
 
-def plan_looks(session: Session, options: SearchOptions) -> list[Look]:
+def plan_looks(session: Session, options: SearchOptions) -> list[RandomLook]:
     """Return the runs for the safety properties and then those for the goals, as far as any are
     left to check. Each has steps of its own, so long runs that miss a goal cannot hide a violation.
     """
@@ -112,16 +112,19 @@ def plan_looks(session: Session, options: SearchOptions) -> list[Look]:
     safety = tuple(p.name for p in due if p.kind != "eventually")
     scope = replace(choose_scope(session, options), reboots=False)
     steps = LOOK_STEPS * LOOK_NODES // max(len(session.nodes), LOOK_NODES)
-    looks = [Look(replace(scope, properties=safety), steps)] if safety else []
+    looks = [RandomLook(replace(scope, properties=safety), steps)] if safety else []
     if len(safety) < len(due):
         with_goals = replace(scope, properties=tuple(p.name for p in due), only_proven=True)
-        looks.append(Look(replace(with_goals, vary=False), int(steps * WORKLOAD_GOAL_SHARE)))
-        looks.append(Look(with_goals, int(steps * VARIED_GOAL_SHARE)))
+        looks.append(RandomLook(replace(with_goals, vary=False), int(steps * WORKLOAD_GOAL_SHARE)))
+        looks.append(RandomLook(with_goals, int(steps * VARIED_GOAL_SHARE)))
     return looks
 
 
 def take_looks(
-    session: Session, looks: Sequence[Look], progress: Callable[[Progress], None], watch: Stopwatch
+    session: Session,
+    looks: Sequence[RandomLook],
+    progress: Callable[[Progress], None],
+    watch: Stopwatch,
 ) -> RandomRuns:
     """Make the runs of each look, until one finds a failure or does not come to its end."""
     runs = RandomRuns()
@@ -133,7 +136,7 @@ def take_looks(
 
 
 def _take_look(
-    session: Session, look: Look, progress: Callable[[Progress], None], watch: Stopwatch
+    session: Session, look: RandomLook, progress: Callable[[Progress], None], watch: Stopwatch
 ) -> RandomRuns:
     """An error only qualifies the verdict of the search, because the run may have inputs that the
     protocol does not expect. No input excuses an accident, though.

@@ -22,7 +22,7 @@ from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import Turn
 from playground.checking.portfolio.used_bounds import count_by_role, count_used, list_crashed
 from playground.checking.search.auto_report import AutoAttempt
-from playground.checking.search.exercise import Exercise, Target
+from playground.checking.search.exercise import ChangeCoverage, Target
 from playground.checking.search.find import convert_errors
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import is_large
@@ -54,7 +54,7 @@ class ReachingBounds(HintedSearches):
         options: SearchOptions,
         progress: Callable[[Progress], None],
         watch: Stopwatch,
-        exercise: Exercise,
+        exercise: ChangeCoverage,
     ) -> None:
         super().__init__(session, options, progress, watch, exercise)
         self._targets = exercise

@@ -34,7 +34,7 @@ from playground.checking.portfolio.ladders import Ladder, list_ladders
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import FIRST_STATES, GROWTH, Turn
 from playground.checking.search.auto_report import AutoAttempt, AutoReport
-from playground.checking.search.exercise import Exercise
+from playground.checking.search.exercise import ChangeCoverage
 from playground.checking.search.find import find_violation
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
@@ -118,7 +118,7 @@ class RisingBounds:
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
         self.excused: dict[str, Violation] = {}
-        self.exercise: Exercise | None = None
+        self.exercise: ChangeCoverage | None = None
 
     def _list_checked_kinds(self) -> set[str]:
         """Goals affect the ladders only if the user names one, or the protocol has nothing else."""

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from playground.catalog.given_settings import split_setup
-from playground.checking.model_checker.exhaustive.coverage import Line
+from playground.checking.model_checker.exhaustive.coverage import CodeLine
 from playground.checking.model_checker.result import Result
-from playground.checking.search.exercise import DIFFERENCE, Exercise
+from playground.checking.search.exercise import DIFFERENCE, ChangeCoverage
 from playground.checking.search.lemmas import list_promises
 from playground.checking.search.sentences import Sentence, describe_unrun_lines, mark_details
 from playground.checking.search.syntax import Syntax
@@ -36,7 +36,7 @@ class ChangeCheck:
     """
 
     session: Session
-    unrun: tuple[Line, ...] = ()
+    unrun: tuple[CodeLine, ...] = ()
     is_idle: bool = False
     has_searched: bool = True
     breaks_lemma: bool = False
@@ -44,7 +44,7 @@ class ChangeCheck:
     is_copy: bool = False
 
     @classmethod
-    def of_search(cls, session: Session, exercise: Exercise, result: Result) -> ChangeCheck:
+    def of_search(cls, session: Session, exercise: ChangeCoverage, result: Result) -> ChangeCheck:
         return cls(
             session,
             unrun=tuple(line for line in exercise.lines if line in exercise.missing),
@@ -56,9 +56,9 @@ class ChangeCheck:
         )
 
     @classmethod
-    def of_random_runs(cls, session: Session, unrun: Collection[Line]) -> ChangeCheck:
+    def of_random_runs(cls, session: Session, unrun: Collection[CodeLine]) -> ChangeCheck:
         """`unrun` may have lines of all roles."""
-        exercise = Exercise(session)
+        exercise = ChangeCoverage(session)
         lines = tuple(line for line in exercise.lines if line in unrun)
         return cls(session, lines, is_sampled=True, is_copy=exercise.is_copy)
 

@@ -19,7 +19,7 @@ from typing import Final, Literal
 
 from playground.catalog.changes import Change, find_unchanged, list_applied, runs_change
 from playground.catalog.idle_members import list_members
-from playground.checking.model_checker.exhaustive.coverage import Line, LineTracer
+from playground.checking.model_checker.exhaustive.coverage import CodeLine, LineTracer
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.result import Result
@@ -33,10 +33,10 @@ from playground.why.known_bug import convert_role
 
 DIFFERENCE: Final = "difference"
 
-Target = Line | Literal["difference"]
+Target = CodeLine | Literal["difference"]
 
 
-class Exercise:
+class ChangeCoverage:
     """What the searches of a session's changes have yet to exercise.
 
     lines         those of the changes, except the ones that run as the nodes start
@@ -133,9 +133,9 @@ class Exercise:
         return replace(world, nodes=Map((p, convert_role(n, self._originals)) for p, n in nodes))
 
 
-def measure_search(session: Session, result: Result) -> Exercise:
+def measure_search(session: Session, result: Result) -> ChangeCoverage:
     """Return how far a single search has exercised the session's changes."""
-    exercise = Exercise(session)
+    exercise = ChangeCoverage(session)
     exercise.record(result)
     return exercise
 

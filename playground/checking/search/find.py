@@ -1,7 +1,7 @@
 """Searches from a session's current state for violations, for paths to goals, and for valence.
 
 A `Driver` runs a search within its bounds, from one `Start` for each choice of traitors. Its
-`Finding` is the result, and the actions that precede the counterexample, such as corruptions.
+`DriverResult` is the result, and the actions that precede the counterexample, such as corruptions.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from functools import cache, partial
 
 from playground.catalog.program_names import is_program
 from playground.checking.model_checker.alarm import Alarm
-from playground.checking.model_checker.driver import Driver, Finding, Start
+from playground.checking.model_checker.driver import Driver, DriverResult, Start
 from playground.checking.model_checker.errors import Raised, SearchError, Stopped
 from playground.checking.model_checker.exhaustive.coverage import find_unforged_kinds
 from playground.checking.model_checker.faults import Faults
@@ -95,7 +95,7 @@ def find_violation(
     return replace(outcome, unforged=unforged)
 
 
-def _shrink_traitors(start: World, found: Finding) -> Finding:
+def _shrink_traitors(start: World, found: DriverResult) -> DriverResult:
     """Shrink a walk together with the corruptions that precede it, which it took as given."""
     result, corruptions = found
     broken = result.violation
@@ -112,7 +112,7 @@ def _shrink_traitors(start: World, found: Finding) -> Finding:
     if cost_of(simplest) >= cost_of(whole):
         return found
     shrunk = Violation.of(start, broken.property, simplest, minimal)
-    return Finding(replace(result, violation=shrunk, start=start), ())
+    return DriverResult(replace(result, violation=shrunk, start=start), ())
 
 
 def _judge_dead_end(found: SearchOutcome, missed: Violation) -> SearchOutcome:
@@ -215,8 +215,8 @@ def _open_driver(
 
 
 def _search_within_limits(
-    session: Session, driver: Driver, ask: Callable[[Driver], Finding]
-) -> Finding:
+    session: Session, driver: Driver, ask: Callable[[Driver], DriverResult]
+) -> DriverResult:
     """Run a search, which has a result even if Ctrl-C or a limit ends it before its first state."""
     # The alarm enforces the limits within a step, by an interrupt. Its `cause` tells that from
     # Ctrl-C.
@@ -233,7 +233,7 @@ def _search_within_limits(
         prefix = ()
     if alarm.cause and result.stopped == "interrupt":
         result = replace(result, stopped=alarm.cause)
-    return Finding(driver.review(result), prefix)
+    return DriverResult(driver.review(result), prefix)
 
 
 @contextmanager
@@ -285,7 +285,7 @@ def _refuse_for_goals(options: SearchOptions) -> None:
             raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
 
 
-def build_outcome(session: Session, options: SearchOptions, found: Finding) -> SearchOutcome:
+def build_outcome(session: Session, options: SearchOptions, found: DriverResult) -> SearchOutcome:
     """Replay a counterexample in the session to describe it, then return to the current step."""
     result, prefix = found
     if (broken := result.violation) is None:

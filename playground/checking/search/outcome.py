@@ -9,7 +9,7 @@ from typing import Any
 
 from playground.catalog.scenario import Scenario
 from playground.checking.model_checker.exhaustive.coverage import (
-    Line,
+    CodeLine,
     find_idle_handlers,
     find_unrun_lines,
 )
@@ -100,7 +100,7 @@ class SearchOutcome:
         """Return the handlers that had no effect in any state."""
         return find_idle_handlers(self.result.behaviour) if self.result.behaviour else ()
 
-    def never_run(self) -> tuple[Line, ...]:
+    def never_run(self) -> tuple[CodeLine, ...]:
         """Return the lines that no handler executed, in the methods that were called."""
         hurried = self.result.stopped in ("seconds", "interrupt", "cluster")
         if is_large(self.session) and (hurried or self.result.stopped == "memory"):

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from playground.checking.model_checker.driver import Driver, Finding, Start
+from playground.checking.model_checker.driver import Driver, DriverResult, Start
 from playground.checking.model_checker.result import (
     Result,
     is_final,
@@ -37,8 +37,8 @@ FIRST_SHARE = 0.8
 
 
 def search_in_two_passes(
-    session: Session, driver: Driver, ask: Callable[[Driver], Finding]
-) -> Finding:
+    session: Session, driver: Driver, ask: Callable[[Driver], DriverResult]
+) -> DriverResult:
     """Run a search, and repeat it with the derived forgeries if it finds no violation.
 
     `ask` runs the search on the driver that it is given. A driver has one start for each choice of
@@ -55,10 +55,10 @@ def search_in_two_passes(
             return first
         second = wider.retry_past_failures(ask)
     except KeyboardInterrupt:
-        return Finding(mark_interrupted(first.result))
+        return DriverResult(mark_interrupted(first.result))
     if is_final(second.result):
-        return Finding(merge_results(first.result, second.result), second.prefix)
-    return Finding(_merge_clean_passes(first.result, second.result, bool(driver.walks)))
+        return DriverResult(merge_results(first.result, second.result), second.prefix)
+    return DriverResult(_merge_clean_passes(first.result, second.result, bool(driver.walks)))
 
 
 def _widen_driver(session: Session, driver: Driver) -> Driver | None:

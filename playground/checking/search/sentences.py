@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence, Sized
 from itertools import starmap
 from typing import Literal, NamedTuple
 
-from playground.checking.model_checker.exhaustive.coverage import Line
+from playground.checking.model_checker.exhaustive.coverage import CodeLine
 from playground.checking.model_checker.result import (
     LOST_GOAL_VERDICT,
     Bound,
@@ -357,7 +357,7 @@ def describe_coverage(found: SearchOutcome, is_users: bool) -> Iterator[Sentence
     yield from mark_details(describe_unrun_lines(lines))
 
 
-def describe_unrun_lines(lines: Sequence[Line]) -> Iterator[Sentence]:
+def describe_unrun_lines(lines: Sequence[CodeLine]) -> Iterator[Sentence]:
     if lines:
         yield Sentence("Lines that never ran:")
         yield from (Sentence(str(line), indent=2) for line in lines)

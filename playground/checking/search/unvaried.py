@@ -40,7 +40,7 @@ from playground.text.errors import BadInput
 from playground.text.value_types import has_fields
 
 
-class Column(NamedTuple):
+class FieldValues(NamedTuple):
     """The values at one place in the honest and in the forged messages of one kind."""
 
     kind: Any
@@ -55,24 +55,24 @@ class Column(NamedTuple):
     def has_new_value(self) -> bool:
         return not self.forged.keys() <= self.honest.keys()
 
-    def split_by_class(self) -> dict[type[Any], Column]:
+    def split_by_class(self) -> dict[type[Any], FieldValues]:
         """Return a column for each member of a union that honest values have."""
         if len(list_members(self.kind)) == 1:
             return {}
         members = dict.fromkeys(select_member(value, self.kind) for value in self.honest)
         return {class_of(each): self._select(each) for each in members if each is not Never}
 
-    def _select(self, member: Any) -> Column:
+    def _select(self, member: Any) -> FieldValues:
         honest = dict.fromkeys(value for value in self.honest if has_type(value, member))
         forged = dict.fromkeys(value for value in self.forged if has_type(value, member))
-        return Column(member, honest, forged)
+        return FieldValues(member, honest, forged)
 
-    def split(self) -> dict[str, Column]:
+    def split(self) -> dict[str, FieldValues]:
         """Return the columns of the parts that honest values have, by the steps to them."""
-        parts: dict[str, Column] = {}
+        parts: dict[str, FieldValues] = {}
         for value in self.honest:
             for part in split_value(value, self.kind):
-                column = parts.setdefault(part.step, Column(part.kind, {}, {}))
+                column = parts.setdefault(part.step, FieldValues(part.kind, {}, {}))
                 column.honest[part.value] = None
         for value in self.forged:
             for part in split_value(value, self.kind):
@@ -95,10 +95,10 @@ def find_unvaried(
         honest = list_honest_messages(session, model)
     except BadInput:  # a search with its own inputs and forgeries needs no valid workload
         return ()
-    messages: dict[type[Message], Column] = {}
+    messages: dict[type[Message], FieldValues] = {}
     for e in honest:
         kind = type(e.message)
-        messages.setdefault(kind, Column(kind, {}, {})).honest[e.message] = None
+        messages.setdefault(kind, FieldValues(kind, {}, {})).honest[e.message] = None
     for message in forged:
         if type(message) in messages:
             messages[type(message)].forged[message] = None
@@ -122,14 +122,14 @@ def _find_writable_kinds(session: Session, honest: Iterable[Envelope]) -> set[ty
 
 
 def _list_in_message(
-    kind: type[Message], messages: Column, pids: Collection[Pid]
+    kind: type[Message], messages: FieldValues, pids: Collection[Pid]
 ) -> Iterator[UnvariedField]:
     for step, column in messages.split().items():
         for name in _name_unvaried(f"{kind.__name__}{step}", column, pids):
             yield UnvariedField(name, *_locate_field(kind, step.removeprefix(".")))
 
 
-def _name_unvaried(name: str, column: Column, pids: Collection[Pid]) -> Iterator[str]:
+def _name_unvaried(name: str, column: FieldValues, pids: Collection[Pid]) -> Iterator[str]:
     """Yield the name of a column without a new value, or else those of such parts of it."""
     if column.has_new_value and not column.is_signed:
         for step, part in column.split().items():
@@ -141,7 +141,7 @@ def _name_unvaried(name: str, column: Column, pids: Collection[Pid]) -> Iterator
         yield name
 
 
-def _has_other_values(column: Column, pids: Collection[Pid]) -> bool:
+def _has_other_values(column: FieldValues, pids: Collection[Pid]) -> bool:
     """Check whether a column could hold a value that no honest message has. Other combinations of
     the same parts do not count, and neither do signed values.
     """

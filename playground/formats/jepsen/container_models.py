@@ -7,7 +7,7 @@ from collections.abc import Hashable
 from functools import cached_property
 from typing import Any
 
-from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.model import HistoryModel
 from playground.protocol.consistency.containers import (
     Counter,
@@ -34,7 +34,7 @@ class SetModel(HistoryModel):
         """The empty set, shared so that all sets of a history use the same bit encoding."""
         return GrowingSet()
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         if entry.f != "read" or (entry.value is None and not self.strict):
             return UNKNOWN
         return _parse_elements(entry.value)
@@ -59,10 +59,10 @@ class CounterModel(HistoryModel):
     def start(self, init: Hashable) -> Counter:
         return Counter(0 if init is None else _require_integer(init))
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         return None if entry.f == "read" or entry.value is None else _require_integer(entry.value)
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         if entry.f != "read" or (entry.value is None and not self.strict):
             return UNKNOWN
         return 0 if entry.value is None else _require_integer(entry.value)
@@ -83,7 +83,7 @@ class QueueModel(HistoryModel):
     def start(self, init: Hashable) -> FifoQueue:
         return FifoQueue(_parse_list(init))
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         return entry.value if entry.f == "dequeue" else UNKNOWN
 
 
@@ -106,10 +106,10 @@ class UnorderedQueueModel(HistoryModel):
     def start(self, init: Hashable) -> UnorderedQueue:
         return UnorderedQueue(Map(Counted(_parse_list(init))), self.strict)
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         return None if entry.f == "dequeue" and entry.type != "ok" else entry.value
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         return True
 
     def unchecked_reads(self, op: Operation) -> int:

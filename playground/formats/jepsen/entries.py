@@ -16,7 +16,7 @@ MAX_QUOTED_LENGTH = 60
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class HistoryEntry:
     """An invocation or a response.
 
     at     its offset in the file

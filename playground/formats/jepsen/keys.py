@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.entries import HistoryEntry
 
 ARGUMENTLESS_CALLS = ("read", "dequeue", "acquire", "release")
 """The operations whose only argument is the key."""
 
 
-def split_keys(found: list[Entry]) -> list[Entry]:
+def split_keys(found: list[HistoryEntry]) -> list[HistoryEntry]:
     """Return the entries with values of the form `[key value]` split into `key` and `value`.
 
     The form is recognised from operations that have no argument of their own, such as `:read`, or
@@ -29,7 +29,7 @@ def split_keys(found: list[Entry]) -> list[Entry]:
     return found
 
 
-def _shows_keys(entries: list[Entry]) -> bool:
+def _shows_keys(entries: list[HistoryEntry]) -> bool:
     """Check whether some values have a part that can only be a key."""
     argumentless = [e for e in entries if e.f in ARGUMENTLESS_CALLS and e.type == "invoke"]
     if argumentless:
@@ -37,16 +37,16 @@ def _shows_keys(entries: list[Entry]) -> bool:
     return any(e.f == "cas" and _count_parts(e) == 3 for e in entries)
 
 
-def _count_parts(entry: Entry) -> int:
+def _count_parts(entry: HistoryEntry) -> int:
     return len(entry.value) if isinstance(entry.value, tuple) else 0
 
 
-def _may_have_key(entry: Entry) -> bool:
+def _may_have_key(entry: HistoryEntry) -> bool:
     parts = _count_parts(entry)
     return entry.value is None or parts == 2 or (entry.f == "cas" and parts == 3)
 
 
-def _split_entry(entry: Entry) -> Entry:
+def _split_entry(entry: HistoryEntry) -> HistoryEntry:
     if not isinstance(entry.value, tuple):
         return entry
     key, *rest = entry.value

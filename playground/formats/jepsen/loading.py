@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from playground.formats.jepsen.decoding import open_source
-from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.keys import split_keys
 from playground.formats.jepsen.model import HistoryModel
 from playground.formats.jepsen.models import MODELS, guess_model
@@ -99,8 +99,8 @@ def load(
 
 
 def _fit_model(
-    found: list[Entry], wanted: str | None, source: SourceText
-) -> tuple[type[HistoryModel], list[Entry]]:
+    found: list[HistoryEntry], wanted: str | None, source: SourceText
+) -> tuple[type[HistoryModel], list[HistoryEntry]]:
     """Return the wanted or guessed model, and the entries with its names and keys."""
     if wanted and wanted.lower().endswith(".py"):
         model = load_model(wanted)
@@ -123,7 +123,7 @@ def _locate_unchecked_reads(
     return tuple(sorted(found))
 
 
-def _normalise_calls(found: list[Entry], calls: Sequence[str]) -> list[Entry]:
+def _normalise_calls(found: list[HistoryEntry], calls: Sequence[str]) -> list[HistoryEntry]:
     """Normalise operation names to the model's spelling, ignoring case and - versus _."""
     right = {_fold_name(call): call for call in calls}
     return [e if e.f in calls else replace(e, f=right.get(_fold_name(e.f), e.f)) for e in found]
@@ -133,7 +133,7 @@ def _fold_name(call: str) -> str:
     return call.casefold().replace("_", "-")
 
 
-def _choose_model(found: Sequence[Entry], wanted: str | None, source: SourceText) -> str:
+def _choose_model(found: Sequence[HistoryEntry], wanted: str | None, source: SourceText) -> str:
     if wanted is not None and wanted not in MODELS:
         raise BadInput(describe_unknown("model", wanted, MODELS))
     every = dict.fromkeys(call for model in MODELS.values() for call in model.calls)
@@ -153,7 +153,9 @@ def _choose_model(found: Sequence[Entry], wanted: str | None, source: SourceText
     return guessed
 
 
-def _check_calls(found: Sequence[Entry], model: type[HistoryModel], source: SourceText) -> None:
+def _check_calls(
+    found: Sequence[HistoryEntry], model: type[HistoryModel], source: SourceText
+) -> None:
     for entry in found:
         if entry.f not in model.calls:
             hint = describe_unknown(f"operation of a {model.name}", entry.f, model.calls)
@@ -172,10 +174,12 @@ class _PairingPass:
         self.order = order
         self.porcupine = porcupine
         self.recorder = Recorder()
-        self.pending: dict[Hashable, Entry] = {}
+        self.pending: dict[Hashable, HistoryEntry] = {}
         """The invocation for which each process awaits a response."""
 
-    def pair_all(self, found: Sequence[Entry], positions: Sequence[int]) -> tuple[Operation, ...]:
+    def pair_all(
+        self, found: Sequence[HistoryEntry], positions: Sequence[int]
+    ) -> tuple[Operation, ...]:
         for entry, position in zip(found, positions, strict=True):
             try:
                 self._add_entry(entry, position)
@@ -186,7 +190,7 @@ class _PairingPass:
                 raise self.source.error_at(f"{bad}{order}", entry.at) from None
         return tuple(sorted(self.recorder.history(), key=lambda op: op.invoked))
 
-    def _add_entry(self, entry: Entry, position: int) -> None:
+    def _add_entry(self, entry: HistoryEntry, position: int) -> None:
         who = entry.process
         if entry.type == "invoke":
             if who in self.pending:
@@ -212,7 +216,7 @@ class _PairingPass:
                 self.recorder.info(who, position)
         del self.pending[who]
 
-    def _find_invocation(self, entry: Entry) -> Operation:
+    def _find_invocation(self, entry: HistoryEntry) -> Operation:
         """Return the pending operation that this response belongs to."""
         op = self.recorder.pending(entry.process)
         if entry.f != op.f:
@@ -223,7 +227,7 @@ class _PairingPass:
             raise self._mismatch_error(entry, f"key {answered}", f"key {called}")
         return op
 
-    def _merge_argument(self, entry: Entry, op: Operation) -> None:
+    def _merge_argument(self, entry: HistoryEntry, op: Operation) -> None:
         """Raise BadInput if a response's argument differs from its invocation's. If the invocation
         had no argument, record the response's.
         """
@@ -236,14 +240,14 @@ class _PairingPass:
             called = format_value(op.value)
             raise self._mismatch_error(entry, f"{op.f} {answered}", f"{op.f} {called}")
 
-    def _mismatch_error(self, entry: Entry, answered: str, called: str) -> BadHistory:
+    def _mismatch_error(self, entry: HistoryEntry, answered: str, called: str) -> BadHistory:
         line = self.source.line(self.pending[entry.process].at)
         return BadHistory(
             f"{format_process(entry.process)} gets a response to {answered}, "
             f"but its call in line {line} is {called}"
         )
 
-    def _is_failed_comparison(self, entry: Entry) -> bool:
+    def _is_failed_comparison(self, entry: HistoryEntry) -> bool:
         """Check whether a `:fail` is Porcupine's form of a `cas` that returned false."""
         has_compared = entry.f == "cas" and isinstance(entry.value, tuple) and not entry.error
         return self.porcupine and has_compared

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable
 from typing import Any
 
-from playground.formats.jepsen.entries import Entry, bare_name
+from playground.formats.jepsen.entries import HistoryEntry, bare_name
 from playground.formats.jepsen.model import HistoryModel
 from playground.protocol.consistency.history import Operation
 from playground.protocol.consistency.objects import Mutex, OwnedMutex
@@ -26,10 +26,10 @@ class MutexModel(HistoryModel):
             )
         return Mutex(words[bare_name(init)])
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         return None
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         return True
 
 
@@ -42,8 +42,8 @@ class OwnedMutexModel(HistoryModel):
     def start(self, init: Hashable) -> OwnedMutex:
         return OwnedMutex(None if init is None or bare_name(init) == "free" else init)
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         return entry.process if entry.value is None else entry.value
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         return True

@@ -15,7 +15,7 @@ import re
 from collections.abc import Hashable, Iterator
 
 from playground.formats.jepsen.edn import read_first_form
-from playground.formats.jepsen.entries import TYPES, Entry, format_briefly
+from playground.formats.jepsen.entries import TYPES, HistoryEntry, format_briefly
 from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 
@@ -71,7 +71,7 @@ def is_log(string: str) -> bool:
     return logged is not None and (first_map is None or logged.start() < first_map.start())
 
 
-def read_log(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
+def read_log(source: SourceText, skipped: list[int]) -> Iterator[HistoryEntry]:
     """Yield the entries of a log, and append the offsets of other lines to `skipped`."""
     at = 0
     for line in source.text.split("\n"):
@@ -85,7 +85,7 @@ def read_log(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
         at += len(line) + 1
 
 
-def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> Entry:
+def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> HistoryEntry:
     """Parse the line that starts at offset `at`, given the match of `_OPERATION` in it."""
     process = found[1]
     kind = found[2].lower()
@@ -93,7 +93,7 @@ def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> Entry:
     line_end = at + len(found.string)
     value, value_end = _parse_value(source, kind, at + found.end(), line_end)
     stamp = _TIMESTAMP.search(found.string, 0, found.start())
-    return Entry(
+    return HistoryEntry(
         int(process) if process.isdecimal() and len(process) <= MAX_PROCESS_DIGITS else process,
         kind,
         f,

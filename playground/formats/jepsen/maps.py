@@ -15,7 +15,13 @@ from collections.abc import Hashable, Iterator
 from typing import Any
 
 from playground.formats.jepsen.edn import Symbol, TaggedValue, read
-from playground.formats.jepsen.entries import EXAMPLE, TYPES, Entry, bare_name, format_briefly
+from playground.formats.jepsen.entries import (
+    EXAMPLE,
+    TYPES,
+    HistoryEntry,
+    bare_name,
+    format_briefly,
+)
 from playground.formats.jepsen.places import SourceText
 from playground.text.errors import describe_unknown, nearest_name
 from playground.values import Map
@@ -26,7 +32,7 @@ or double quotes, and does not begin with one of `#;:,`.
 """
 
 
-def read_edn(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
+def read_edn(source: SourceText, skipped: list[int]) -> Iterator[HistoryEntry]:
     """Yield the entries of an EDN history, and append the offsets of other forms to `skipped`."""
     forms = read(source, _skip_remarks(source, 0, skipped))
     if len(forms) == 1 and forms[0].parts is not None:  # one vector or list holds all entries
@@ -40,7 +46,7 @@ def read_edn(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
             yield from _parse_map(source, value, form.at)
 
 
-def read_json(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
+def read_json(source: SourceText, skipped: list[int]) -> Iterator[HistoryEntry]:
     for value, at in _read_json_values(source, skipped):
         yield from _parse_map(source, value, at)
 
@@ -126,7 +132,7 @@ def freeze(value: Any) -> Hashable:
     return scalar
 
 
-def _parse_map(source: SourceText, value: Hashable, at: int) -> Iterator[Entry]:
+def _parse_map(source: SourceText, value: Hashable, at: int) -> Iterator[HistoryEntry]:
     if not isinstance(value, Map):
         raise source.error_at(
             f"expected an operation such as {EXAMPLE}, not {format_briefly(value)}", at
@@ -143,7 +149,7 @@ def _parse_map(source: SourceText, value: Hashable, at: int) -> Iterator[Entry]:
     if kind not in TYPES:
         raise source.error_at(describe_unknown("type", kind, TYPES), at)
     process = fields["process"]
-    yield Entry(
+    yield HistoryEntry(
         process if isinstance(process, int) else bare_name(process),
         kind,
         bare_name(fields["f"]).strip(),

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
 from playground.formats.jepsen.edn import Symbol, read
-from playground.formats.jepsen.entries import Entry, bare_name
+from playground.formats.jepsen.entries import HistoryEntry, bare_name
 from playground.formats.jepsen.maps import freeze
 from playground.formats.jepsen.places import SourceText
 from playground.protocol.consistency.history import UNKNOWN, Operation
@@ -27,7 +27,7 @@ class HistoryModel:
     strict   whether a read of nil is always checked
     """
 
-    entries: Sequence[Entry]
+    entries: Sequence[HistoryEntry]
     init: str | None = None
     strict: bool = False
     obj: Sequential[Any] = field(init=False)
@@ -53,11 +53,11 @@ class HistoryModel:
         """Return the object in its initial state. `init` is None if it was omitted or nil."""
         raise NotImplementedError
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         """Return the argument in an invocation or response, or None if it has none."""
         return None if entry.f in ("read", "dequeue") else entry.value
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         """Return the result in an `:ok` entry."""
         return UNKNOWN
 

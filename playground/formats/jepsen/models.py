@@ -10,7 +10,7 @@ from playground.formats.jepsen.container_models import (
     SetModel,
     UnorderedQueueModel,
 )
-from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.keys import split_keys
 from playground.formats.jepsen.lock_models import MutexModel, OwnedMutexModel
 from playground.formats.jepsen.model import HistoryModel
@@ -38,7 +38,7 @@ MODELS: dict[str, type[HistoryModel]] = {
 }
 
 
-def guess_model(found: Sequence[Entry]) -> str | None:
+def guess_model(found: Sequence[HistoryEntry]) -> str | None:
     """Return the name of the first model that supports all operations in the history, or None.
 
     A counter and a set have the same operations, so the results of reads decide between them.

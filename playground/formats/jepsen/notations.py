@@ -6,14 +6,14 @@ import re
 from collections.abc import Callable, Iterator
 from typing import Literal, NamedTuple
 
-from playground.formats.jepsen.entries import EXAMPLE, Entry, format_briefly
+from playground.formats.jepsen.entries import EXAMPLE, HistoryEntry, format_briefly
 from playground.formats.jepsen.logs import is_log, read_log, strip_colours
 from playground.formats.jepsen.maps import read_edn, read_json
 from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput
 
 Notation = Literal["EDN", "JSON", "log"]
-READERS: dict[Notation, Callable[[SourceText, list[int]], Iterator[Entry]]] = {
+READERS: dict[Notation, Callable[[SourceText, list[int]], Iterator[HistoryEntry]]] = {
     "EDN": read_edn,
     "JSON": read_json,
     "log": read_log,
@@ -24,7 +24,7 @@ class ParsedHistory(NamedTuple):
     """The client entries in file order, and the numbers of the lines that were skipped."""
 
     notation: Notation
-    entries: list[Entry]
+    entries: list[HistoryEntry]
     skipped: tuple[int, ...]
 
 

@@ -25,7 +25,7 @@ from typing import Any, ClassVar
 
 from playground.catalog.modules import import_file, report_errors
 from playground.formats.jepsen.edn import Keyword, Symbol
-from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.model import HistoryModel, parse_initial_state
 from playground.protocol.consistency.history import UNKNOWN, Invocation, Operation
 from playground.protocol.consistency.objects import Sequential
@@ -79,10 +79,10 @@ class _OwnModel(HistoryModel):
         """
         return self.init is not None and parse_initial_state(self.init) is None
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         return to_python(entry.value) if entry.type == "invoke" else None
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         # A function that returns None answers with the call's value, but a history may have nil
         # there instead, as in `:invoke :push 1` and `:ok :push nil`.
         has_no_echo = entry.value is None and op.value is not None

@@ -14,7 +14,7 @@ from collections.abc import Hashable
 from functools import cached_property
 from typing import Any, ClassVar, TypeGuard
 
-from playground.formats.jepsen.entries import Entry, bare_name
+from playground.formats.jepsen.entries import HistoryEntry, bare_name
 from playground.formats.jepsen.model import HistoryModel
 from playground.protocol.consistency.history import READS, UNKNOWN, WRITES, Operation
 from playground.protocol.consistency.objects import CasRegister, KeyValue, MultiRegister, Register
@@ -29,7 +29,7 @@ class RegisterModel(HistoryModel):
     def start(self, init: Hashable) -> Register:
         return Register(init)
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         if entry.f == "read" and (entry.value is not None or self._may_hold_nil(op.key)):
             return entry.value
         return UNKNOWN
@@ -45,7 +45,7 @@ class RegisterModel(HistoryModel):
             for e in self.entries
         )
 
-    def _written_value(self, entry: Entry) -> Hashable:
+    def _written_value(self, entry: HistoryEntry) -> Hashable:
         return entry.value
 
 
@@ -56,17 +56,17 @@ class CasRegisterModel(RegisterModel):
     def start(self, init: Hashable) -> Register:
         return CasRegister(init)
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         if entry.f == "cas" and not _is_pair(entry.value):
             value = "nil" if entry.value is None else text(entry.value)
             raise BadInput(f"cas needs the old and the new value, as in [2 3], not {value}")
         return super().argument(entry)
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         # Only `:ok` entries get here, and such a cas has found the old value.
         return True if entry.f == "cas" else super().result(entry, op)
 
-    def _written_value(self, entry: Entry) -> Hashable:
+    def _written_value(self, entry: HistoryEntry) -> Hashable:
         return entry.value[-1] if entry.f == "cas" and _is_pair(entry.value) else entry.value
 
 
@@ -82,7 +82,7 @@ class KeyValueModel(HistoryModel):
             return KeyValue("")
         return KeyValue(init if isinstance(init, str) else text(init))
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         if entry.key is None:
             raise BadInput(f'{entry.f} needs a :key, as in {{:f :{entry.f}, :key "x", ...}}')
         if entry.f == "get":
@@ -93,7 +93,7 @@ class KeyValueModel(HistoryModel):
             raise BadInput(f"append needs a string, not {text(entry.value)}")
         return entry.value
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         if entry.f != "get":
             return UNKNOWN
         return "" if entry.value is None else entry.value
@@ -120,14 +120,14 @@ class MultiRegisterModel(HistoryModel):
         }
         return MultiRegister(Map((known.get(bare_name(key), key), v) for key, v in init.items()))
 
-    def argument(self, entry: Entry) -> Hashable:
+    def argument(self, entry: HistoryEntry) -> Hashable:
         if entry.value is None:
             return None
         return tuple(
             (f, key, v if f in WRITES else None) for f, key, v in _parse_transaction(entry)
         )
 
-    def result(self, entry: Entry, op: Operation) -> Any:
+    def result(self, entry: HistoryEntry, op: Operation) -> Any:
         return tuple(
             UNKNOWN if f in WRITES or (value is None and not self._may_hold_nil(key)) else value
             for f, key, value in _parse_transaction(entry)
@@ -155,7 +155,7 @@ def _is_pair(value: Hashable) -> TypeGuard[tuple[Hashable, Hashable]]:
     return isinstance(value, tuple) and len(value) == 2
 
 
-def _parse_transaction(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
+def _parse_transaction(entry: HistoryEntry) -> list[tuple[str, Hashable, Hashable]]:
     """Return the reads and writes of a transaction. Raises BadInput if it is malformed."""
     parts = []
     for part in entry.value if isinstance(entry.value, tuple) else (entry.value,):
@@ -173,7 +173,7 @@ def _parse_transaction(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
     return parts
 
 
-def _try_parse_transaction(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
+def _try_parse_transaction(entry: HistoryEntry) -> list[tuple[str, Hashable, Hashable]]:
     """Return a transaction's parts, or [] if it is malformed; that error is reported later."""
     try:
         return _parse_transaction(entry)

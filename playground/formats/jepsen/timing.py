@@ -14,7 +14,7 @@ from itertools import pairwise
 from typing import Literal, NamedTuple
 
 from playground.formats.jepsen.edn import TaggedValue
-from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.places import SourceText
 
 Order = Literal["lines", "index", "time"]
@@ -25,11 +25,13 @@ class TimedEntries(NamedTuple):
     """The entries, in program order for each process, with their positions in time."""
 
     by: Order
-    entries: Sequence[Entry]
+    entries: Sequence[HistoryEntry]
     positions: Sequence[int]
 
 
-def order_entries(entries: Sequence[Entry], source: SourceText, coarse: bool) -> TimedEntries:
+def order_entries(
+    entries: Sequence[HistoryEntry], source: SourceText, coarse: bool
+) -> TimedEntries:
     """Order the entries in time. Raises BadInput if the order cannot be determined.
 
     coarse  the times come from a logger and are often equal, so line order breaks ties
@@ -54,7 +56,7 @@ def order_entries(entries: Sequence[Entry], source: SourceText, coarse: bool) ->
     return _order_by_time(entries, known, coarse)
 
 
-def find_time_reversal(entries: Sequence[Entry]) -> Entry | None:
+def find_time_reversal(entries: Sequence[HistoryEntry]) -> HistoryEntry | None:
     """Return the first entry whose time is earlier than its predecessor's."""
     known = [(moment, e) for e in entries if (moment := _parse_time(e.time)) is not None]
     return next((entry for (a, _), (b, entry) in pairwise(known) if b < a), None)
@@ -65,7 +67,7 @@ def _is_sorted(numbers: Sequence[Moment]) -> bool:
 
 
 def _order_by_time(
-    entries: Sequence[Entry], moments: Sequence[Moment], coarse: bool
+    entries: Sequence[HistoryEntry], moments: Sequence[Moment], coarse: bool
 ) -> TimedEntries:
     """Order by `:time`. At equal times invocations precede responses, so the operations overlap."""
     order = sorted(range(len(entries)), key=moments.__getitem__)

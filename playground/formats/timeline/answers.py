@@ -18,7 +18,7 @@ from typing import Any
 from playground.formats.timeline.conflicts import Conflict, find_conflict
 from playground.formats.timeline.guarantees import check_as_recorded, require_times
 from playground.formats.timeline.initial import find_seen_value
-from playground.formats.timeline.orders import LimitReached, Outcomes, Precedence, Search
+from playground.formats.timeline.orders import LimitReached, OrderSearch, Outcomes, Precedence
 from playground.formats.timeline.timeline import Bar, Initial, Timeline
 from playground.protocol.consistency.guarantees import GUARANTEES
 
@@ -36,7 +36,7 @@ MIN_SECONDS = 0.001
 
 
 @dataclass(frozen=True)
-class Verdict:
+class TimelineVerdict:
     """Whether a timeline has a guarantee; None if that is unknown.
 
     outcomes  complete if the verdict is known and the guarantee is in `PRECEDENCES`
@@ -50,7 +50,7 @@ class Verdict:
     states: int = 0
     steps: tuple[str, ...] = ()
 
-    def differs(self, other: Verdict) -> bool | None:
+    def differs(self, other: TimelineVerdict) -> bool | None:
         if self.holds is None or other.holds is None:
             return None
         return self.holds != other.holds or self.outcomes.keys() != other.outcomes.keys()
@@ -70,9 +70,9 @@ class Answer:
     other_initial  initial values that the file might have meant, and that flip the verdict
     """
 
-    verdict: Verdict
+    verdict: TimelineVerdict
     conflict: Conflict | None = None
-    if_ordered: Verdict | None = None
+    if_ordered: TimelineVerdict | None = None
     other_initial: Initial | None = None
 
 
@@ -90,7 +90,7 @@ def answer_timeline(timeline: Timeline, guarantee: str, seconds: float) -> Answe
     conflict = None
     if not verdict.holds and guarantee in PRECEDENCES:
         with suppress(LimitReached):
-            conflict = find_conflict(timeline, Search(PRECEDENCES[guarantee], deadline))
+            conflict = find_conflict(timeline, OrderSearch(PRECEDENCES[guarantee], deadline))
     for initial in _list_other_initials(timeline, verdict.holds):
         other = _check(replace(timeline, initial=initial), guarantee, deadline)
         if other.holds == (not verdict.holds):
@@ -98,19 +98,19 @@ def answer_timeline(timeline: Timeline, guarantee: str, seconds: float) -> Answe
     return Answer(verdict, conflict, if_ordered)
 
 
-def _check(timeline: Timeline, guarantee: str, deadline: float) -> Verdict:
+def _check(timeline: Timeline, guarantee: str, deadline: float) -> TimelineVerdict:
     if guarantee not in PRECEDENCES:
         result = check_as_recorded(timeline, guarantee, max(deadline - monotonic(), MIN_SECONDS))
         advice = "; allow more with --time S" if result.exhausted else ""
-        return Verdict(result.holds, reason=result.clash + advice, steps=result.steps)
-    search = Search(PRECEDENCES[guarantee], deadline)
+        return TimelineVerdict(result.holds, reason=result.clash + advice, steps=result.steps)
+    search = OrderSearch(PRECEDENCES[guarantee], deadline)
     try:
         outcomes = search.find_outcomes(timeline)
     except LimitReached as limit:
-        return Verdict(None, reason=str(limit), states=search.states)
+        return TimelineVerdict(None, reason=str(limit), states=search.states)
     ranked = sorted(outcomes, key=lambda results: list(map(rank_value, results)))
     outcomes = {results: outcomes[results] for results in ranked}
-    return Verdict(bool(outcomes), outcomes, states=search.states)
+    return TimelineVerdict(bool(outcomes), outcomes, states=search.states)
 
 
 def _separate_ends(timeline: Timeline) -> Timeline:

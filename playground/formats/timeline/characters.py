@@ -22,7 +22,7 @@ _LOOK_ALIKES = {
 _PLAIN = {mark: plain for plain, marks in _LOOK_ALIKES.items() for mark in marks}
 
 
-class Widths(NamedTuple):
+class CharacterWidths(NamedTuple):
     """The columns between tab stops, and the columns of a wide character such as 字."""
 
     tab: int = 8
@@ -30,7 +30,7 @@ class Widths(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Line:
+class SourceLine:
     """A line of the file, without invisible characters."""
 
     file: str
@@ -48,7 +48,7 @@ class Line:
     def error_at(self, sentence: str, at: int) -> BadInput:
         return BadInput(sentence, self.place(at))
 
-    def measure_columns(self, widths: Widths) -> list[int]:
+    def measure_columns(self, widths: CharacterWidths) -> list[int]:
         """Return the column, from 1, in which each character is displayed."""
         columns = []
         used = 0
@@ -63,9 +63,9 @@ class Line:
         return columns
 
 
-def make_line(file: str, number: int, typed: str) -> Line:
+def make_line(file: str, number: int, typed: str) -> SourceLine:
     visible = (char for char in typed if unicodedata.category(char) != "Cf")
-    return Line(file, number, unicodedata.normalize("NFC", "".join(visible)))
+    return SourceLine(file, number, unicodedata.normalize("NFC", "".join(visible)))
 
 
 def is_wide(char: str) -> bool:

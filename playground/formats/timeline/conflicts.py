@@ -12,7 +12,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Any
 
-from playground.formats.timeline.orders import Order, Search
+from playground.formats.timeline.orders import Order, OrderSearch
 from playground.formats.timeline.timeline import Bar, Timeline
 from playground.protocol.consistency.history import UNKNOWN
 
@@ -31,7 +31,7 @@ class Conflict:
     possible: dict[Any, Order]
 
 
-def find_conflict(timeline: Timeline, search: Search) -> Conflict:
+def find_conflict(timeline: Timeline, search: OrderSearch) -> Conflict:
     """Explain a timeline that has no outcome. Raises LimitReached."""
 
     def is_explained(checked: Collection[Bar]) -> bool:

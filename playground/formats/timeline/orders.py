@@ -52,7 +52,7 @@ class _State(NamedTuple):
 
 
 @dataclass
-class Search:
+class OrderSearch:
     """Searches that share a deadline. `states` counts the states of all of them."""
 
     precedes: Precedence

@@ -14,7 +14,7 @@ import re
 from collections.abc import Sequence
 
 from playground.formats.jepsen.entries import format_briefly
-from playground.formats.timeline.characters import Line
+from playground.formats.timeline.characters import SourceLine
 from playground.formats.timeline.labels import (
     SUBSCRIPT,
     TOKEN,
@@ -25,7 +25,7 @@ from playground.formats.timeline.labels import (
 )
 from playground.formats.timeline.rows import (
     MAX_LABEL_LENGTH,
-    Row,
+    ProcessRow,
     Span,
     is_access_to_key,
     resembles_label,
@@ -76,7 +76,7 @@ def resembles_plain_row(text: str) -> bool:
     return bool(re.search(r"\b[WRwr]\d*\(", text)) or (name is not None and starts_with_operation)
 
 
-def read_line(line: Line) -> Row | None:
+def read_line(line: SourceLine) -> ProcessRow | None:
     """Read a line among rows without bars. Return None if it is other text. Raises BadInput.
 
     Skipping a row can flip the verdict, while a remark that is taken for a row only draws an error.
@@ -97,7 +97,7 @@ def read_line(line: Line) -> Row | None:
     return _parse_row(line) if is_row else None
 
 
-def list_client_calls(line: Line) -> list[Call]:
+def list_client_calls(line: SourceLine) -> list[Call]:
     """Return the operations of a row without bars, and none for a remark such as "Hint: Wx1"."""
     name, _ = _split_client(strip_comment(line.text))
     if _HEADING.fullmatch(name or "") or not _is_well_formed(line):
@@ -109,14 +109,14 @@ def _has_call(text: str) -> bool:
     return any(find_verb(verb) for verb in _VERB_OF_CALL.findall(text))
 
 
-def _is_well_formed(line: Line) -> bool:
+def _is_well_formed(line: SourceLine) -> bool:
     try:
         return bool(_parse_row(line).spans)
     except BadInput:
         return False
 
 
-def _parse_row(line: Line) -> Row:
+def _parse_row(line: SourceLine) -> ProcessRow:
     """Read a row without bars. Raises BadInput."""
     text = strip_comment(line.text)
     name, at = _split_client(text)
@@ -135,7 +135,7 @@ def _parse_row(line: Line) -> Row:
         at = _skip_gap(text, span.end + 1)
     if line.text[len(text) :].startswith(("#", "/")):
         raise line.error_at("put a space before a remark, or quotes around this value", len(text))
-    return Row(line, name, spans)
+    return ProcessRow(line, name, spans)
 
 
 def _split_client(text: str) -> tuple[str | None, int]:
@@ -153,7 +153,7 @@ def _skip_gap(text: str, at: int) -> int:
     return found.end() if found else at
 
 
-def _parse_operation(line: Line, text: str, at: int) -> Span:
+def _parse_operation(line: SourceLine, text: str, at: int) -> Span:
     with locate_errors(line.place, at):
         label = _cut_label(text[at:])
         _, process = split_process(label)

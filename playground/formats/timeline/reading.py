@@ -10,11 +10,11 @@ from playground.formats.jepsen.logs import is_log
 from playground.formats.jepsen.places import SourceText
 from playground.formats.timeline import initial as initial_values
 from playground.formats.timeline import plain_rows
-from playground.formats.timeline.characters import Line, Widths, is_wide, make_line
+from playground.formats.timeline.characters import CharacterWidths, SourceLine, is_wide, make_line
 from playground.formats.timeline.labels import format_value, parse_number, resolve_keys
 from playground.formats.timeline.rows import (
     EXAMPLE,
-    Row,
+    ProcessRow,
     is_access_to_key,
     is_decoration,
     parse_row,
@@ -61,7 +61,7 @@ def read_timeline(
         page.add_line(line)
     if not page.rows:
         raise BadInput(f"no row such as {EXAMPLE} was found", Place(source.file))
-    bars = resolve_keys(_place_bars(page.rows, Widths()))
+    bars = resolve_keys(_place_bars(page.rows, CharacterWidths()))
     _check_processes(page.rows)
     _check_skipped([line for line in lines if line.number in page.skipped], page.rows)
     notes = [*page.notes, *_note_cases(bars)]
@@ -79,7 +79,7 @@ def read_timeline(
     return Timeline(tuple(bars), model, initial, tuple(page.skipped), tuple(notes), page.has_bars)
 
 
-def _split_lines(source: SourceText) -> Iterator[Line]:
+def _split_lines(source: SourceText) -> Iterator[SourceLine]:
     for number, typed in enumerate(source.text.rstrip().split("\n", MAX_LINES), 1):
         if number > MAX_LINES or len(typed) > MAX_LINE_LENGTH:
             limit = f"{MAX_LINES:,} lines of {MAX_LINE_LENGTH:,} characters"
@@ -87,7 +87,7 @@ def _split_lines(source: SourceText) -> Iterator[Line]:
         yield make_line(source.file, number, typed)
 
 
-def _has_bar(line: Line) -> bool:
+def _has_bar(line: SourceLine) -> bool:
     text = strip_comment(line.text)
     is_row = resembles_row(text) and not is_decoration(text) and not _is_initial_line(text)
     return is_row and plain_rows.has_end_of_bar(text)
@@ -109,13 +109,13 @@ class _Page:
     """
 
     has_bars: bool
-    rows: list[Row] = field(default_factory=list)
+    rows: list[ProcessRow] = field(default_factory=list)
     initial: Initial | None = None
     initial_place: Place = Place("")
     skipped: list[int] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
 
-    def add_line(self, line: Line) -> None:
+    def add_line(self, line: SourceLine) -> None:
         text = strip_comment(line.text)
         comment = line.text[len(text) :]
         if _START_OF_BAR.search(comment):
@@ -132,13 +132,13 @@ class _Page:
             self.skipped.append(line.number)
             self._note_unread_text(line)
 
-    def _parse_row(self, line: Line, text: str) -> Row | None:
+    def _parse_row(self, line: SourceLine, text: str) -> ProcessRow | None:
         """Return None for a line of other text. Raises BadInput."""
         if not self.has_bars:
             return plain_rows.read_line(line)
         return parse_row(line) if resembles_row(text) else None
 
-    def _note_unread_text(self, line: Line) -> None:
+    def _note_unread_text(self, line: SourceLine) -> None:
         if "```" not in line.text and initial_values.mentions_initial(line.text):
             self._note_initial(f"Line {line.number}")
 
@@ -148,7 +148,7 @@ class _Page:
             f"{initial_values.FORMS}."
         )
 
-    def _add_initial(self, line: Line, text: str) -> None:
+    def _add_initial(self, line: SourceLine, text: str) -> None:
         place = line.place(len(text) - len(text.lstrip()))
         if self.initial is not None:
             sentence = f"line {self.initial_place.line} already gives initial values"
@@ -159,7 +159,7 @@ class _Page:
             raise bad.at(place) from None
         self.initial_place = place
 
-    def _add_row(self, row: Row) -> None:
+    def _add_row(self, row: ProcessRow) -> None:
         if not row.spans:
             return
         # Text may stand above and below the rows. Between two, it may be a mistyped row.
@@ -187,7 +187,7 @@ class _Page:
             )
 
 
-def _place_bars(rows: Sequence[Row], widths: Widths) -> list[Bar]:
+def _place_bars(rows: Sequence[ProcessRow], widths: CharacterWidths) -> list[Bar]:
     bars = []
     for line, name, spans in rows:
         columns = line.measure_columns(widths)
@@ -197,9 +197,9 @@ def _place_bars(rows: Sequence[Row], widths: Widths) -> list[Bar]:
     return bars
 
 
-def _check_processes(rows: Sequence[Row]) -> None:
+def _check_processes(rows: Sequence[ProcessRow]) -> None:
     """Refuse an operation such as `W2(x)a` if its process is not that of its row."""
-    owners: dict[int | str, Row] = {}
+    owners: dict[int | str, ProcessRow] = {}
     for row in rows:
         named = [span for span in row.spans if span.process is not None]
         number = re.fullmatch(r"\D*([0-9₀-₉]{1,9})", split_name(row.line.text)[0] or "")
@@ -216,7 +216,7 @@ def _check_processes(rows: Sequence[Row]) -> None:
                 )
 
 
-def _check_skipped(skipped: Sequence[Line], rows: Sequence[Row]) -> None:
+def _check_skipped(skipped: Sequence[SourceLine], rows: Sequence[ProcessRow]) -> None:
     """Refuse a row without bars among others. A line that only lists their operations is a remark,
     such as a solution.
     """
@@ -245,11 +245,11 @@ def _note_cases(bars: Sequence[Bar]) -> Iterator[str]:
                 yield f"Case matters, so {other} and {word} are different {kind}."
 
 
-def _check_widths(rows: Sequence[Row]) -> Iterator[str]:
+def _check_widths(rows: Sequence[ProcessRow]) -> Iterator[str]:
     """Refuse tabs and wide characters if their width decides which operations overlap."""
-    drawn = _list_relations(rows, Widths())
+    drawn = _list_relations(rows, CharacterWidths())
     if tab := _find_character(rows, lambda char: char == "\t"):
-        if any(_list_relations(rows, Widths(tab=width)) != drawn for width in TAB_WIDTHS):
+        if any(_list_relations(rows, CharacterWidths(tab=width)) != drawn for width in TAB_WIDTHS):
             raise BadInput(
                 "which operations overlap depends on the width of a tab, which the file does not "
                 "give; replace the tabs with spaces",
@@ -257,7 +257,9 @@ def _check_widths(rows: Sequence[Row]) -> Iterator[str]:
             )
         yield f"Tabs of any width from {TAB_WIDTHS[0]} to {TAB_WIDTHS[-1]} give this history."
     wide = _find_character(rows, is_wide)
-    if wide and any(_list_relations(rows, Widths(width, wide=1)) != drawn for width in TAB_WIDTHS):
+    if wide and any(
+        _list_relations(rows, CharacterWidths(width, wide=1)) != drawn for width in TAB_WIDTHS
+    ):
         raise BadInput(
             "which operations overlap depends on whether a wide character such as this one "
             "takes one column or two; replace them with ASCII characters",
@@ -265,7 +267,7 @@ def _check_widths(rows: Sequence[Row]) -> Iterator[str]:
         )
 
 
-def _find_character(rows: Sequence[Row], wanted: Callable[[str], bool]) -> Place | None:
+def _find_character(rows: Sequence[ProcessRow], wanted: Callable[[str], bool]) -> Place | None:
     for row in rows:
         for at, char in enumerate(row.line.typed[: len(strip_comment(row.line.text))]):
             if wanted(char):
@@ -273,7 +275,7 @@ def _find_character(rows: Sequence[Row], wanted: Callable[[str], bool]) -> Place
     return None
 
 
-def _list_relations(rows: Sequence[Row], widths: Widths) -> list[tuple[bool, bool]]:
+def _list_relations(rows: Sequence[ProcessRow], widths: CharacterWidths) -> list[tuple[bool, bool]]:
     """Return all that the columns decide: for each pair of bars, whether it precedes or touches."""
     bars = _place_bars(rows, widths)
     return [(one.precedes(other), one.touches(other)) for one in bars for other in bars]

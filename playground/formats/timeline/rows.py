@@ -14,7 +14,7 @@ import re
 from typing import NamedTuple
 
 from playground.formats.jepsen.entries import format_briefly
-from playground.formats.timeline.characters import Line
+from playground.formats.timeline.characters import SourceLine
 from playground.formats.timeline.labels import ALL_FORMS, find_verb, parse_label, split_process
 from playground.formats.timeline.timeline import Call
 from playground.text.errors import BadInput, locate_errors
@@ -79,8 +79,8 @@ class Span(NamedTuple):
     process: int | str | None = None
 
 
-class Row(NamedTuple):
-    line: Line
+class ProcessRow(NamedTuple):
+    line: SourceLine
     name: str | None
     spans: list[Span]
 
@@ -146,7 +146,7 @@ def is_access_to_key(word: str) -> bool:
     return call.f in ("read", "write") and call.key is not None
 
 
-def parse_row(line: Line) -> Row:
+def parse_row(line: SourceLine) -> ProcessRow:
     """Read a line that resembles a row. Raises BadInput."""
     text = strip_comment(line.text)
     name = _match_always(_NAME, text)
@@ -166,10 +166,10 @@ def parse_row(line: Line) -> Row:
         if found["end"] is None and at < len(text):
             raise line.error_at(_UNFINISHED, found.start())
         at = _skip(text, at, filler)
-    return Row(line, name[1] or name[2], spans)
+    return ProcessRow(line, name[1] or name[2], spans)
 
 
-def _reject_operation_in_name(line: Line, name: re.Match[str]) -> None:
+def _reject_operation_in_name(line: SourceLine, name: re.Match[str]) -> None:
     """Refuse `C1 Wx1 |--Rx1--|`, whose first operation would be taken for part of the name."""
     _, _, word = (name[2] or "").partition(" ")
     if is_access_to_key(word):
@@ -188,7 +188,7 @@ def _describe_stray_text(text: str) -> str:
     )
 
 
-def _parse_span(line: Line, found: re.Match[str]) -> Span:
+def _parse_span(line: SourceLine, found: re.Match[str]) -> Span:
     """Read a bar that one of `_BARS` has matched. Raises BadInput."""
     inside = found["inside"]
     start = found.start()

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from playground.formats.timeline.answers import Answer, Verdict, rank_value
+from playground.formats.timeline.answers import Answer, TimelineVerdict, rank_value
 from playground.formats.timeline.conflicts import Conflict
 from playground.formats.timeline.guarantees import list_operations
 from playground.formats.timeline.initial import format_initial
@@ -128,7 +128,7 @@ def _describe_touching(timeline: Timeline, meaning: str, answer: Answer) -> Rema
     )
 
 
-def _describe_loss(verdict: Verdict, other: Verdict) -> str:
+def _describe_loss(verdict: TimelineVerdict, other: TimelineVerdict) -> str:
     """Name the results for the bars with ? that `verdict` allows and `other` does not."""
     lost = [results for results in verdict.outcomes if results not in other.outcomes]
     return f"? cannot be {_join(map(_format_results, lost), 'or')}"

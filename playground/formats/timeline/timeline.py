@@ -133,7 +133,7 @@ class Timeline:
 
 
 @dataclass(frozen=True)
-class Model:
+class ObjectModel:
     """A sequential specification, with its name for each operation of a timeline."""
 
     obj: Sequential[Any]
@@ -141,8 +141,10 @@ class Model:
 
 
 MODELS = {
-    "register": Model(Register(NOTHING), {"read": "read", "write": "write"}),
-    "cas-register": Model(CasRegister(NOTHING), {"read": "read", "write": "write", "cas": "cas"}),
-    "kv": Model(KeyValue(NOTHING), {"read": "get", "write": "put", "append": "append"}),
-    "queue": Model(FifoQueue(), {"enqueue": "enqueue", "dequeue": "dequeue"}),
+    "register": ObjectModel(Register(NOTHING), {"read": "read", "write": "write"}),
+    "cas-register": ObjectModel(
+        CasRegister(NOTHING), {"read": "read", "write": "write", "cas": "cas"}
+    ),
+    "kv": ObjectModel(KeyValue(NOTHING), {"read": "get", "write": "put", "append": "append"}),
+    "queue": ObjectModel(FifoQueue(), {"enqueue": "enqueue", "dequeue": "dequeue"}),
 }

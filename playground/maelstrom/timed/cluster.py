@@ -45,7 +45,7 @@ from playground.maelstrom.reactions import SETUP_CLIENT, parse_output
 from playground.maelstrom.services import Answer, SeqKv, Service
 from playground.maelstrom.settling import MAX_HOLDUP, Abandoned, Staleness, name_commonest
 from playground.maelstrom.timed.hosts import Hosts, RealTimeHosts, VirtualHosts
-from playground.maelstrom.timed.schedule import Partition, Schedule
+from playground.maelstrom.timed.schedule import TimedPartition, TimedSchedule
 from playground.maelstrom.workloads.base import History
 from playground.protocol import Event, Pid, Role, Timer
 from playground.protocol.events import Choose, Emit, Send
@@ -84,7 +84,7 @@ class TimedCluster:
     clients      the node to which each client sends its requests
     """
 
-    def __init__(self, start: World, schedule: Schedule, poll: Callable[[], None]) -> None:
+    def __init__(self, start: World, schedule: TimedSchedule, poll: Callable[[], None]) -> None:
         self._nodes = {node.pid: node for node in start.all(Node)}
         first = start.all(Node)[0]
         # The clients and services, including those that start only when a node sends to them.
@@ -108,7 +108,7 @@ class TimedCluster:
         self._received = Counter[Pid]()
         self._sent = 0
         self._staleness: Staleness = "any"
-        self.partition = Partition()
+        self.partition = TimedPartition()
         self.told: list[tuple[Pid, Any]] = []
         self.times: list[int] = []
         self.actions: list[Action] = []

@@ -60,7 +60,7 @@ class Load:
     availability: float = 0
 
 
-class Partition(NamedTuple):
+class TimedPartition(NamedTuple):
     """Only nodes that share a group reach each other. Without groups, the network is whole."""
 
     groups: tuple[tuple[Pid, ...], ...] = ()
@@ -81,11 +81,11 @@ class TimedInput(NamedTuple):
     """None stands for the next request of any client that is not waiting."""
 
     at: int
-    what: Ask | Partition | Restart | None
+    what: Ask | TimedPartition | Restart | None
 
 
 @dataclass(frozen=True)
-class Schedule:
+class TimedSchedule:
     """The inputs of a timed run.
 
     end          when the faults stop
@@ -103,7 +103,7 @@ class Schedule:
     is_full: bool = False
 
 
-def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str) -> Schedule:
+def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str) -> TimedSchedule:
     """Return the test that Maelstrom would run."""
     random = Random(seed)
     end = int(load.time_limit * SECOND)
@@ -114,12 +114,12 @@ def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str
     faults = _draw_faults(random, nodes, model, [0, *later], end)
     events = tuple(merge(faults, requests, key=lambda event: event.at))
     duplication = FULL_DUPLICATION if "duplicating" in model.links else 0.0
-    return Schedule(events, end, seed, load, duplication=duplication, is_full=True)
+    return TimedSchedule(events, end, seed, load, duplication=duplication, is_full=True)
 
 
 def draw_short_schedule(
     load: Load, nodes: Sequence[Pid], model: Model, seed: str, asks: Sequence[Ask] | None
-) -> Schedule:
+) -> TimedSchedule:
     """Return a run of a few requests and faults, whose failure is easy to read.
 
     Runs vary in length, because some bugs need a burst of requests and others an election.
@@ -133,7 +133,9 @@ def draw_short_schedule(
     events = tuple(merge(faults, requests, key=lambda event: event.at))
     jitter = random.choice(JITTERS)
     share = random.choice(SHORT_DUPLICATIONS)
-    return Schedule(events, end, seed, load, jitter, share if "duplicating" in model.links else 0.0)
+    return TimedSchedule(
+        events, end, seed, load, jitter, share if "duplicating" in model.links else 0.0
+    )
 
 
 def _draw_request_times(random: Random, count: int, end: int) -> list[int]:
@@ -166,14 +168,14 @@ def _draw_faults(
     if "lossy" in model.links and len(nodes) > 1:
         for index, at in enumerate(changes):
             faults.append(
-                TimedInput(at, Partition() if index % 2 else _draw_partition(random, nodes))
+                TimedInput(at, TimedPartition() if index % 2 else _draw_partition(random, nodes))
             )
     if model.crashes and random.random() < RESTART_RATE:
         faults.append(TimedInput(random.randrange(end + 1), Restart(random.choice(nodes))))
     return sorted(faults, key=lambda event: event.at)
 
 
-def _draw_partition(random: Random, nodes: Sequence[Pid]) -> Partition:
+def _draw_partition(random: Random, nodes: Sequence[Pid]) -> TimedPartition:
     """Return one of Jepsen's shapes: one node, under a third, or a minority apart; or a ring in
     which every node reaches a different half or more of the cluster.
     """
@@ -189,4 +191,4 @@ def _draw_partition(random: Random, nodes: Sequence[Pid]) -> Partition:
         groups = [ring[i : i + reach + 1] for i in range(count)]
     else:
         groups = [order[:apart], order[apart:]]
-    return Partition(tuple(tuple(sorted(group, key=nodes.index)) for group in groups))
+    return TimedPartition(tuple(tuple(sorted(group, key=nodes.index)) for group in groups))

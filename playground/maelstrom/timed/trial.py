@@ -35,7 +35,7 @@ from playground.maelstrom.settling import (
 )
 from playground.maelstrom.timed.cluster import NodeMisbehaved, SlowMachine, TimedCluster
 from playground.maelstrom.timed.measures import Measures, has_succeeded, measure
-from playground.maelstrom.timed.schedule import Partition, Restart, Schedule, TimedInput
+from playground.maelstrom.timed.schedule import Restart, TimedInput, TimedPartition, TimedSchedule
 from playground.maelstrom.workloads.base import History, Undecided, Workload
 from playground.protocol import Pid, Property
 
@@ -72,7 +72,7 @@ class TrialResult:
     is_delayed  whether the machine may be the cause of missing answers
     """
 
-    schedule: Schedule
+    schedule: TimedSchedule
     operations: History
     times: Sequence[int]
     requested: int
@@ -109,7 +109,7 @@ def _excuse_delay(outcome: TrialResult) -> TrialResult:
     return outcome
 
 
-class Trial:
+class TimedTrial:
     """One timed run. `poll` is called often, and may raise to end it.
 
     The cluster's `told` is the history: the clients' requests and outcomes, in order.
@@ -120,7 +120,7 @@ class Trial:
         start: World,
         workload: Workload,
         properties: Sequence[Property],
-        schedule: Schedule,
+        schedule: TimedSchedule,
         poll: Callable[[], None],
     ) -> None:
         self._start = start
@@ -207,7 +207,7 @@ class Trial:
             match what:
                 case Ask():
                     self._send(what)
-                case Partition():
+                case TimedPartition():
                     cluster.partition = what
                 case Restart():
                     cluster.restart(what.node)
@@ -296,7 +296,7 @@ class Trial:
         cluster = self._cluster
         workload = self._workload
         self._ended = self._read_position()
-        cluster.partition = Partition()
+        cluster.partition = TimedPartition()
         if not self._schedule.is_full:
             settle(cluster, workload)
             return None

@@ -14,9 +14,9 @@ For example, `finish` took steps 3 to 10 in the old run, and takes steps 3 to 14
 later `goto 10` then goes to step 14, the end of the same command, and `goto 5` still goes to step
 5.
 
-A `Position` is a step together with the branch that first reached it. A transcript's `Entry` is a
-command with the position that it led to. A function that returns `Slices` is a generator, which
-yields its progress in steps so that a long reload can be shown and stopped.
+A `Position` is a step together with the branch that first reached it. A `TranscriptEntry`
+is a command with the position that it led to. A function that returns `Slices` is
+a generator, which yields its progress in steps so that a long reload can be shown and stopped.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.session.state import InFlightMessage
-from playground.session.transcript import Entry, Position
+from playground.session.transcript import Position, TranscriptEntry
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
@@ -53,7 +53,7 @@ class PastMove(NamedTuple):
     """
 
     start: Position
-    entries: Sequence[Entry]
+    entries: Sequence[TranscriptEntry]
     scripted: bool = False
 
     @property
@@ -100,7 +100,7 @@ def moves_of(session: Session, playback: Playback | None) -> list[PastMove]:
 
 
 def _find_commands(
-    entries: list[Entry],
+    entries: list[TranscriptEntry],
     positions: list[Position],
     since: int,
     commands: list[c.Command],
@@ -296,7 +296,7 @@ class ReloadedSession:
         self.unmet += [each for each in playback.finish(task).expectations if not each.ok]
         self.lines.append(f"{SCRIPT_PREFIX}{playback.done} {playback.first}")
 
-    def _renumber(self, entry: Entry) -> c.Command:
+    def _renumber(self, entry: TranscriptEntry) -> c.Command:
         """Return a command, with the id that its message has in the new session."""
         command, _, message = entry
         if message is None or not isinstance(command, c.SelectingCommand):

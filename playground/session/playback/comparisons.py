@@ -52,7 +52,7 @@ from playground.values import naturally, text
 ANY_WORD = "*"
 
 
-class Reading(NamedTuple):
+class Meaning(NamedTuple):
     """A value that a text may mean, its type, and what of a field is compared with it.
 
     The type `ShortForm` stands for a text in the protocol's short form.
@@ -63,7 +63,7 @@ class Reading(NamedTuple):
     view: Callable[[Any], Any] = lambda value: value
 
 
-class Comparison(NamedTuple):
+class FieldTest(NamedTuple):
     """A field and the value that it should have.
 
     readings  the likeliest first; none if the text can only be what a card shows
@@ -72,7 +72,7 @@ class Comparison(NamedTuple):
     """
 
     field: Field
-    readings: tuple[Reading, ...]
+    readings: tuple[Meaning, ...]
     pids: frozenset[Pid]
     shown: str = ""
     mistake: str = ""
@@ -110,21 +110,21 @@ class Comparison(NamedTuple):
         return any(normalise(each.view(value)) == normalise(each.wanted) for each in self.readings)
 
 
-def parse_comparison(session: Session, pid: Pid, name: str, typed: str) -> Comparison:
+def parse_comparison(session: Session, pid: Pid, name: str, typed: str) -> FieldTest:
     """Parse a comparison of a field with a value. Raises BadInput for an unknown field, or for a
     text that is no value of it.
     """
     return compare_with(session, locate_field(session, pid, name), typed)
 
 
-def compare_with(session: Session, field: Field, typed: str) -> Comparison:
+def compare_with(session: Session, field: Field, typed: str) -> FieldTest:
     typed = typed.strip()
     pids = frozenset(session.world.rules.pids)
     try:
         readings = tuple(_list_readings(session, field, typed))
     except BadInput as error:
         mistake = error.sentence if field.is_text else f"{field.what}: {error.sentence}"
-        found = Comparison(field, (), pids, typed, mistake)
+        found = FieldTest(field, (), pids, typed, mistake)
         if found.holds(session.state) or _may_be_shown(session, field, typed):
             return found
         raise BadInput(found.mistake) from None
@@ -132,7 +132,7 @@ def compare_with(session: Session, field: Field, typed: str) -> Comparison:
         field, readings[0], typed, pids
     )
     is_short = readings[0].kind is ShortForm
-    return Comparison(field, readings, pids, "" if is_exact or is_short else typed)
+    return FieldTest(field, readings, pids, "" if is_exact or is_short else typed)
 
 
 def list_meanings(session: Session, typed: str, kind: Any) -> list[Any]:
@@ -178,12 +178,12 @@ def _list_owners(session: Session, field: Field, count: int) -> list[Pid]:
     raise BadInput(f"it is not clear whose entries these are; write a map, as in {{{pids[0]}: 1}}")
 
 
-def _list_readings(session: Session, field: Field, typed: str) -> list[Reading]:
+def _list_readings(session: Session, field: Field, typed: str) -> list[Meaning]:
     if field.is_text:
         raise BadInput(describe_text_row(session, field))
     if field.key is None or not _means_nothing(session, typed):
         return _list_present_readings(session, field, typed)
-    found = [Reading(field.key.missing, NoneType)]
+    found = [Meaning(field.key.missing, NoneType)]
     with suppress(BadInput):  # the entry may also be there, and be empty
         found += _list_present_readings(session, field, typed)
     return found
@@ -195,9 +195,9 @@ def _means_nothing(session: Session, typed: str) -> bool:
     return typed.lower() in EMPTY_WORDS and typed not in Vocabulary(session).in_code
 
 
-def _list_present_readings(session: Session, field: Field, typed: str) -> list[Reading]:
+def _list_present_readings(session: Session, field: Field, typed: str) -> list[Meaning]:
     if _is_notation(session, field, typed):
-        return [Reading(each, field.kind) for each in list_meanings(session, typed, field.kind)]
+        return [Meaning(each, field.kind) for each in list_meanings(session, typed, field.kind)]
     if field.form is None:
         return _list_other_readings(session, field, typed)
     try:
@@ -210,13 +210,13 @@ def _list_present_readings(session: Session, field: Field, typed: str) -> list[R
 
 def _list_other_readings(
     session: Session, field: Field, typed: str, mistake: BadInput | None = None
-) -> list[Reading]:
+) -> list[Meaning]:
     """Read a text that is neither in the notation nor a short form. `mistake` is why not."""
     try:
         if field.is_vector:
-            found = [Reading(read_vector(session, field, typed), field.kind)]
+            found = [Meaning(read_vector(session, field, typed), field.kind)]
         else:
-            found = [Reading(v, field.kind) for v in list_meanings(session, typed, field.kind)]
+            found = [Meaning(v, field.kind) for v in list_meanings(session, typed, field.kind)]
     except BadInput as error:
         found = [*_list_log_readings(session, field, typed)]
         if not found:
@@ -229,13 +229,13 @@ def _list_other_readings(
     return found
 
 
-def _list_log_readings(session: Session, field: Field, typed: str) -> Iterator[Reading]:
+def _list_log_readings(session: Session, field: Field, typed: str) -> Iterator[Meaning]:
     """Read a list as the entries of a map whose keys are slots, if the field is one."""
     kind = list_alternatives(field.kind)[0]
     if class_of(kind) is Map and list_alternatives(arguments_of(kind)[0]) == [int]:
         entries = GenericAlias(tuple, (arguments_of(kind)[1], ...))
         with suppress(BadInput):
-            yield Reading(
+            yield Meaning(
                 read_value(typed, entries, session.protocol.classes), entries, _list_slots
             )
 
@@ -254,7 +254,7 @@ def _is_notation(session: Session, field: Field, typed: str) -> bool:
     return True
 
 
-def _may_be_label(field: Field, reading: Reading, typed: str, pids: frozenset[Pid]) -> bool:
+def _may_be_label(field: Field, reading: Meaning, typed: str, pids: frozenset[Pid]) -> bool:
     """Return whether a text in the notation may also be meant as something that is shown.
 
     Any word is a string, also a value with its ballot: v₁, or in ASCII v_1 or v1. And two layers
@@ -301,14 +301,14 @@ def list_plain_ballots(field: Field, typed: str) -> Iterator[tuple[str, str]]:
                 yield word, ballot
 
 
-def _read_pattern(field: Field, form: ShortForm, typed: str) -> Reading:
+def _read_pattern(field: Field, form: ShortForm, typed: str) -> Meaning:
     """Read the short form of a field, or of one entry. In it, `*` stands for any word."""
     words = _parse_pattern(form, typed)
     if field.key is None:
-        return Reading(" ".join(words), ShortForm, partial(_write_masked, form, words))
+        return Meaning(" ".join(words), ShortForm, partial(_write_masked, form, words))
     if len(words) > 1:
         raise BadInput(f"an entry is one word, not {typed}")
-    return Reading(words[0], ShortForm, partial(_write_masked_entry, form, field.key.value, words))
+    return Meaning(words[0], ShortForm, partial(_write_masked_entry, form, field.key.value, words))
 
 
 def _parse_pattern(form: ShortForm, line: str) -> list[str]:

@@ -27,7 +27,7 @@ from playground.protocol.detector import CLASSES, classes
 from playground.protocol.model import Assumption
 from playground.session.budget import LOOKAHEAD_WORK
 from playground.session.oracle import scenes
-from playground.session.playback.comparisons import Comparison, parse_comparison
+from playground.session.playback.comparisons import FieldTest, parse_comparison
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.fields import split_field_name
 from playground.session.playback.outside import (
@@ -264,7 +264,7 @@ def _compare_condition(session: Session, step: int, what: str, expected: bool) -
     return Expectation(step, what, text(expected), got, False)
 
 
-def _parse_field(session: Session, what: str, expected: Any) -> Comparison:
+def _parse_field(session: Session, what: str, expected: Any) -> FieldTest:
     pid, field = split_field_name(session, what) or ("", "")
     return parse_comparison(session, pid, field, _spell_expected(expected))
 

@@ -18,7 +18,7 @@ from playground.protocol.execution import layer_at, reset_all
 from playground.protocol.given import ShortForm
 from playground.protocol.typed_values import arguments_of, choices_of, class_of, strip_optional
 from playground.session.playback.comparisons import (
-    Comparison,
+    FieldTest,
     compare_with,
     describe_text_row,
     list_meanings,
@@ -122,7 +122,7 @@ def _check_output_name(session: Session, typed: str) -> None:
         raise BadInput(describe_unknown("output", name, known))
 
 
-def _is_shown_now(session: Session, comparison: Comparison) -> bool:
+def _is_shown_now(session: Session, comparison: FieldTest) -> bool:
     """Return whether a node of the same role meets the comparison, which proves its spelling."""
     nodes = session.world.nodes
     role = type(nodes[comparison.field.pid])
@@ -130,7 +130,7 @@ def _is_shown_now(session: Session, comparison: Comparison) -> bool:
     return any(comparison._replace(field=peer).holds(session.state) for peer in peers)
 
 
-def _list_doubts(session: Session, comparison: Comparison) -> Iterator[Doubt]:
+def _list_doubts(session: Session, comparison: FieldTest) -> Iterator[Doubt]:
     if not comparison.readings:
         yield Doubt(comparison.mistake)
         return

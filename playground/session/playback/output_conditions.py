@@ -48,7 +48,7 @@ _CLAUSE = re.compile(
 )
 
 
-class Shape(Record):
+class OutputShape(Record):
     """A class of outputs, and for some of its fields the normalised values that they may have."""
 
     kind: type[Output]
@@ -59,14 +59,14 @@ class OutputPattern(Record):
     """The outputs of a node that have one of some shapes, or else that are shown as `label`."""
 
     pid: Pid
-    shapes: tuple[Shape, ...]
+    shapes: tuple[OutputShape, ...]
     pids: frozenset[Pid]
     label: str = ""
 
     def matches(self, pid: Pid, output: Output) -> bool:
         return pid == self.pid and any(self._has_shape(output, shape) for shape in self.shapes)
 
-    def _has_shape(self, output: Output, shape: Shape) -> bool:
+    def _has_shape(self, output: Output, shape: OutputShape) -> bool:
         if not isinstance(output, shape.kind):
             return False
         if self.label:
@@ -231,7 +231,7 @@ class _Reader:
             self.patterns.append(self._read_values(pid, own or found, values))
         else:
             shapes = [Decision] if name == ANY_DECISION else found
-            self.patterns.append(OutputPattern(pid, tuple(map(Shape, shapes)), self._pids))
+            self.patterns.append(OutputPattern(pid, tuple(map(OutputShape, shapes)), self._pids))
 
     def _can_output(self, pid: Pid, kind: type[Output]) -> bool:
         """Return whether a node names an output, or passes it on from a layer that does."""
@@ -252,7 +252,7 @@ class _Reader:
                 mistakes.append(error.sentence)
         if shapes:
             return OutputPattern(pid, tuple(shapes), self._pids)
-        pattern = OutputPattern(pid, tuple(map(Shape, found)), self._pids, values.strip())
+        pattern = OutputPattern(pid, tuple(map(OutputShape, found)), self._pids, values.strip())
         outputs = self._session.state.outputs.values()
         if not any(pattern.matches(pid, output) for _, output in outputs):
             if len(values.split()) < 2 or values.startswith("("):
@@ -260,7 +260,7 @@ class _Reader:
             self.doubts.append(Doubt(mistakes[0]))  # it may be the label of an output to come
         return pattern
 
-    def _read_shape(self, pid: Pid, kind: type[Output], values: str) -> Shape:
+    def _read_shape(self, pid: Pid, kind: type[Output], values: str) -> OutputShape:
         types = fields_of(kind)
         what = f"{pid} {kind.__name__}"
         required = []
@@ -275,7 +275,7 @@ class _Reader:
             doubts += self._vocabulary.list_doubts(what, meanings[0], types[name])
             required.append((name, frozenset(normalise(each, self._pids) for each in meanings)))
         self.doubts += doubts
-        return Shape(kind, tuple(required))
+        return OutputShape(kind, tuple(required))
 
     def _assign_fields(self, what: str, kind: type[Output], values: str) -> dict[str, str]:
         """Return the text for each field: by its name, by its position, or by its type."""

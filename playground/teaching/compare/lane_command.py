@@ -30,7 +30,7 @@ from playground.text.grammar import parse
 
 
 @dataclass
-class Turn:
+class LaneTurn:
     """A step of the script, or a typed command, executed in all lanes.
 
     before     each lane's step number before the turn
@@ -59,7 +59,7 @@ def take_turn(
     sessions: Mapping[str, Session],
     lines: Mapping[str, Sequence[str]],
     scripted: bool,
-) -> LongTask[Turn]:
+) -> LongTask[LaneTurn]:
     """Return a task that executes each lane's `lines`, which must be expanded and valid.
 
     If a lane refuses a command, that is recorded and the others continue. Stopping the task ends a
@@ -67,21 +67,21 @@ def take_turn(
     """
     commands = {name: [*map(parse, lines[name])] for name in sessions}
     total = sum(estimate_steps(command) for own in commands.values() for command in own)
-    turn = Turn(heading, scripted, {name: s.state.step for name, s in sessions.items()})
+    turn = LaneTurn(heading, scripted, {name: s.state.step for name, s in sessions.items()})
     return LongTask(heading, total, _TurnRunner(sessions, turn).play(commands))
 
 
 class _TurnRunner:
     """The state of a command or script step that is being executed in all lanes."""
 
-    def __init__(self, sessions: Mapping[str, Session], turn: Turn) -> None:
+    def __init__(self, sessions: Mapping[str, Session], turn: LaneTurn) -> None:
         self._sessions = sessions
         self._turn = turn
         self._done = 0
         turn.lines = {name: [] for name in sessions}
         turn.refused = {name: [] for name in sessions}
 
-    def play(self, commands: Mapping[str, Sequence[Command]]) -> Slices[Turn]:
+    def play(self, commands: Mapping[str, Sequence[Command]]) -> Slices[LaneTurn]:
         """Take the turn in all lanes or, after an internal error, in none."""
         try:
             return (yield from self._play(commands))
@@ -90,7 +90,7 @@ class _TurnRunner:
                 self._sessions[name].history.go(step)
             raise
 
-    def _play(self, commands: Mapping[str, Sequence[Command]]) -> Slices[Turn]:
+    def _play(self, commands: Mapping[str, Sequence[Command]]) -> Slices[LaneTurn]:
         """Execute the commands, then compute the verdicts, which can take just as long."""
         for name, session in self._sessions.items():
             session.listeners.append(self._turn.lines[name].append)

@@ -24,7 +24,7 @@ from playground.session.playback import expectations
 from playground.session.playback.expectations import Expectation, flatten
 from playground.session.playback.waivers import find_waived
 from playground.session.session import Session
-from playground.teaching.compare.lane_command import Turn, take_turn
+from playground.teaching.compare.lane_command import LaneTurn, take_turn
 from playground.teaching.compare.summaries import (
     ComparisonRow,
     LaneSummary,
@@ -55,7 +55,7 @@ class SideBySide:
         self.lanes = [*map(self._find_lane, lanes)] if lanes else self.comparison.lane
         self._check_lanes()
         self.sessions = {lane.name: self._open_lane(lane) for lane in self.lanes}
-        self.turns: list[Turn] = []
+        self.turns: list[LaneTurn] = []
         self.rows: list[ComparisonRow] = []
         """The result of each turn."""
         self._check_script()
@@ -137,7 +137,7 @@ class SideBySide:
         """Play the next step of the script in all lanes. Raises BadInput if there is none."""
         return self.finish(self.begin())
 
-    def begin(self, line: str | None = None) -> LongTask[Turn]:
+    def begin(self, line: str | None = None) -> LongTask[LaneTurn]:
         """Start a command, or the script's next step, as a task for `finish`. Raises BadInput.
 
         A command runs in all lanes, with each lane's `$words`. If it is invalid or every lane
@@ -157,7 +157,7 @@ class SideBySide:
         }
         return take_turn(heading, self.sessions, commands, scripted=line is None)
 
-    def finish(self, turning: LongTask[Turn]) -> ComparisonRow:
+    def finish(self, turning: LongTask[LaneTurn]) -> ComparisonRow:
         """Run a task to completion, unless it was stopped, and return its row.
 
         A stopped step of the script keeps its effects but does not count as done. Raises BadInput
@@ -179,7 +179,7 @@ class SideBySide:
         self.rows.append(self._row_for(done, turn, views))
         return self.rows[-1]
 
-    def _row_for(self, done: int, turn: Turn, views: dict[str, LaneSummary]) -> ComparisonRow:
+    def _row_for(self, done: int, turn: LaneTurn, views: dict[str, LaneSummary]) -> ComparisonRow:
         """Build a turn's row, checking the expectations if it completed a step of the script.
 
         `done` is the number of steps that were complete before the turn.

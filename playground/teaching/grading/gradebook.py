@@ -12,23 +12,23 @@ from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 
-from playground.teaching.grading.rows import Row
+from playground.teaching.grading.rows import GradeRow
 from playground.teaching.grading.students import Student, is_toml
 
 
-def choose_rows(rows: Sequence[Row]) -> tuple[list[Row], list[str]]:
+def choose_rows(rows: Sequence[GradeRow]) -> tuple[list[GradeRow], list[str]]:
     """Return the rows that count, in their order, and a warning for each of the others."""
-    by_student: dict[Student, list[Row]] = defaultdict(list)
+    by_student: dict[Student, list[GradeRow]] = defaultdict(list)
     for row in rows:
         if row.student:
             by_student[row.student].append(row)
-    warnings: dict[Row, str] = {}
+    warnings: dict[GradeRow, str] = {}
     for own_rows in by_student.values():
         warnings |= _find_omissions(own_rows)
     return [row for row in rows if row not in warnings], list(warnings.values())
 
 
-def _find_omissions(rows: Sequence[Row]) -> dict[Row, str]:
+def _find_omissions(rows: Sequence[GradeRow]) -> dict[GradeRow, str]:
     """Return those of one student's rows that do not count, each with its warning."""
     # The sort is stable, so the last of equals counts: platforms number uploads in ascending order.
     ranked = sorted(rows, key=_rank)
@@ -41,17 +41,17 @@ def _find_omissions(rows: Sequence[Row]) -> dict[Row, str]:
     return omissions
 
 
-def _always_has_row(row: Row) -> bool:
+def _always_has_row(row: GradeRow) -> bool:
     is_doubtful = row.student is not None and row.student.is_doubtful
     return row.is_skipped or (is_doubtful and is_toml(Path(row.file)))
 
 
-def _is_attempt(row: Row) -> bool:
+def _is_attempt(row: GradeRow) -> bool:
     """Check whether the file was read and matched to a challenge."""
     return row.kind != "unreadable" and bool(row.judged_by)
 
 
-def _rank(row: Row) -> tuple[bool, bool, bool, bool, int, bool]:
+def _rank(row: GradeRow) -> tuple[bool, bool, bool, bool, int, bool]:
     """Return a key by which a better file is greater. An ungraded one may yet be right."""
     return (
         row.solved,
@@ -63,6 +63,6 @@ def _rank(row: Row) -> tuple[bool, bool, bool, bool, int, bool]:
     )
 
 
-def _explain_omission(row: Row, counted: Row) -> str:
+def _explain_omission(row: GradeRow, counted: GradeRow) -> str:
     result = f"{row.verdict}: {row.why}" if row.why else row.verdict
     return f"left out {row.file} ({result}); its student has a row for {counted.file}"

@@ -26,8 +26,8 @@ from pathlib import Path, PureWindowsPath
 from playground.catalog import scenarios
 from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.teaching.grading import jobs
-from playground.teaching.grading.jobs import ChallengeRef, Contents
-from playground.teaching.grading.rows import Row
+from playground.teaching.grading.jobs import ChallengeRef, GradedParts
+from playground.teaching.grading.rows import GradeRow
 from playground.teaching.grading.submissions import Submission
 from playground.teaching.grading.worker import UNLIMITED, JobLimits, Worker
 from playground.text.encodings import try_read_text
@@ -46,7 +46,7 @@ def grade(
     names: Sequence[str],
     limits: JobLimits,
     warn: Callable[[str], None],
-) -> list[Row]:
+) -> list[GradeRow]:
     """Return a row for each submission, graded against one of the named challenges.
 
     Without submissions, verify each challenge's par or answer. After Ctrl-C, the remaining rows
@@ -55,7 +55,7 @@ def grade(
     """
     chosen = _find_chosen(names)
     files = [each.file for each in submissions] or [each.name for each in chosen]
-    rows = {file: Row(file, why="grading was interrupted", kind="ungraded") for file in files}
+    rows = {file: GradeRow(file, why="grading was interrupted", kind="ungraded") for file in files}
     with suppress(KeyboardInterrupt), closing(Worker()) as worker:
         grader = _Grader(worker, limits, chosen)
         for challenge in chosen:  # a mistake in one must raise now, and not fail each submission
@@ -80,7 +80,7 @@ def _find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
     return list(found.values())
 
 
-def warnings(rows: Sequence[Row]) -> list[str]:
+def warnings(rows: Sequence[GradeRow]) -> list[str]:
     """Return a warning for each challenge file among the arguments that was used for grading.
 
     A shell pattern may have matched a student's edited copy of the challenge.
@@ -104,11 +104,11 @@ class _Grader:
         self._limits = limits
         self._installed = scenarios.installed_files()
         self._given: list[ChallengeRef] = []
-        self._proofs: dict[ChallengeRef, Row] = {}
+        self._proofs: dict[ChallengeRef, GradeRow] = {}
         self.unknown_pars: dict[str, str] = {}
         """Why solutions have no par, by the name of their challenge."""
 
-    def grade_each(self, submissions: Sequence[Submission]) -> Iterator[Row]:
+    def grade_each(self, submissions: Sequence[Submission]) -> Iterator[GradeRow]:
         """Yield a row for each submission, in any order.
 
         If no challenge is chosen, challenge files among the arguments are verified first, so that
@@ -127,7 +127,7 @@ class _Grader:
                 solutions.append(each)
         yield from map(self._grade_submission, solutions)
 
-    def _verify_if_challenge(self, submission: Submission) -> Row | None:
+    def _verify_if_challenge(self, submission: Submission) -> GradeRow | None:
         """Verify a file that is a challenge, and let solutions name it. None for another file."""
         try:
             if not self._read(submission).is_challenge:
@@ -140,13 +140,13 @@ class _Grader:
         self._given.append(challenge)
         return self.prove(challenge)
 
-    def prove(self, challenge: ChallengeRef) -> Row:
+    def prove(self, challenge: ChallengeRef) -> GradeRow:
         """Return the row of a challenge. All its claims and computed pars share one search."""
         if challenge not in self._proofs:
             self._proofs[challenge] = self._search(challenge)
         return self._proofs[challenge]
 
-    def _search(self, challenge: ChallengeRef) -> Row:
+    def _search(self, challenge: ChallengeRef) -> GradeRow:
         """Run the search behind `prove`, without its cache."""
         seconds, steps, memory = self._limits
         limits = JobLimits(seconds * PROOF_FACTOR, steps, memory * PROOF_FACTOR)
@@ -163,13 +163,13 @@ class _Grader:
             self._worker.close()
         return _make_row(challenge.name, challenge, outcome)._replace(kind="challenge")
 
-    def _grade_submission(self, submission: Submission) -> Row:
+    def _grade_submission(self, submission: Submission) -> GradeRow:
         file = submission.file
         try:
             contents = self._read(submission)
             if not self._chosen and contents.is_challenge:
                 why = "this is a challenge, not a solution; name your own with --challenge"
-                return Row(file, why=why)
+                return GradeRow(file, why=why)
             candidates = self._list_candidates(file, contents.solves)
         except BadInput as error:
             return _error_row(file, self._chosen[0] if len(self._chosen) == 1 else None, error)
@@ -182,7 +182,7 @@ class _Grader:
             return _error_row(file, None, error)._replace(claim="impossible")
 
     def _find_subject_of_claim(
-        self, contents: Contents, candidates: Sequence[ChallengeRef]
+        self, contents: GradedParts, candidates: Sequence[ChallengeRef]
     ) -> ChallengeRef:
         """Return the challenge that a claim is about. Raises BadInput.
 
@@ -202,9 +202,9 @@ class _Grader:
             "its solves must be the name of one challenge, or its title that challenge's title"
         )
 
-    def _grade_claim(self, file: str, challenge: ChallengeRef) -> Row:
+    def _grade_claim(self, file: str, challenge: ChallengeRef) -> GradeRow:
         """Judge the claim "impossible" by the search, never by the author's answer alone."""
-        row = Row(file, challenge.path.stem, judged_by=challenge.name, claim="impossible")
+        row = GradeRow(file, challenge.path.stem, judged_by=challenge.name, claim="impossible")
         if not self._prepare(challenge).asks_if_possible:
             return row._replace(why="it claims impossible, but this challenge asks for a run")
         proof = self.prove(challenge)
@@ -214,7 +214,9 @@ class _Grader:
             return row._replace(why=f"the goal is possible: {proof.why}")
         return row._replace(why=proof.why, kind="ungraded")
 
-    def _grade_run(self, file: str, contents: Contents, candidates: Sequence[ChallengeRef]) -> Row:
+    def _grade_run(
+        self, file: str, contents: GradedParts, candidates: Sequence[ChallengeRef]
+    ) -> GradeRow:
         rows = []
         for challenge in candidates:
             rows.append(self._replay(file, contents, challenge))
@@ -223,9 +225,9 @@ class _Grader:
         reasons = "; ".join(f"{row.judged_by}: {row.why}" for row in rows)
         why = shorten(f"it solves none of the challenges ({reasons})", MAX_REASON_LENGTH)
         unreadable = any(row.kind == "unreadable" for row in rows)
-        return Row(file, why=why, kind="unreadable" if unreadable else "solution")
+        return GradeRow(file, why=why, kind="unreadable" if unreadable else "solution")
 
-    def _replay(self, file: str, contents: Contents, challenge: ChallengeRef) -> Row:
+    def _replay(self, file: str, contents: GradedParts, challenge: ChallengeRef) -> GradeRow:
         try:
             summary = self._prepare(challenge)
             job = partial(jobs.replay, challenge, contents, self._limits.steps)
@@ -249,11 +251,11 @@ class _Grader:
             return [self._look_up_challenge(file, solves)]
         return [each for each in self._chosen if _is_named(each, solves)] or self._chosen
 
-    def _read(self, submission: Submission) -> Contents:
+    def _read(self, submission: Submission) -> GradedParts:
         job = partial(jobs.read, _submission_path(submission), follow_links=submission.explicit)
         return self._worker.run(job, self._limits)
 
-    def _prepare(self, challenge: ChallengeRef) -> jobs.Summary:
+    def _prepare(self, challenge: ChallengeRef) -> jobs.TaskFacts:
         limits = UNLIMITED if challenge.trusted else self._limits
         return self._worker.run(partial(jobs.prepare, challenge), limits)
 
@@ -287,8 +289,8 @@ def _submission_path(submission: Submission) -> Path:
     return Path(name) if on_disk else scenarios.find(name)
 
 
-def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> Row:
-    return Row(
+def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> GradeRow:
+    return GradeRow(
         file,
         challenge.path.stem,
         solved=not outcome.why,
@@ -300,8 +302,8 @@ def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> Ro
     )
 
 
-def _error_row(file: str, challenge: ChallengeRef | None, error: BadInput) -> Row:
-    row = Row(file, why=shorten(str(error), MAX_REASON_LENGTH), kind="unreadable")
+def _error_row(file: str, challenge: ChallengeRef | None, error: BadInput) -> GradeRow:
+    row = GradeRow(file, why=shorten(str(error), MAX_REASON_LENGTH), kind="unreadable")
     if challenge is None:
         return row
     return row._replace(challenge=challenge.path.stem, judged_by=challenge.name)

@@ -40,7 +40,7 @@ SIGNATURES = {
 """The first bytes of the other files that students hand in by mistake."""
 
 
-class Contents(NamedTuple):
+class GradedParts(NamedTuple):
     """The only parts of a submission that grading uses."""
 
     lines: list[str]
@@ -72,7 +72,7 @@ class JobResult(NamedTuple):
     note: str = ""
 
 
-class Summary(NamedTuple):
+class TaskFacts(NamedTuple):
     """What the grader needs to know about a challenge to judge a claim and show a par."""
 
     title: str
@@ -80,7 +80,7 @@ class Summary(NamedTuple):
     lacks_par: bool
 
 
-def read(path: Path, follow_links: bool) -> Contents:
+def read(path: Path, follow_links: bool) -> GradedParts:
     """Parse a file without loading its protocol. Raises BadInput."""
     from playground.catalog.scenario import load
 
@@ -93,7 +93,7 @@ def read(path: Path, follow_links: bool) -> Contents:
     scenario = file.scenario
     lines = [line for step in scenario.step for line in step.do]
     is_challenge = scenario.challenge is not None
-    return Contents(lines, scenario.solves, is_challenge, scenario.title, scenario.impossible)
+    return GradedParts(lines, scenario.solves, is_challenge, scenario.title, scenario.impossible)
 
 
 def _refuse_misplaced_claim(file: ScenarioFile) -> None:
@@ -120,14 +120,14 @@ def _check_file(path: Path, follow_links: bool) -> None:
             raise BadInput(f"this is {kind}, not a saved solution (.toml)")
 
 
-def prepare(challenge: ChallengeRef) -> Summary:
+def prepare(challenge: ChallengeRef) -> TaskFacts:
     """Load a challenge. Raises BadInput if it is invalid."""
     task = _load_task(challenge)
     scenario = task.file.scenario
-    return Summary(scenario.title, scenario.asks_if_possible, task.challenge.lacks_par)
+    return TaskFacts(scenario.title, scenario.asks_if_possible, task.challenge.lacks_par)
 
 
-def replay(challenge: ChallengeRef, contents: Contents, max_steps: int) -> JobResult:
+def replay(challenge: ChallengeRef, contents: GradedParts, max_steps: int) -> JobResult:
     """Grade a submission's commands. A copy of the challenge itself is no solution."""
     task = _load_task(challenge)
     opening = [line for step in task.file.scenario.step for line in step.do]

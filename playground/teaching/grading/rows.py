@@ -29,7 +29,7 @@ twelve digits with an exponent.
 _NOBODY = Student("")
 
 
-class Row(NamedTuple):
+class GradeRow(NamedTuple):
     """The result for one file. On success, `why` is "" unless it supports a `claim`.
 
     `challenge` is the short name, and `judged_by` the path or installed name, of its challenge.
@@ -66,12 +66,12 @@ class Row(NamedTuple):
         return "solved" if self.solved else "not solved"
 
 
-def as_json(row: Row) -> dict[str, object]:
+def as_json(row: GradeRow) -> dict[str, object]:
     student = row.student or _NOBODY
     return row._asdict() | {"student": student.name, "student_id": student.id}
 
 
-def as_csv(rows: Sequence[Row]) -> bytes:
+def as_csv(rows: Sequence[GradeRow]) -> bytes:
     """Return a gradebook in UTF-8, with a byte order mark where Excel needs one."""
     out = io.StringIO()
     writer = csv.writer(out)
@@ -92,7 +92,7 @@ def as_csv(rows: Sequence[Row]) -> bytes:
     return text.encode("utf-8" if text.isascii() else "utf-8-sig")
 
 
-def _award_point(row: Row) -> int | None:
+def _award_point(row: GradeRow) -> int | None:
     """Return 1 for a valid solution, else 0. An ungraded file gets an empty cell."""
     if row.kind == "ungraded":
         return None

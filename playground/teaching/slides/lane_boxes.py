@@ -15,7 +15,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
-from playground.teaching.compare.overview.chips import Chip
+from playground.teaching.compare.overview.chips import ValueChip
 from playground.teaching.compare.overview.rows import SideBox
 from playground.teaching.slides.geometry import trace_box, trace_circle, trace_line
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
@@ -50,7 +50,7 @@ OMISSION_LOSS = 2
 """A broken line, or a row that is too high, is less bad than what is cut or left out."""
 
 
-class Area(NamedTuple):
+class BoxArea(NamedTuple):
     x: float
     y: float
     width: float
@@ -59,13 +59,13 @@ class Area(NamedTuple):
 
 class PlacedBox(NamedTuple):
     box: SideBox
-    area: Area
+    area: BoxArea
 
 
 class _Layout(NamedTuple):
     """The rows of a box's nodes and of its answers, which begin at `indent`."""
 
-    chips: Sequence[Sequence[Chip]]
+    chips: Sequence[Sequence[ValueChip]]
     lines: Sequence[Line]
     indent: float
     is_stacked: bool
@@ -99,7 +99,7 @@ def _lay_out_all(placed: Sequence[PlacedBox], size: int) -> list[_Layout]:
     return layouts
 
 
-def _lay_out(box: SideBox, area: Area, size: int) -> _Layout:
+def _lay_out(box: SideBox, area: BoxArea, size: int) -> _Layout:
     room = area.width - 2 * PADDING
     height = area.height - CHIP_GAP
     beside = _lay_out_beside(box, size, room, height)
@@ -147,10 +147,10 @@ def _wrap_lines(
 
 
 def _wrap_chips(
-    chips: Sequence[Chip], size: int, room: float, height: float
-) -> tuple[list[list[Chip]], int]:
+    chips: Sequence[ValueChip], size: int, room: float, height: float
+) -> tuple[list[list[ValueChip]], int]:
     """Return the first rows of nodes that fit, and the loss."""
-    rows: list[list[Chip]] = []
+    rows: list[list[ValueChip]] = []
     loss = 0
     for chip in chips:
         if _measure_chip_width(chip, size) > room:
@@ -162,43 +162,43 @@ def _wrap_chips(
             rows.append([chip])
     while len(rows) > 1 and _measure_total_height(rows, size) > height:
         loss += OMISSION_LOSS * len(rows.pop())
-        rows[-1][-1] = Chip(line(("…", "dim")))  # the last chip gives way to the ellipsis
+        rows[-1][-1] = ValueChip(line(("…", "dim")))  # the last chip gives way to the ellipsis
     if _measure_total_height(rows, size) > height:
         loss += AWKWARD_LOSS
     return rows, loss
 
 
-def _measure_chip_width(chip: Chip, size: int) -> float:
+def _measure_chip_width(chip: ValueChip, size: int) -> float:
     return max(measure(chip.cells, size) + size * CHIP_PADDING, size * CHIP_HEIGHT)
 
 
-def _measure_group_width(chips: Sequence[Chip], size: int) -> float:
+def _measure_group_width(chips: Sequence[ValueChip], size: int) -> float:
     """Return the width of neighbours that share a flag, with the gap after them."""
     own = sum(_measure_chip_width(chip, size) + CHIP_GAP for chip in chips)
     return max(own, measure(chips[0].flag, MIN_SIZE) + 2 * CHIP_GAP)
 
 
-def _group_by_flag(chips: Sequence[Chip]) -> list[list[Chip]]:
+def _group_by_flag(chips: Sequence[ValueChip]) -> list[list[ValueChip]]:
     return [[*group] for _, group in groupby(chips, lambda chip: chip.flag)]
 
 
-def _measure_row_width(chips: Sequence[Chip], size: int) -> float:
+def _measure_row_width(chips: Sequence[ValueChip], size: int) -> float:
     return sum(_measure_group_width(group, size) for group in _group_by_flag(chips))
 
 
-def _measure_row_height(chips: Sequence[Chip], size: int) -> float:
+def _measure_row_height(chips: Sequence[ValueChip], size: int) -> float:
     flag = FLAG_HEIGHT if any(chip.flag for chip in chips) else 0
     return size * CHIP_HEIGHT + CHIP_GAP + flag
 
 
-def _measure_total_height(rows: Sequence[Sequence[Chip]], size: int) -> float:
+def _measure_total_height(rows: Sequence[Sequence[ValueChip]], size: int) -> float:
     return sum(_measure_row_height(row, size) for row in rows)
 
 
 # ---- drawing
 
 
-def _draw_box(box: SideBox, area: Area, layout: _Layout, size: int) -> Iterator[Element]:
+def _draw_box(box: SideBox, area: BoxArea, layout: _Layout, size: int) -> Iterator[Element]:
     yield Shape("side", trace_box(*area, radius=16), fill=box.fill)
     chips_height = _measure_total_height(layout.chips, size)
     lines_height = len(layout.lines) * size * LINE_SPACING
@@ -215,7 +215,7 @@ def _draw_box(box: SideBox, area: Area, layout: _Layout, size: int) -> Iterator[
         y += size * LINE_SPACING
 
 
-def _draw_chips(chips: Sequence[Chip], x: float, y: float, size: int) -> Iterator[Element]:
+def _draw_chips(chips: Sequence[ValueChip], x: float, y: float, size: int) -> Iterator[Element]:
     """Draw a row of nodes. Neighbours with equal flags share one, and are centred above it."""
     diameter = size * CHIP_HEIGHT
     for group in _group_by_flag(chips):
@@ -227,13 +227,13 @@ def _draw_chips(chips: Sequence[Chip], x: float, y: float, size: int) -> Iterato
             yield from _draw_flag(flag, left, chips_width, y + diameter, len(group) > 1)
         for chip in group:
             yield from _draw_chip(
-                chip, Area(left, y, _measure_chip_width(chip, size), diameter), size
+                chip, BoxArea(left, y, _measure_chip_width(chip, size), diameter), size
             )
             left += _measure_chip_width(chip, size) + CHIP_GAP
         x += group_width + CHIP_GAP
 
 
-def _draw_chip(chip: Chip, area: Area, size: int) -> Iterator[Element]:
+def _draw_chip(chip: ValueChip, area: BoxArea, size: int) -> Iterator[Element]:
     """Draw a node. Its outline is thick if its value is new, and dashed if it is down."""
     radius = round(area.height / 2)
     is_round = area.width <= area.height

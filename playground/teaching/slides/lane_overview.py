@@ -17,7 +17,7 @@ from collections.abc import Iterator, Sequence
 
 from playground.teaching.compare.overview.rows import LaneRow
 from playground.teaching.slides.geometry import trace_zigzag
-from playground.teaching.slides.lane_boxes import PADDING, Area, PlacedBox, draw_boxes
+from playground.teaching.slides.lane_boxes import PADDING, BoxArea, PlacedBox, draw_boxes
 from playground.teaching.slides.prose import TextRow, abridge, measure, shorten
 from playground.teaching.slides.slide import (
     MARGIN,
@@ -72,7 +72,7 @@ def draw_overview(rows: Sequence[LaneRow], caption: str, top: int, bottom: int) 
         if index in labelled:
             y += LABEL_HEIGHT
         areas = _divide_row(len(row.boxes), name_width, y, pitch - ROW_GAP)
-        elements += _draw_name(row, Area(MARGIN, y, name_width - PADDING, pitch - ROW_GAP))
+        elements += _draw_name(row, BoxArea(MARGIN, y, name_width - PADDING, pitch - ROW_GAP))
         if index in labelled:
             elements += _draw_labels(row, areas)
         placed += map(PlacedBox, row.boxes, areas)
@@ -127,7 +127,7 @@ def _choose_name_width(rows: Sequence[LaneRow]) -> int:
     return round(min(max(needed, MIN_NAME_WIDTH), MAX_NAME_WIDTH))
 
 
-def _draw_name(row: LaneRow, area: Area) -> Iterator[Text]:
+def _draw_name(row: LaneRow, area: BoxArea) -> Iterator[Text]:
     """Draw a lane's number, name and marks. An ellipsis replaces the last if they are too high."""
     name, *rest = _split_name(row.name)
     width = round(area.width) - NUMBER_WIDTH
@@ -151,15 +151,15 @@ def _measure_height(rows: Sequence[TextRow]) -> float:
     return sum(row.size * NAME_SPACING for row in rows)
 
 
-def _divide_row(count: int, name_width: int, y: float, height: float) -> list[Area]:
+def _divide_row(count: int, name_width: int, y: float, height: float) -> list[BoxArea]:
     """Return `count` equal areas to the right of the names, with a wall's width between them."""
     # The pitch is an area and its wall. The last area has no wall, so one is added to the room.
     pitch = (TEXT_WIDTH - name_width + WALL_WIDTH) / count
     lefts = (MARGIN + name_width + n * pitch for n in range(count))
-    return [Area(left, y, pitch - WALL_WIDTH, height) for left in lefts]
+    return [BoxArea(left, y, pitch - WALL_WIDTH, height) for left in lefts]
 
 
-def _draw_labels(row: LaneRow, areas: Sequence[Area]) -> Iterator[Text]:
+def _draw_labels(row: LaneRow, areas: Sequence[BoxArea]) -> Iterator[Text]:
     for box, area in zip(row.boxes, areas, strict=True):
         cells = shorten(line((box.label or "no partition", "dim")), MIN_SIZE, area.width)
         yield Text(round(area.x + PADDING), round(area.y - LABEL_RISE), MIN_SIZE, cells)
@@ -176,7 +176,7 @@ def _draw_walls(placed: Sequence[PlacedBox]) -> Iterator[Shape]:
             yield Shape("partition", trace_zigzag((x, start), (x, end), tooth=28), "bad", width=4)
 
 
-def _join_vertically(areas: Sequence[Area]) -> list[tuple[float, float]]:
+def _join_vertically(areas: Sequence[BoxArea]) -> list[tuple[float, float]]:
     """Return the top and bottom of each run of areas that no labels or other rows interrupt."""
     spans: list[tuple[float, float]] = []
     for area in areas:

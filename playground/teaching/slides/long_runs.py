@@ -15,7 +15,7 @@ from functools import partial
 
 from playground.protocol.pictures import Drawing, Table
 from playground.teaching.slides import figures
-from playground.teaching.slides.diagram.events import Step
+from playground.teaching.slides.diagram.events import RunStep
 from playground.teaching.slides.diagram.summary import Beat, list_messages
 from playground.teaching.slides.pictures.table import draw_table_picture
 from playground.teaching.slides.slide import HEIGHT, Painter, Text
@@ -33,7 +33,7 @@ TABLE_HEIGHT = HEIGHT // 2
 """A table has about this much room above the longest text."""
 
 
-def is_too_long(steps: Sequence[Step]) -> bool:
+def is_too_long(steps: Sequence[RunStep]) -> bool:
     return len(list_messages(steps)) > MAX_ARROWS
 
 

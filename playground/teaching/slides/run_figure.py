@@ -13,7 +13,7 @@ from playground.core import Envelope
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.pages import Diagram
 from playground.teaching.slides.diagram.summary import Beat, DiagramPage, Focus
-from playground.teaching.slides.diagram.traffic import ATTEMPTS, Traffic
+from playground.teaching.slides.diagram.traffic import ATTEMPTS, SlideTraffic
 from playground.teaching.slides.slide import MARGIN, WIDTH, Figure
 from playground.teaching.slides.snapshots import Snapshot
 
@@ -96,7 +96,7 @@ def _find_whole_attempts(diagram: Diagram, beat: Beat, first: int) -> int:
     """
     start = diagram.steps[0].n  # the number of the step with index 0
     steps = diagram.steps[: beat.last - start + 1]
-    attempts = Traffic(steps, beat, Focus("overview"), diagram.wording).attempts
+    attempts = SlideTraffic(steps, beat, Focus("overview"), diagram.wording).attempts
     if not attempts:
         return first
     # Each attempt is given by the message that opens it, which step `n` sends.

@@ -26,7 +26,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import quick_verdicts
 from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
-from playground.teaching.slides.diagram.events import Step
+from playground.teaching.slides.diagram.events import RunStep
 from playground.teaching.slides.diagram.pages import Diagram, order_lanes
 from playground.teaching.slides.diagram.record import record_run
 from playground.teaching.slides.diagram.summary import Beat
@@ -54,7 +54,7 @@ class DrawnTrack(Track):
     late: Collection[tuple[int | None, Envelope]] = ()
 
     @cached_property
-    def steps(self) -> list[Step]:
+    def steps(self) -> list[RunStep]:
         steps = record_run(self.start, self.moves)
         for message in (message for step in steps for message in step.sent):
             message.late = (message.n, message.envelope) in self.late
@@ -68,7 +68,7 @@ class DrawnTrack(Track):
     def diagram(self) -> Diagram:
         return Diagram(self.steps, self.beats, self.hues, self.expected)
 
-    def list_steps(self, after: int, last: int) -> list[Step]:
+    def list_steps(self, after: int, last: int) -> list[RunStep]:
         """Return the steps whose numbers are greater than `after`, up to `last`."""
         # `steps[0]` stands for the start, while `moves[0]` is the step after it.
         first_index = max(after - self.start.step, 0) + 1

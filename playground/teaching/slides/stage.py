@@ -54,15 +54,15 @@ MAX_CARD_WIDTH = 560
 SPACING = 20
 
 
-class CardRow(NamedTuple):
+class StageLine(NamedTuple):
     cells: Line
     is_new: bool = False
 
 
-class Card(NamedTuple):
+class StageCard(NamedTuple):
     title: str
     nodes: int
-    rows: Sequence[CardRow]
+    rows: Sequence[StageLine]
     fill: str = "card"
 
 
@@ -80,7 +80,7 @@ def draw_stage(run: Snapshot, top: int, bottom: int, is_only_figure: bool = True
     remarks = []
     if len(cards) > max_cards:
         cards, hidden = _keep_notable(cards, max_cards - 1)
-        cards.append(Card(f"… {hidden} more nodes", hidden, (), "paper"))
+        cards.append(StageCard(f"… {hidden} more nodes", hidden, (), "paper"))
         remarks.append(f"without {format_count(hidden, 'node')}")
     elements = [*_draw_cards(cards, top, height)]
     if flights:
@@ -89,15 +89,15 @@ def draw_stage(run: Snapshot, top: int, bottom: int, is_only_figure: bool = True
     return Figure(elements, remarks)
 
 
-def _make_cards(run: Snapshot) -> list[Card]:
+def _make_cards(run: Snapshot) -> list[StageCard]:
     pids = run.state.world.rules.pids
-    groups: dict[tuple[str, tuple[CardRow, ...], str], list[str]] = {}
+    groups: dict[tuple[str, tuple[StageLine, ...], str], list[str]] = {}
     for pid in pids:
         view = node_view(pid, run.before, run.state)
         look = view.role, tuple(_list_rows(view, run)), _choose_fill(view)
         groups.setdefault(look, []).append(pid)
     return [
-        Card(_name_nodes(own, pids), len(own), rows, fill)
+        StageCard(_name_nodes(own, pids), len(own), rows, fill)
         for (_, rows, fill), own in groups.items()
     ]
 
@@ -108,17 +108,17 @@ def _choose_fill(view: NodeView) -> str:
     return "leader" if view.leads else "card"
 
 
-def _list_rows(view: NodeView, run: Snapshot) -> Iterator[CardRow]:
+def _list_rows(view: NodeView, run: Snapshot) -> Iterator[StageLine]:
     paint = run.track.hues.paint
     flags = ["✗ down" if not view.up else "", "☠ traitor" if view.corrupt else "", view.cut]
     if any(flags):
-        yield CardRow(line((" · ".join(filter(None, flags)), "bad")))
-    yield CardRow(paint(line((view.status or view.role, "dim"))), view.status_changed)
+        yield StageLine(line((" · ".join(filter(None, flags)), "bad")))
+    yield StageLine(paint(line((view.status or view.role, "dim"))), view.status_changed)
     if view.decision:
-        yield CardRow(paint(line((f"→ {view.since or view.decision}", view.outcome_tag))))
+        yield StageLine(paint(line((f"→ {view.since or view.decision}", view.outcome_tag))))
     for row in _choose_fields(view, run.track.beats[run.beat].fields):
         value = "(none)" if row.now in EMPTY_VALUES else fit_value(row, VALUE_COLUMNS)
-        yield CardRow(paint(line((f"{row.name}: ", "dim"), value)), row.was is not None)
+        yield StageLine(paint(line((f"{row.name}: ", "dim"), value)), row.was is not None)
 
 
 def _choose_fields(view: NodeView, chosen: Sequence[str] | None) -> list[VariableRow]:
@@ -137,13 +137,13 @@ def _is_telling(row: VariableRow) -> bool:
     return row.was is not None or row.now not in EMPTY_VALUES
 
 
-def _keep_notable(cards: Sequence[Card], most: int) -> tuple[list[Card], int]:
+def _keep_notable(cards: Sequence[StageCard], most: int) -> tuple[list[StageCard], int]:
     """Return `most` cards in their order, and the number of nodes on the others.
 
     Changed cards are kept first, then those of leaders and faulty nodes, then those of many nodes.
     """
 
-    def rank(card: Card) -> tuple[bool, bool, int]:
+    def rank(card: StageCard) -> tuple[bool, bool, int]:
         return any(row.is_new for row in card.rows), card.fill != "card", card.nodes
 
     best = sorted(cards, key=rank, reverse=True)
@@ -182,13 +182,13 @@ def _describe_flights(run: Snapshot) -> Line:
     return shorten(cells, MIN_SIZE, TEXT_WIDTH) if parts else ()
 
 
-def _measure_card_height(cards: Sequence[Card], size: int) -> int:
+def _measure_card_height(cards: Sequence[StageCard], size: int) -> int:
     """Return the height that all cards get at this font size: that of the one with most rows."""
     rows = 1 + max(len(card.rows) for card in cards)  # with the title
     return round(rows * size * LINE_SPACING) + SPACING
 
 
-def _draw_cards(cards: Sequence[Card], top: int, height: int) -> Iterator[Element]:
+def _draw_cards(cards: Sequence[StageCard], top: int, height: int) -> Iterator[Element]:
     """Draw the cards as a centred grid, in the largest text that fits."""
     grid_rows = ceil(len(cards) / MAX_COLUMNS)
     columns = ceil(len(cards) / grid_rows)  # five cards are 3 + 2, rather than 4 + 1
@@ -211,8 +211,8 @@ def _draw_cards(cards: Sequence[Card], top: int, height: int) -> Iterator[Elemen
         yield from _draw_rows(card, x, y + SPACING // 2, width, size)
 
 
-def _draw_rows(card: Card, x: int, y: int, width: int, size: int) -> Iterator[Element]:
-    for row in (CardRow(line((card.title, "title"))), *card.rows):
+def _draw_rows(card: StageCard, x: int, y: int, width: int, size: int) -> Iterator[Element]:
+    for row in (StageLine(line((card.title, "title"))), *card.rows):
         if row.is_new:
             yield Shape("changed", trace_box(x, y + size / 6, 8, size, 0), fill="now")
         yield Text(x + SPACING, y + size, size, shorten(row.cells, size, width - 2 * SPACING))

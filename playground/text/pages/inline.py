@@ -25,7 +25,7 @@ _LIVE_TARGET = re.compile(r"https?://|mailto:|(?![^/?#]*:)[^/]", re.IGNORECASE)
 """An address on the web or for mail, or a relative one: without a scheme or a leading slash."""
 
 
-class Remark(NamedTuple):
+class LineRemark(NamedTuple):
     """A sentence about a line of a text, counted from 0."""
 
     source_line: int
@@ -33,7 +33,7 @@ class Remark(NamedTuple):
 
 
 @dataclass
-class Findings:
+class TextExtras:
     """What a text contains beside its words.
 
     foreign       warnings of another notation, such as HTML, which neither pages nor narration draw
@@ -42,8 +42,8 @@ class Findings:
     nested_lists  the first line of each
     """
 
-    foreign: list[Remark] = field(default_factory=list)
-    warnings: list[Remark] = field(default_factory=list)
+    foreign: list[LineRemark] = field(default_factory=list)
+    warnings: list[LineRemark] = field(default_factory=list)
     links: list[int] = field(default_factory=list)
     nested_lists: list[int] = field(default_factory=list)
 
@@ -72,7 +72,7 @@ class ImageReference(NamedTuple):
 class InlineReader:
     """Reads one block's tokens, and adds to the `findings` of its text."""
 
-    def __init__(self, source_line: int, findings: Findings) -> None:
+    def __init__(self, source_line: int, findings: TextExtras) -> None:
         self._source_line = source_line
         self._findings = findings
         self._cells: list[Cell] = []
@@ -111,7 +111,7 @@ class InlineReader:
 
     def _read_undrawn(self, token: Token) -> None:
         remarks = self._findings.warnings if token.info in LIKE_LINKS else self._findings.foreign
-        remarks.append(Remark(self._source_line, UNDRAWN[token.info].warning))
+        remarks.append(LineRemark(self._source_line, UNDRAWN[token.info].warning))
         self._add(token.content)
 
     def _open_link(self, target: str) -> None:
@@ -144,4 +144,4 @@ class InlineReader:
             yield slice_line(cells, len(whole) - len(whole.lstrip()), len(whole.rstrip()))
 
     def _warn(self, sentence: str) -> None:
-        self._findings.warnings.append(Remark(self._source_line, sentence))
+        self._findings.warnings.append(LineRemark(self._source_line, sentence))

@@ -12,7 +12,7 @@ from markdown_it.tree import SyntaxTreeNode
 
 from playground.text.blocks import BULLET, Alignment, Form, Paragraph, Table, embolden
 from playground.text.pages.dialect import make_parser
-from playground.text.pages.inline import Findings, ImageReference, InlineReader, Remark
+from playground.text.pages.inline import ImageReference, InlineReader, LineRemark, TextExtras
 from playground.text.styled_text import Line, line, make_visible
 
 PageBlock = Paragraph | Table | ImageReference
@@ -27,7 +27,7 @@ _CELL_BORDER = re.compile(r"(?<!\\)\|")  # a bar that is not escaped
 
 class PageText(NamedTuple):
     blocks: list[PageBlock]
-    findings: Findings
+    findings: TextExtras
 
 
 def read_page(text: str) -> PageText:
@@ -40,7 +40,7 @@ class _PageReader:
 
     def __init__(self, rows: list[str]) -> None:
         self._rows = rows
-        self._findings = Findings()
+        self._findings = TextExtras()
 
     def read(self) -> PageText:
         environment: dict[str, Any] = {}  # the parser stores the definitions of links here
@@ -144,10 +144,10 @@ class _PageReader:
         for definition in definitions.values():
             if definition["href"] not in used:
                 sentence = r"this line defines a link that is not used; to show it, begin with \["
-                self._findings.warnings.append(Remark(definition["map"][0], sentence))
+                self._findings.warnings.append(LineRemark(definition["map"][0], sentence))
 
     def _warn(self, node: SyntaxTreeNode, sentence: str) -> None:
-        self._findings.warnings.append(Remark(_find_line(node), sentence))
+        self._findings.warnings.append(LineRemark(_find_line(node), sentence))
 
 
 def _find_line(node: SyntaxTreeNode) -> int:

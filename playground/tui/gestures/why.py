@@ -15,7 +15,7 @@ from playground.session.history import History
 from playground.session.long_run import LongTask
 from playground.session.session import Session
 from playground.session.state import BrokenProperty
-from playground.session.transcript import Entry
+from playground.session.transcript import TranscriptEntry
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
 from playground.tui.gestures.commands import Commands
@@ -67,7 +67,7 @@ class _Visit(NamedTuple):
     """A jump from the list of what became of the faults: its rows, and the command that jumped."""
 
     rows: list[Row]
-    jump: Entry
+    jump: TranscriptEntry
     step: int
 
     def is_current(self, session: Session) -> bool:

@@ -25,7 +25,7 @@ from playground.teaching.lecture.place import DisplaySettings, LecturePlace
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, make_visible
 from playground.tui.screens.compare_lecture import ComparisonView
-from playground.tui.screens.course import Page
+from playground.tui.screens.course import PageScreen
 from playground.tui.screens.lecture_view import LectureView
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
@@ -151,7 +151,7 @@ class WatchedComparison(AudienceMixin, ComparisonView):
         super().redraw()
 
 
-class WatchedPage(AudienceMixin, Page):
+class WatchedPage(AudienceMixin, PageScreen):
     def __init__(self, here: LecturePlace) -> None:
         file = course.load(Path(here.course))
         if here.part >= len(file.course.part):

@@ -38,15 +38,15 @@ from playground.checking.search.request import VERBS
 from playground.session.long_run import LongTask
 from playground.session.session import Session
 from playground.teaching.compare.differences import describe_differences
-from playground.teaching.compare.lane_command import Turn
+from playground.teaching.compare.lane_command import LaneTurn
 from playground.teaching.compare.lanes import HISTORY_COMMANDS, SideBySide
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, dim, line, make_visible, plain_text
 from playground.tui.keys.actions import (
     COMPARE_ACTIONS,
+    KeyScope,
     PlayAction,
-    Scope,
     UserAction,
     key_of,
     list_borrowed,
@@ -106,7 +106,7 @@ class Compare(QuizScreen, BorrowingScreen):
     AUTO_FOCUS = ""
     ACTIONS = COMPARE_ACTIONS
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
-    BORROWED = list_borrowed(Scope.COMPARISON, ACTIONS)
+    BORROWED = list_borrowed(KeyScope.COMPARISON, ACTIONS)
     narrator: ComparisonNarrator
 
     @dataclass
@@ -315,7 +315,7 @@ class Compare(QuizScreen, BorrowingScreen):
             return error.sentence
         return None
 
-    def _take_turns(self, turning: LongTask[Turn], by_hand: bool = False) -> None:
+    def _take_turns(self, turning: LongTask[LaneTurn], by_hand: bool = False) -> None:
         """Finish a turn and the steps that are joined to it, and show the result. A turn that is
         not over within a moment continues behind a progress dialog.
         """
@@ -326,7 +326,9 @@ class Compare(QuizScreen, BorrowingScreen):
             turning = joined
         self.call_later(self._finish_behind_dialog, turning, by_hand)
 
-    def _finish_turn(self, turning: LongTask[Turn], by_hand: bool = False) -> LongTask[Turn] | None:
+    def _finish_turn(
+        self, turning: LongTask[LaneTurn], by_hand: bool = False
+    ) -> LongTask[LaneTurn] | None:
         """Complete a turn. If the same key press also plays the script's next step, begin and
         return that; otherwise show the result.
         """
@@ -336,7 +338,7 @@ class Compare(QuizScreen, BorrowingScreen):
         self._show_turns(by_hand)
         return None
 
-    def _finish_behind_dialog(self, turning: LongTask[Turn], by_hand: bool) -> None:
+    def _finish_behind_dialog(self, turning: LongTask[LaneTurn], by_hand: bool) -> None:
         """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
 
         def finish(wrong: str | None) -> None:

@@ -10,7 +10,7 @@ from textual.geometry import Size
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
-from playground.tui.keys.actions import LECTURE_ACTIONS, PlayAction, Scope, list_borrowed
+from playground.tui.keys.actions import LECTURE_ACTIONS, KeyScope, PlayAction, list_borrowed
 from playground.tui.screens.presenter import HEADING_ROWS, Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import publish_lanes
@@ -106,7 +106,7 @@ class ComparisonView(Presenter):
 class CompareLecture(ComparisonView):
     """A comparison's lecture. The comparison screen below it executes its actions."""
 
-    BORROWED = list_borrowed(Scope.COMPARISON, LECTURE_ACTIONS)
+    BORROWED = list_borrowed(KeyScope.COMPARISON, LECTURE_ACTIONS)
 
     def __init__(self, compare: Compare) -> None:
         super().__init__(compare.side_by_side, compare.narrator, compare.place)

@@ -99,7 +99,7 @@ class ListScreen(CourseScreen):
             await self.run_action("forward")
 
 
-class Contents(ListScreen):
+class ContentsScreen(ListScreen):
     """The table of contents, from which any part can be opened. In an index, each row has a slide
     and its lesson. A week ends with its score. The highlighted slide or week is described below the
     list.
@@ -250,7 +250,7 @@ def _describe_lesson(place: CoursePlace, columns: int) -> list[Line]:
     return [line((make_visible(place.title), "strong")), *lines]
 
 
-class Page(CourseScreen, CommandScreen):
+class PageScreen(CourseScreen, CommandScreen):
     """A text page, shown in the largest letters that fit."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["course.tcss", "play.tcss", "lecture.tcss"]

@@ -29,8 +29,8 @@ from playground.text.grammar import COMMAND_WORDS
 from playground.tui.keys.actions import (
     LECTURE_ACTIONS,
     PLAY_ACTIONS,
+    KeyScope,
     PlayAction,
-    Scope,
     UserAction,
     find_action,
     list_borrowed,
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 
 
 class Lecture(LectureView):
-    BORROWED = list_borrowed(Scope.LECTURE, LECTURE_ACTIONS)
+    BORROWED = list_borrowed(KeyScope.LECTURE, LECTURE_ACTIONS)
 
     def __init__(self, play: Play) -> None:
         super().__init__(play.opened, play.narrator, play.since, play.selection)

@@ -164,7 +164,7 @@ class Menu(ActionScreen):
         entries = [entry for entry in self._entries if not _is_shortcut(entry)]
         matches = entry_search.search(entries, words)
         self._slides = {match.entry: match.slide for match in matches if match.slide}
-        named = [match.entry for match in matches if match.rank == entry_search.Rank.RESOLVED]
+        named = [match.entry for match in matches if match.rank == entry_search.MatchRank.RESOLVED]
         found = named if len(named) == 1 else []
         if term := TERMS.get(term_of(words)):
             found += [entry for entry in entries if entry.name == term.scenario]

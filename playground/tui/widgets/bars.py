@@ -46,7 +46,7 @@ def fit_terminal(screen: Screen[None], size: Size) -> None:
     screen.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
 
 
-class Bar(Lines, can_focus=False):
+class ScreenBar(Lines, can_focus=False):
     """Full-width lines that are redrawn when the screen is resized."""
 
     def draw(self, columns: int) -> Sequence[Line]:
@@ -62,7 +62,7 @@ class Bar(Lines, can_focus=False):
         self.redraw()
 
 
-class SplitBar(Bar):
+class SplitBar(ScreenBar):
     """A line with text at both ends. The left end is truncated if they do not fit."""
 
     def __init__(self, *, id: str) -> None:
@@ -105,7 +105,7 @@ class Title(SplitBar):
             self.explain(term)
 
 
-class Buttons(Bar):
+class Buttons(ScreenBar):
     """Clickable words, each of which runs an action of the screen."""
 
     class Pressed(Message):

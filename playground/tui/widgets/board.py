@@ -310,7 +310,7 @@ class Board(Tiles):
     def _place_sides(self, columns: int, rows: int, limit: int, asking: bool) -> None:
         """Draw the sides of all lanes, and below them the selected lane's stage if it fits."""
         pitch = _choose_pitch(len(self.lanes), limit)
-        look = drawing.Look(columns, self.chosen, pitch, rows, draw_large)
+        look = drawing.OverviewLook(columns, self.chosen, pitch, rows, draw_large)
         lines, self._owners = drawing.draw_overview(self._overview.describe_lanes(asking), look)
         self._table.show(lines)
         top = len(lines)

@@ -13,7 +13,7 @@ from textual import events
 from textual.message import Message
 
 from playground.attacks.forger import Forger
-from playground.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of, label_part
+from playground.attacks.rows import FIRST_FIELD, KIND, Draft, DraftRow, items_of, label_part
 from playground.attacks.trials import Attack, describe_attack
 from playground.text.english import add_article
 from playground.text.errors import BadInput
@@ -135,12 +135,12 @@ class DraftRows(CursorLines):
         super().__init__(id="parts")
         self._forger = forger
         self._original = original
-        self.parts: Sequence[Row] = ()
+        self.parts: Sequence[DraftRow] = ()
         self.typed: str | None = None
         self.problem = ""
 
     @property
-    def row(self) -> Row:
+    def row(self) -> DraftRow:
         return self.parts[self.cursor]
 
     def load(self, draft: Draft) -> None:
@@ -160,7 +160,7 @@ class DraftRows(CursorLines):
         self.problem = ""
         self.sync()
 
-    def _note(self, row: Row) -> str:
+    def _note(self, row: DraftRow) -> str:
         """Say how a value differs from that in the selected message."""
         if not self._original or self.draft.kind is not self._original.kind:
             return ""
@@ -200,7 +200,7 @@ class DraftRows(CursorLines):
             return line((f"  {visible}▏", "bad"), (" ✗", "bad"))
         return line((f"  {visible}▏", "now"))
 
-    def _draw_value(self, row: Row, here: bool) -> Cell:
+    def _draw_value(self, row: DraftRow, here: bool) -> Cell:
         """Return a row's value. The items of a collection or a record have rows of their own."""
         if not isinstance(row.tree, BracketedItems):
             label = label_part(row.tree)

@@ -34,7 +34,7 @@ from playground.text.styled_text import (
 from playground.text.verdict import STUCK, Verdict
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.backdrop import set_height
-from playground.tui.widgets.bars import Bar, Buttons
+from playground.tui.widgets.bars import Buttons, ScreenBar
 from playground.views.property_rows import WAIVED_VERDICT, PropertyRow, group_rows, merge_verdicts
 
 GAP: Cell = ("  ", "")
@@ -42,7 +42,7 @@ GAP: Cell = ("  ", "")
 CHECK_MARK: Cell = ("✓ ", "good")
 
 
-class PropertyBar(Bar):
+class PropertyBar(ScreenBar):
     """A click opens the verdict page, or explains the clicked term."""
 
     def __init__(self) -> None:

@@ -26,8 +26,8 @@ from playground.views.message_labels import Labels
 from playground.views.overview import (
     ZOOM_LEVELS,
     Landmark,
-    Overview,
-    Span,
+    RunOverview,
+    StepSpan,
     overview_line,
     span_lines,
     step_at,
@@ -83,7 +83,7 @@ class SpaceTime(CursorLines):
         super().__init__(id="diagram", title="space-time")
         self._session = session
         self.step_log = step_log
-        self.overview = Overview(session)
+        self.overview = RunOverview(session)
         self.clocks = False  # whether each step shows its vector clock
         self.ids = False
         self.size_of_row = 1
@@ -187,7 +187,7 @@ class SpaceTime(CursorLines):
         span = self._span(self.cursor)
         return f"events {span.first} to {span.last}", span_lines(span, self.lanes.pids)
 
-    def _span(self, index: int) -> Span:
+    def _span(self, index: int) -> StepSpan:
         first = index * self.size_of_row + 1
         return self.overview.span(first, min(first + self.size_of_row - 1, len(self.step_log)))
 

@@ -32,7 +32,7 @@ from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.cards import count_rows
 from playground.views.stage.layout import StageLayout
 from playground.views.stage.motion import Motion
-from playground.views.stage.past import Past
+from playground.views.stage.past import StagePast
 from playground.views.stage.scene import Look, Scene
 from playground.views.stage.surface import StageDrawing, Surface
 
@@ -72,7 +72,7 @@ class Stage(Lines):
     class Used(Message):
         """`enter` was pressed on a node or a timer."""
 
-    def __init__(self, session: Session, selection: Selection, hues: Hues, past: Past) -> None:
+    def __init__(self, session: Session, selection: Selection, hues: Hues, past: StagePast) -> None:
         super().__init__(id="stage")
         self.past = past
         self._session = session

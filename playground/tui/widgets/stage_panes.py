@@ -50,7 +50,7 @@ from playground.views.requests import request_lines, request_outcome
 from playground.views.selection import Selection
 from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.layout import count_history_rows, count_present_rows
-from playground.views.stage.past import Past
+from playground.views.stage.past import StagePast
 from playground.views.step_log import StepLog
 
 HISTORY_SCREEN_ROWS = 30
@@ -93,7 +93,7 @@ class StagePanes:
         self._session = session
         self.selection = selection or Selection(session.state)
         log = StepLog(session)
-        self.stage = Stage(session, self.selection, hues, Past(log))
+        self.stage = Stage(session, self.selection, hues, StagePast(log))
         self.requests = RequestPane(self.selection)
         self.picture = PicturePane(session)
         self.diagram = SpaceTime(session, log)

@@ -51,7 +51,7 @@ from playground.text.styled_text import (
 )
 from playground.views.effect import describe_effect, describe_tick, describe_trial, try_at_node
 from playground.views.event_text import event_text
-from playground.views.facts import MAX_VALUE_COLUMNS, OUTPUT, Fact, fit_facts, list_facts
+from playground.views.facts import MAX_VALUE_COLUMNS, OUTPUT, StepFact, fit_facts, list_facts
 from playground.views.narration import describe_no_change, describe_node_action, phrase_action
 from playground.views.node_view import crash_step, node_view
 from playground.views.open_question import HIDDEN_EFFECT_LINE
@@ -88,7 +88,7 @@ def describe_step(step: StepRecord, before: State, after: State, columns: int) -
         facts = list_facts(step, before, after)
         is_idle_timer = isinstance(step.done, Fire) and not (facts or step.changes or step.note)
         if is_idle_timer or describe_no_change(step):
-            facts = [Fact(OUTPUT, "changed", line("nothing"), nodes=cause.nodes)]
+            facts = [StepFact(OUTPUT, "changed", line("nothing"), nodes=cause.nodes)]
         cells = fit_facts(facts, room, cause) or line(
             (cause.nodes, "name"), f" {cause.verb} ", *cause.brief
         )
@@ -97,7 +97,7 @@ def describe_step(step: StepRecord, before: State, after: State, columns: int) -
     return elide_line(cells + ending, columns)
 
 
-def _find_cause(step: StepRecord) -> Fact | None:
+def _find_cause(step: StepRecord) -> StepFact | None:
     """Return what made a node act, or None if no handler was to run in this step."""
     label = event_text(step.what) if step.what else ""
     spelt = line((label, "strong"))
@@ -114,7 +114,7 @@ def _find_cause(step: StepRecord) -> Fact | None:
             pass
         case _:
             return None
-    return Fact(OUTPUT, inflect(step.action).past, spelt, brief, step.pid or "")
+    return StepFact(OUTPUT, inflect(step.action).past, spelt, brief, step.pid or "")
 
 
 def _describe_intervention(step: StepRecord, columns: int) -> Line:

@@ -19,7 +19,7 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width
 from playground.views.grouping import group_by
 from playground.views.selection import Target
-from playground.views.stage.cards import Entry, draw_body, draw_header
+from playground.views.stage.cards import CardEntry, draw_body, draw_header
 from playground.views.stage.peers import OTHER
 from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.surface import Spot, StageDrawing
@@ -130,7 +130,7 @@ class CardRow:
         inner = self._places.columns - self._left_margin - self._right_margin
         header = draw_header(scene, deck, inner)
         body = draw_body(scene, view, header.rest, inner, self._places.rows - 1)
-        body += [Entry((), OTHER)] * (self._places.rows - 1 - len(body))
+        body += [CardEntry((), OTHER)] * (self._places.rows - 1 - len(body))
         fill = scene.choose_fill(deck)
         across = range(left, left + self._places.columns)
         self._drawing.spots.append(Spot(across, range(1, self.top), view.pid))

@@ -59,7 +59,7 @@ PHASE_COLUMNS = 8
 """The room that a header keeps for a phase such as "prepare", before it names the role too."""
 
 
-class Entry(NamedTuple):
+class CardEntry(NamedTuple):
     """A row of a card. The lower its `rank`, the sooner it gets room. It may show a `timer`."""
 
     cells: Line
@@ -67,7 +67,7 @@ class Entry(NamedTuple):
     timer: Fire | None = None
 
 
-class Overflow(NamedTuple):
+class HeaderRest(NamedTuple):
     """What a header has no room for: the end of the status, and the name of the node's bug."""
 
     status: str = ""
@@ -79,7 +79,7 @@ class Header(NamedTuple):
 
     cells: Line
     fill: str
-    rest: Overflow
+    rest: HeaderRest
 
 
 class _Standing(NamedTuple):
@@ -105,7 +105,9 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
     return Header(elide_line(cells, columns), fill, rest)
 
 
-def _split_status(view: NodeView, name: str, columns: int, with_bug: bool) -> tuple[str, Overflow]:
+def _split_status(
+    view: NodeView, name: str, columns: int, with_bug: bool
+) -> tuple[str, HeaderRest]:
     """Return what fits into a header after the `name` and the sign, and what does not."""
     sign, parts, _, _ = _find_standing(view)
     if parts == [name]:  # as in "bank bank"
@@ -168,12 +170,12 @@ def _choose_name_tag(view: NodeView, fill: str) -> str:
     return "name" if view.up else "dim"
 
 
-def _make_overflow(view: NodeView, parts: list[str]) -> Overflow:
+def _make_overflow(view: NodeView, parts: list[str]) -> HeaderRest:
     """Sort the parts that a header has left out. A bug's name is always the last."""
     # A traitor's bug is its strategy, which belongs to its status.
     if parts and view.bug and view.up and not view.corrupt:
-        return Overflow(SEPARATOR.join(parts[:-1]), view.bug)
-    return Overflow(SEPARATOR.join(parts).removesuffix(SEPARATOR))  # a last part may be empty
+        return HeaderRest(SEPARATOR.join(parts[:-1]), view.bug)
+    return HeaderRest(SEPARATOR.join(parts).removesuffix(SEPARATOR))  # a last part may be empty
 
 
 def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int]:
@@ -218,8 +220,8 @@ class _Draft(NamedTuple):
     """
 
     view: NodeView
-    status: list[Entry]
-    extras: list[Entry]
+    status: list[CardEntry]
+    extras: list[CardEntry]
 
 
 class _Plan(NamedTuple):
@@ -230,10 +232,12 @@ class _Plan(NamedTuple):
     """
 
     fields: dict[int, int]
-    omitted: frozenset[Entry]
+    omitted: frozenset[CardEntry]
 
 
-def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: int) -> list[Entry]:
+def draw_body(
+    scene: Scene, view: NodeView, rest: HeaderRest, columns: int, rows: int
+) -> list[CardEntry]:
     """Return the most important entries that fit into `rows`, and a mark that counts the others.
 
     Peers show the same fields in the same rows, followed by the entries that each has of its own.
@@ -244,7 +248,7 @@ def draw_body(scene: Scene, view: NodeView, rest: Overflow, columns: int, rows: 
     whole_status = [*draw_status(view, rest, columns)]
     status = [entry for entry in whole_status if entry not in plan.omitted]
     fields = _draw_planned_fields(scene, view, plan, columns)
-    entries = [Entry(scene.hues.paint(cells), OTHER) for cells in fields]
+    entries = [CardEntry(scene.hues.paint(cells), OTHER) for cells in fields]
     own = [*status, *drafts[view.pid].extras]
     kept = _pick_best([entry.rank for entry in own], rows - len(entries))
     entries += [own[index] for index in kept]
@@ -272,7 +276,7 @@ def _plan_peers(
     return {draft.view.pid: draft for draft in drafts}, _Plan(fields, omitted)
 
 
-def _list_lost_labels(draft: _Draft, rows: int) -> list[Entry]:
+def _list_lost_labels(draft: _Draft, rows: int) -> list[CardEntry]:
     """Return the plain rows of a card's status that are not among its best `rows` own entries."""
     kept = _pick_best([entry.rank for entry in (*draft.status, *draft.extras)], rows)
     lost = (entry for index, entry in enumerate(draft.status) if index not in kept)
@@ -330,13 +334,13 @@ def _draw_planned_fields(scene: Scene, view: NodeView, plan: _Plan, columns: int
     yield from later
 
 
-def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list[Entry]:
+def _add_mark(entries: list[CardEntry], mark: Line, columns: int, rows: int) -> list[CardEntry]:
     """Put a mark on a free row, or else at the end of the lowest row that has room for it.
 
     If none has, the last row is shortened.
     """
     if len(entries) < rows:
-        return [*entries, Entry(justify((), line(*mark, (" more", "dim")), columns), OTHER)]
+        return [*entries, CardEntry(justify((), line(*mark, (" more", "dim")), columns), OTHER)]
     room = columns - line_width(mark) - 1
     roomy = (index for index, entry in enumerate(entries) if line_width(entry.cells) <= room)
     at = max(roomy, default=len(entries) - 1)
@@ -352,7 +356,7 @@ def _is_important(view: NodeView, status: str) -> bool:
     return view.corrupt or status[-1:].isdigit()
 
 
-def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]:
+def draw_status(view: NodeView, rest: HeaderRest, columns: int) -> Iterator[CardEntry]:
     """Yield the part of the status that the header had no room for.
 
     A bug's name is the same throughout a run, so it gives way to the node's state.
@@ -364,14 +368,14 @@ def draw_status(view: NodeView, rest: Overflow, columns: int) -> Iterator[Entry]
             status = f"({status})"
         text = elide_or_clip(status, columns)
         if view.status_changed:
-            yield Entry(line((text, "now")), RESULT)
+            yield CardEntry(line((text, "now")), RESULT)
         elif is_important:
-            yield Entry(line((text, "strong")), RESULT)
+            yield CardEntry(line((text, "strong")), RESULT)
         else:
-            yield Entry(line(text), OTHER)
+            yield CardEntry(line(text), OTHER)
     if rest.bug:
         text = f"({rest.bug})"
-        yield Entry(line(text if width(text) <= columns else "(bug …)"), OTHER)
+        yield CardEntry(line(text if width(text) <= columns else "(bug …)"), OTHER)
 
 
 @lru_cache(maxsize=512)
@@ -409,25 +413,25 @@ def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
     return line((text, "dim" if not up or text == NO_VALUE else ""))
 
 
-def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
+def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[CardEntry]:
     """Yield the entries that follow a node's fields."""
     if view.crash_after is not None:
         text = f"✂ crash after {view.crash_after}"
         brief = text if len(text) <= columns else f"✂ after {view.crash_after}"
-        yield Entry(line((brief, "warn")), URGENT)
+        yield CardEntry(line((brief, "warn")), URGENT)
     if view.clock:
         tag, rank = ("warn", RESULT) if view.drifts else ("dim", OTHER)
-        yield Entry(line((elide(view.clock, columns), tag)), rank)
+        yield CardEntry(line((elide(view.clock, columns), tag)), rank)
     for index, timer in enumerate(view.timers):
         if timer.fire == scene.timer:
-            yield Entry(_draw_timer(timer, "strong", columns), URGENT, timer.fire)
+            yield CardEntry(_draw_timer(timer, "strong", columns), URGENT, timer.fire)
         else:
             cells = _draw_timer(timer, "old" if timer.new else "dim", columns)
-            yield Entry(cells, TIMER if index == 0 else OTHER, timer.fire)
+            yield CardEntry(cells, TIMER if index == 0 else OTHER, timer.fire)
     if view.queued:
-        yield Entry(elide_line(line(("then ", "dim"), view.queued), columns), OTHER)
+        yield CardEntry(elide_line(line(("then ", "dim"), view.queued), columns), OTHER)
     if result := draw_result(scene, view, columns):
-        yield Entry(scene.hues.paint(result), RESULT)
+        yield CardEntry(scene.hues.paint(result), RESULT)
 
 
 def _draw_timer(timer: TimerView, tag: str, columns: int) -> Line:

@@ -33,19 +33,19 @@ from playground.views.message_labels import Label, Labels, Payload
 from playground.views.partitions import node_list
 from playground.views.stage.lifelines import Lifelines, list_walls, start_row
 from playground.views.stage.outputs import merge_outputs, write_beside, write_on_lifelines
-from playground.views.stage.past import Output, Row
+from playground.views.stage.past import RowOutput, StrokeRow
 from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
 from playground.views.step_log import Tampering
 
 
-def draw_row(row: Row, lifelines: Lifelines, labels: Labels) -> tuple[Line, ...]:
+def draw_row(row: StrokeRow, lifelines: Lifelines, labels: Labels) -> tuple[Line, ...]:
     """Return the line of a row, and any that its texts need."""
     payload = row.stroke.pattern.payload
     return _draw_cached(row, lifelines, labels[payload] if payload else None)
 
 
 @lru_cache(maxsize=512)
-def _draw_cached(row: Row, lifelines: Lifelines, label: Label | None) -> tuple[Line, ...]:
+def _draw_cached(row: StrokeRow, lifelines: Lifelines, label: Label | None) -> tuple[Line, ...]:
     return RowPainter(row, lifelines, label).draw()
 
 
@@ -62,7 +62,7 @@ def _describe_tampering(payload: Payload, tampering: Tampering) -> str:
 class RowPainter:
     """Draws one row. `_strip` is its first line, and `_x` has the column of each lifeline."""
 
-    def __init__(self, row: Row, lifelines: Lifelines, label: Label | None) -> None:
+    def __init__(self, row: StrokeRow, lifelines: Lifelines, label: Label | None) -> None:
         self._row = row
         self._stroke = row.stroke
         self._pattern = row.stroke.pattern
@@ -87,7 +87,7 @@ class RowPainter:
         self._strips.append(start_row(self._lifelines, self._stroke))
         return self._strips[-1]
 
-    def _draw_stroke(self, outputs: list[Output]) -> list[Output]:
+    def _draw_stroke(self, outputs: list[RowOutput]) -> list[RowOutput]:
         """Draw the steps with their outputs, and return the outputs that have found no room."""
         stroke = self._stroke
         if self._pattern.shape == "rule":

@@ -29,7 +29,7 @@ from playground.views.selection import Target, is_blocked
 from playground.views.stage.card_row import NARROW_SCREEN_COLUMNS
 from playground.views.stage.cards import Header, draw_header
 from playground.views.stage.chips import ChipMaker, scroll_stack, stack_messages
-from playground.views.stage.line_cards import MIN_EXTRA_COLUMNS, LineCard, PeerTable, Place
+from playground.views.stage.line_cards import MIN_EXTRA_COLUMNS, EntryPlace, LineCard, PeerTable
 from playground.views.stage.peers import OTHER, RESULT, list_field_names
 from playground.views.stage.scene import Deck, Scene, identify_pile, index_decks
 from playground.views.stage.surface import Spot, StageDrawing, Surface
@@ -237,7 +237,7 @@ class InboxLayout:
         """Show the best entry that has no room among the fields below the header."""
         # A label must stand on all equal cards or on none, so it never takes this place.
         if card.hidden_extras and card.hidden_extras[0].rank < OTHER:
-            place = Place(-self._header_width, 1, self._header_width - 2)
+            place = EntryPlace(-self._header_width, 1, self._header_width - 2)
             entry = self._tables[view.pid].fit_extra(view, card.hidden_extras.pop(0), place.columns)
             card.shown.append((place, entry))
 

@@ -45,7 +45,7 @@ from playground.views.stage.lifelines import (
     place_lifelines,
     spread_lifelines,
 )
-from playground.views.stage.past import Row
+from playground.views.stage.past import StrokeRow
 from playground.views.stage.scene import Deck, Look, Scene
 from playground.views.stage.surface import PastLine, StageDrawing, Surface
 from playground.views.stage.wires import Wires
@@ -236,17 +236,17 @@ class StageLayout:
 
 
 def _draw_past(
-    scene: Scene, past: list[Row], lifelines: Lifelines, drawing: StageDrawing, ys: range
+    scene: Scene, past: list[StrokeRow], lifelines: Lifelines, drawing: StageDrawing, ys: range
 ) -> int:
     """Draw the newest part of the past that fits at these heights, and return the one after it.
 
-    A `Row` of the past may take several lines. A short past begins at the top. One that overflows
-    ends at the bottom, so that the now line below it stays in place.
+    A `StrokeRow` of the past may take several lines. A short past begins at the top. One that
+    overflows ends at the bottom, so that the now line below it stays in place.
     """
     # If the user has scrolled back, the last line counts the later steps.
     later = scene.state.step - past[-1].stroke.steps[-1] if past else 0
     room = len(ys) - 1 if later else len(ys)
-    lines: list[tuple[Row, Line]] = []
+    lines: list[tuple[StrokeRow, Line]] = []
     for row in past[::-1]:
         own = draw_row(row, lifelines, scene.labels)
         if lines and len(lines) + len(own) > room:  # only the newest row may be shown in part

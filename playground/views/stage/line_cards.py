@@ -20,7 +20,7 @@ from typing import NamedTuple
 from playground.text.styled_text import Line, line, line_width, width
 from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView
-from playground.views.stage.cards import Entry, Overflow, draw_status, draw_value, list_extras
+from playground.views.stage.cards import CardEntry, HeaderRest, draw_status, draw_value, list_extras
 from playground.views.stage.peers import OTHER, draw_hidden_mark, list_fields, rank_fields
 from playground.views.stage.scene import Scene
 
@@ -49,7 +49,7 @@ class Column(NamedTuple):
     whole: int
 
 
-class Place(NamedTuple):
+class EntryPlace(NamedTuple):
     x: int
     y: int
     columns: int
@@ -58,9 +58,9 @@ class Place(NamedTuple):
 class LineCard(NamedTuple):
     """The entries that a card shows, and those that it leaves out."""
 
-    shown: list[tuple[Place, Entry]]
+    shown: list[tuple[EntryPlace, CardEntry]]
     hidden_fields: list[VariableRow]
-    hidden_extras: list[Entry]
+    hidden_extras: list[CardEntry]
 
     def draw_mark(self, view: NodeView) -> Line:
         return draw_hidden_mark(view, self.hidden_fields, len(self.hidden_extras))
@@ -70,7 +70,7 @@ class PeerTable:
     """A column for each field of some peers, then columns for their other entries by rank."""
 
     def __init__(
-        self, scene: Scene, peers: Sequence[NodeView], rests: Mapping[str, Overflow]
+        self, scene: Scene, peers: Sequence[NodeView], rests: Mapping[str, HeaderRest]
     ) -> None:
         """`rests` has, for each node, the part of its status that its header has no room for."""
         self._scene = scene
@@ -95,7 +95,7 @@ class PeerTable:
         for index, row in enumerate(view.rows):
             if place := places.get(index):
                 cells = self._scene.hues.paint(_draw_field(row, view.up, place.columns))
-                card.shown.append((place, Entry(cells, self._columns[index].rank)))
+                card.shown.append((place, CardEntry(cells, self._columns[index].rank)))
             else:
                 card.hidden_fields.append(row)
         for index, entry in enumerate(self._extras[view.pid]):
@@ -119,18 +119,18 @@ class PeerTable:
             yield column._replace(least=least, usual=column.usual if is_last_in_line else least)
         yield from (each._replace(rank=OTHER) for each in self._columns[len(view.rows) :])
 
-    def fit_extra(self, view: NodeView, entry: Entry, columns: int) -> Entry:
+    def fit_extra(self, view: NodeView, entry: CardEntry, columns: int) -> CardEntry:
         """Return an entry that is no field, drawn again if it is wider than `columns`."""
         if line_width(entry.cells) <= columns:
             return entry
         whole = [each for each in self._extras[view.pid] if each is not None]
         return [*chain(*self._group_extras(view, columns))][whole.index(entry)]
 
-    def _group_extras(self, view: NodeView, columns: int) -> list[list[Entry]]:
+    def _group_extras(self, view: NodeView, columns: int) -> list[list[CardEntry]]:
         """Return three groups of a node's extras: the others by rank, a plain status, its bug."""
         rest = self._rests[view.pid]
-        status = [*draw_status(view, Overflow(status=rest.status), columns)]
-        bug = [*draw_status(view, Overflow(bug=rest.bug), columns)]
+        status = [*draw_status(view, HeaderRest(status=rest.status), columns)]
+        bug = [*draw_status(view, HeaderRest(bug=rest.bug), columns)]
         plain = [entry for entry in status if entry.rank == OTHER]
         important = [entry for entry in status if entry.rank != OTHER]
         others = [*important, *list_extras(self._scene, view, columns)]
@@ -144,7 +144,7 @@ def _measure_field(rows: Sequence[VariableRow], rank: int) -> Column:
     return Column(rank, name + min(least, whole), name + min(whole, VALUE_COLUMNS), name + whole)
 
 
-def _measure_extras(entries: Sequence[Entry | None]) -> Column:
+def _measure_extras(entries: Sequence[CardEntry | None]) -> Column:
     present = [entry for entry in entries if entry is not None]
     whole = max(line_width(entry.cells) for entry in present)
     rank = min(entry.rank for entry in present)
@@ -160,7 +160,7 @@ def _draw_field(row: VariableRow, up: bool, columns: int) -> Line:
 
 
 @lru_cache(maxsize=64)
-def _place_columns(table: tuple[Column, ...], columns: int, rows: int) -> dict[int, Place]:
+def _place_columns(table: tuple[Column, ...], columns: int, rows: int) -> dict[int, EntryPlace]:
     """Return the places of the columns that fit, by index. Any others leave room for a mark."""
     places = _fill_lines(table, [columns] * rows)
     if len(places) == len(table):
@@ -168,14 +168,14 @@ def _place_columns(table: tuple[Column, ...], columns: int, rows: int) -> dict[i
     return _fill_lines(table, [*[columns] * (rows - 1), columns - MARK_COLUMNS])
 
 
-def _fill_lines(table: Sequence[Column], lines: Sequence[int]) -> dict[int, Place]:
+def _fill_lines(table: Sequence[Column], lines: Sequence[int]) -> dict[int, EntryPlace]:
     """Place the columns that fit on lines of these widths."""
     places = {}
     for y, room in enumerate(lines):
         own = {index: table[index] for index in range(y, len(table), len(lines))}
         x = 0
         for index, size in sorted(_share_line(own, room).items()):
-            places[index] = Place(x, y, size)
+            places[index] = EntryPlace(x, y, size)
             x += size + GAP
     return places
 

@@ -13,11 +13,11 @@ from playground.text.elision import fit_event
 from playground.text.styled_text import clip, line, width
 from playground.views.grouping import group_by
 from playground.views.stage.lifelines import Lifelines
-from playground.views.stage.past import Output
+from playground.views.stage.past import RowOutput
 from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
 
 
-def merge_outputs(outputs: Iterable[Output]) -> list[Output]:
+def merge_outputs(outputs: Iterable[RowOutput]) -> list[RowOutput]:
     """Return one output for each node that has any."""
     merged = []
     for own in group_by(lambda output: output.pid, outputs).values():
@@ -26,7 +26,9 @@ def merge_outputs(outputs: Iterable[Output]) -> list[Output]:
     return merged
 
 
-def write_beside(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) -> list[Output]:
+def write_beside(
+    strip: Strip, lifelines: Lifelines, outputs: Sequence[RowOutput]
+) -> list[RowOutput]:
     """Write outputs beside the symbols on their lifelines, and return those that find no room.
 
     An output that the row already shows for another node needs only its star. One that violates a
@@ -62,7 +64,7 @@ def find_side(strip: Strip, x: int, columns: int) -> Slot | None:
     return next((slot for slot in sides if slot.columns >= columns), None)
 
 
-def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) -> None:
+def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[RowOutput]) -> None:
     """Put each output's sign on its lifeline, and its text after it, or else before it."""
     x_of = dict(lifelines.places)
     for output in outputs:

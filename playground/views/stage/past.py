@@ -52,7 +52,7 @@ class Pattern(NamedTuple):
     late: bool = False
 
 
-class Output(NamedTuple):
+class RowOutput(NamedTuple):
     """A node's output in a row. It `is_wrong` if it contradicts the violated property."""
 
     pid: Pid
@@ -75,14 +75,14 @@ class Stroke(NamedTuple):
     senders: tuple[Pid, ...] = ()
     receivers: tuple[Pid, ...] = ()
     caption: str = ""
-    outputs: tuple[Output, ...] = ()
+    outputs: tuple[RowOutput, ...] = ()
     down: frozenset[Pid] = frozenset()
     traitors: frozenset[Pid] = frozenset()
     cuts: frozenset[Link] = frozenset()
     alone: bool = False
 
 
-class Row(NamedTuple):
+class StrokeRow(NamedTuple):
     """A stroke in the present view.
 
     is_latest  it belongs to the latest action
@@ -96,7 +96,7 @@ class Row(NamedTuple):
     mark: Cell | None
 
 
-class Past:
+class StagePast:
     """The steps that led to the state on the stage.
 
     since  the step after which the latest action began
@@ -119,7 +119,7 @@ class Past:
         self.proof = None
         self.until = None
 
-    def list_rows(self, state: State, most: int) -> list[Row]:
+    def list_rows(self, state: State, most: int) -> list[StrokeRow]:
         """Return at most `most` rows, oldest first. They include the proof, unless scrolled."""
         rows = self._list_until(state, min(self.until or state.step, state.step), most)
         if rows and self.until is None and self.proof and self.proof < rows[0].stroke.steps.start:
@@ -127,14 +127,14 @@ class Past:
             return self._list_until(state, self.proof + most // 2, most)
         return rows
 
-    def fold_steps(self, state: State, steps: range) -> list[Row]:
+    def fold_steps(self, state: State, steps: range) -> list[StrokeRow]:
         """Return the rows of exactly these steps, oldest first."""
         groups = [*self._list_groups(state, steps)]
         return [row for group in reversed(groups) for row in _fold(group)]
 
-    def _list_until(self, state: State, last: int, most: int) -> list[Row]:
+    def _list_until(self, state: State, last: int, most: int) -> list[StrokeRow]:
         """Return at most `most` rows that end with step `last`, oldest first."""
-        rows: list[Row] = []
+        rows: list[StrokeRow] = []
         scanned = range(1, min(last, state.step) + 1)[-MAX_SCANNED_STEPS:]
         for group in self._list_groups(state, scanned):
             rows[:0] = _fold(group)
@@ -142,20 +142,20 @@ class Past:
                 break
         return rows[-most:] if most > 0 else []
 
-    def _list_groups(self, state: State, steps: range) -> Iterator[list[Row]]:
+    def _list_groups(self, state: State, steps: range) -> Iterator[list[StrokeRow]]:
         """Yield the groups of consecutive steps that may fold, newest first.
 
         Each is oldest first, and is folded in that order, so that a new step moves no earlier one.
         """
         violation = find_violation(state)
-        group: list[Row] = []
+        group: list[StrokeRow] = []
         for step in reversed(steps):
             stroke = self._find_stroke(step)
             if violation and stroke.outputs:
                 blamed = {out.pid for out in stroke.outputs if violation.blames(out.pid, step)}
                 stroke = _blame(stroke, blamed)
             violates = violation is not None and violation.step == step
-            row = Row(stroke, step > self.since, violates, self._find_note(step))
+            row = StrokeRow(stroke, step > self.since, violates, self._find_note(step))
             if group and not _is_alike(row, group[-1]):
                 yield group[::-1]
                 group = []
@@ -185,7 +185,7 @@ def _blame(stroke: Stroke, blamed: set[Pid]) -> Stroke:
     return stroke._replace(outputs=tuple(outputs), alone=stroke.alone or bool(blamed))
 
 
-def _is_alike(one: Row, other: Row) -> bool:
+def _is_alike(one: StrokeRow, other: StrokeRow) -> bool:
     """Check whether two neighbouring steps may share a row, if their nodes allow it."""
     a = one.stroke
     b = other.stroke
@@ -194,9 +194,9 @@ def _is_alike(one: Row, other: Row) -> bool:
     return one.is_latest == other.is_latest and a.pattern == b.pattern and a.down == b.down
 
 
-def _fold(group: list[Row]) -> list[Row]:
+def _fold(group: list[StrokeRow]) -> list[StrokeRow]:
     """Join each step of a group to the row before it, wherever their nodes allow that."""
-    rows: list[Row] = []
+    rows: list[StrokeRow] = []
     for row in group:
         if rows and (joined := _join(rows[-1].stroke, row.stroke)):
             rows[-1] = row._replace(stroke=joined)
@@ -248,10 +248,10 @@ def make_stroke(logged: DiagramStep) -> Stroke:
     )
 
 
-def _list_outputs(logged: DiagramStep) -> Iterator[Output]:
+def _list_outputs(logged: DiagramStep) -> Iterator[RowOutput]:
     for pid, output in logged.event.told:
         tag = "refusal" if is_refusal(output) else "good"
-        yield Output(pid, event_text(output), "dim" if pid in logged.traitors else tag)
+        yield RowOutput(pid, event_text(output), "dim" if pid in logged.traitors else tag)
 
 
 def _may_fold(event: StepRecord, pattern: Pattern) -> bool:

@@ -23,7 +23,7 @@ from playground.views.message_labels import Labels, Payload
 from playground.views.node_view import NodeView
 from playground.views.partitions import Partition, node_list, partition_of
 from playground.views.selection import Selection
-from playground.views.stage.past import Past, Row
+from playground.views.stage.past import StagePast, StrokeRow
 from playground.views.step_log import Tampering
 from playground.views.violation import find_violation
 
@@ -86,10 +86,10 @@ class Scene:
         views: Sequence[NodeView],
         hues: Hues,
         look: Look,
-        past: Past | None = None,
+        past: StagePast | None = None,
     ) -> None:
         self._past = past
-        self._rows: Sequence[Row] = ()  # the rows of the past that are in view
+        self._rows: Sequence[StrokeRow] = ()  # the rows of the past that are in view
         self.state = selection.state
         self.selection = selection
         self.hues = hues
@@ -128,11 +128,11 @@ class Scene:
         target = self.traced.envelope.dst if self.traced else self.node
         return "target" if any(view.pid == target for view in deck) else "card"
 
-    def list_past(self, most: int) -> list[Row]:
+    def list_past(self, most: int) -> list[StrokeRow]:
         """Return the newest rows of the history."""
         return self._past.list_rows(self.state, most) if self._past else []
 
-    def with_past(self, rows: Sequence[Row]) -> Scene:
+    def with_past(self, rows: Sequence[StrokeRow]) -> Scene:
         """Return the scene with these rows in view, whose messages its labels must tell apart."""
         scene = copy(self)
         scene._rows = rows

@@ -20,7 +20,7 @@ from playground.views.message_labels import Labels
 from playground.views.stage.history import RowPainter
 from playground.views.stage.lifelines import Lifelines
 from playground.views.stage.outputs import find_side, try_beside
-from playground.views.stage.past import Output, Row
+from playground.views.stage.past import RowOutput, StrokeRow
 from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
 
 UNLIMITED_COLUMNS = sys.maxsize
@@ -30,7 +30,7 @@ PADDING = 2
 
 
 def draw_whole_row(
-    row: Row, lifelines: Lifelines, labels: Labels, spell: Callable[[str], str] = str
+    row: StrokeRow, lifelines: Lifelines, labels: Labels, spell: Callable[[str], str] = str
 ) -> tuple[Line, ...]:
     """Return the lines of a row. `spell` rewrites each text before it is measured."""
     return _WholeRowPainter(row, lifelines, labels, spell).draw()
@@ -40,7 +40,7 @@ class _WholeRowPainter(RowPainter):
     """Draws the screen's shapes, and differs only in where it puts their texts."""
 
     def __init__(
-        self, row: Row, lifelines: Lifelines, labels: Labels, spell: Callable[[str], str]
+        self, row: StrokeRow, lifelines: Lifelines, labels: Labels, spell: Callable[[str], str]
     ) -> None:
         payload = row.stroke.pattern.payload
         super().__init__(row, lifelines, labels[payload] if payload else None)
@@ -55,7 +55,7 @@ class _WholeRowPainter(RowPainter):
             next_line[output.pid] = self._write_output(output, next_line.get(output.pid, 0)) + 1
         return tuple(strip.finish() for strip in self._strips)
 
-    def _write_output(self, output: Output, first_line: int) -> int:
+    def _write_output(self, output: RowOutput, first_line: int) -> int:
         """Write an output on the first line that has room, and return the last line it takes."""
         x = self._x[output.pid]
         text = self._spell(output.text)

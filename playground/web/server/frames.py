@@ -11,7 +11,7 @@ from playground.tui.screens.audience import Audience
 from playground.tui.textual_internals import render_rows
 from playground.web.visitor.app import STYLES
 from playground.web.visitor.driver import PageDriver
-from playground.web.visitor.page import Page
+from playground.web.visitor.page import WebPage
 
 FRAME_DELAY = 0.04
 """Seconds for which changes are gathered into one frame."""
@@ -22,9 +22,9 @@ class FrameApp(Playground):
 
     CSS_PATH = STYLES
 
-    def __init__(self, page: Page, config: Config) -> None:
+    def __init__(self, page: WebPage, config: Config) -> None:
         super().__init__(config=config, first=Audience)
-        silent = Page(lambda *_: None, page.arrival)
+        silent = WebPage(lambda *_: None, page.arrival)
         # Textual declares a class, but only calls it.
         self.driver_class = partial(PageDriver, silent)  # type: ignore[assignment]
         self._page = page

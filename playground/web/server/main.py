@@ -14,7 +14,7 @@ from typing import Any, BinaryIO
 
 from playground import config
 from playground.text.errors import BadInput
-from playground.web.visitor.page import Arrival, Page
+from playground.web.visitor.page import Arrival, WebPage
 
 
 def main() -> None:
@@ -36,7 +36,7 @@ def main() -> None:
     try:
         if line := requests.readline():
             role, start = json.loads(line)
-            asyncio.run(_run(role, start, Page(send, Arrival(**start["arrival"])), requests))
+            asyncio.run(_run(role, start, WebPage(send, Arrival(**start["arrival"])), requests))
     except BadInput as error:
         send("ended", str(error))
     except Exception:  # noqa: BLE001 - the server reports it to its owner
@@ -45,7 +45,7 @@ def main() -> None:
     os._exit(0)  # the listening thread holds a lock that a regular exit would wait for
 
 
-async def _run(role: str, start: dict[str, Any], page: Page, requests: BinaryIO) -> None:
+async def _run(role: str, start: dict[str, Any], page: WebPage, requests: BinaryIO) -> None:
     loop = asyncio.get_running_loop()
     threading.Thread(target=_listen, args=(requests, loop, page), daemon=True).start()
     if role == "audience":
@@ -60,7 +60,7 @@ async def _run(role: str, start: dict[str, Any], page: Page, requests: BinaryIO)
         await visit(page, VisitorHost(page, start["listed"], start["files"]), config.load())
 
 
-def _listen(requests: BinaryIO, loop: asyncio.AbstractEventLoop, page: Page) -> None:
+def _listen(requests: BinaryIO, loop: asyncio.AbstractEventLoop, page: WebPage) -> None:
     with suppress(OSError, ValueError, RuntimeError):
         for line in requests:
             loop.call_soon_threadsafe(page.inbox.put_nowait, tuple(json.loads(line)))

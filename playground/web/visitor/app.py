@@ -27,7 +27,7 @@ from playground.web.visitor.driver import FromPage, PageDriver
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run, link_to_screens, link_to_start
 from playground.web.visitor.opening import FirstScreen, open_link
-from playground.web.visitor.page import Page
+from playground.web.visitor.page import WebPage
 from playground.web.visitor.touch import KEY_PREFIX, list_touch_keys, press_touch_key
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ NOTICE_SECONDS = 20.0
 class VisitorApp(Playground):
     CSS_PATH = STYLES
 
-    def __init__(self, page: Page, host: VisitorHost, config: Config) -> None:
+    def __init__(self, page: WebPage, host: VisitorHost, config: Config) -> None:
         self._page = page
         self._host = host
         self._link = Link()
@@ -183,7 +183,7 @@ class VisitorApp(Playground):
         return await super().run_action(action, *args, **kwargs)
 
 
-async def visit(page: Page, host: VisitorHost, config: Config) -> None:
+async def visit(page: WebPage, host: VisitorHost, config: Config) -> None:
     """Run the app in the working directory, the only place that Python files may come from."""
     hosts.current = host
     confine_to(Path.cwd())

@@ -14,7 +14,7 @@ from textual.geometry import Size
 from textual.message import Message
 
 from playground.tui.textual_internals import create_input_parser, set_terminal_size
-from playground.web.visitor.page import Page
+from playground.web.visitor.page import WebPage
 
 SETUP_SEQUENCE = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?1000h\x1b[?1003h\x1b[?1006h\x1b[?2004h"
 """The alternate screen, no cursor, no wrapping, all mouse events, and bracketed paste."""
@@ -36,7 +36,7 @@ class FromPage(Message):
 
 
 class PageDriver(Driver):
-    def __init__(self, page: Page, app: App[Any], **options: Any) -> None:
+    def __init__(self, page: WebPage, app: App[Any], **options: Any) -> None:
         super().__init__(app, **options)
         self._page = page
         self._post = app.post_message

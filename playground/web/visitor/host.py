@@ -13,7 +13,7 @@ from playground.text.encodings import read_text
 from playground.text.errors import BadInput
 from playground.text.writing import write_folder
 from playground.tui.host import Host
-from playground.web.visitor.page import Page
+from playground.web.visitor.page import WebPage
 from playground.web.visitor.stored_work import relocate_source
 
 SHARED_FAMILY = "this class"
@@ -28,7 +28,7 @@ MAX_FILES = 200
 class VisitorHost(Host):
     hidden = frozenset({"quit", "reload"})
 
-    def __init__(self, page: Page, listed: Sequence[str], shared: Sequence[str]) -> None:
+    def __init__(self, page: WebPage, listed: Sequence[str], shared: Sequence[str]) -> None:
         """`shared` are the lecturer's files, of which the menu shows those that are `listed`."""
         self._page = page
         self.listed = tuple(listed)

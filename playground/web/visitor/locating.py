@@ -45,7 +45,7 @@ def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
         if isinstance(screen, menu.Menu):
             break
         if isinstance(screen, course.CourseScreen):
-            part = name_place(screen.place) if isinstance(screen, course.Page) else None
+            part = name_place(screen.place) if isinstance(screen, course.PageScreen) else None
             return Link(_link_name(screen.place.file.path), part)
         if isinstance(screen, compare.Compare):
             return _link_to_comparison(screen)

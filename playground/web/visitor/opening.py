@@ -238,12 +238,12 @@ def _refuse_keys(link: Link, name: str, *keys: str) -> None:
 
 
 def _open_course(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
-    from playground.tui.screens.course import Contents, Page
+    from playground.tui.screens.course import ContentsScreen, PageScreen
 
     _refuse_keys(link, name, "set", "model", "do", "until")
     if part is not None:
-        return FirstScreen(screen=partial(Page, part))
-    return FirstScreen(screen=partial(Contents, find_start(name)))
+        return FirstScreen(screen=partial(PageScreen, part))
+    return FirstScreen(screen=partial(ContentsScreen, find_start(name)))
 
 
 def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:

@@ -24,7 +24,7 @@ class Arrival(NamedTuple):
     journal: str = ""
 
 
-class Page:
+class WebPage:
     def __init__(self, send: Callable[[str, Any], None], arrival: Arrival) -> None:
         self.send = send
         self.arrival = arrival

@@ -13,13 +13,13 @@ from playground.folders import DATA_VARIABLE
 from playground.tui.worker import SearchWorker
 from playground.web.visitor.app import visit
 from playground.web.visitor.host import VisitorHost
-from playground.web.visitor.page import Arrival, Page
+from playground.web.visitor.page import Arrival, WebPage
 from playground.web.wasm.paths import DATA_FOLDER, FILES_FOLDER, HOME, MANIFEST
 from playground.web.wasm.searches import PageWorker, Searches
 from playground.web.wasm.storage import Storage
 
 
-class StoringPage(Page):
+class StoringPage(WebPage):
     """A page that keeps the visitor's files in the browser's storage."""
 
     def __init__(
@@ -34,7 +34,7 @@ class StoringPage(Page):
 
 
 class BrowserHost(VisitorHost):
-    def __init__(self, page: Page, manifest: dict[str, list[str]]) -> None:
+    def __init__(self, page: WebPage, manifest: dict[str, list[str]]) -> None:
         super().__init__(page, manifest["listed"], manifest["files"])
         self.searches = Searches(page.send)
 

@@ -24,7 +24,7 @@ from playground.tui import host as hosts
 from playground.tui import lazy
 from playground.web import shared
 from playground.web.visitor.app import VisitorApp
-from playground.web.visitor.page import Arrival, Page
+from playground.web.visitor.page import Arrival, WebPage
 from playground.web.wasm.main import BrowserHost
 from playground.web.wasm.paths import FILES_FOLDER, MANIFEST, PACKAGES, STANDARD_LIBRARY
 
@@ -56,7 +56,7 @@ async def rehearse(out: str) -> str:
 
 
 async def _render_picture(manifest: dict[str, list[str]]) -> str:
-    page = Page(lambda *_: None, PICTURE_ARRIVAL)
+    page = WebPage(lambda *_: None, PICTURE_ARRIVAL)
     host = BrowserHost(page, manifest)
     hosts.current = host
     app = VisitorApp(page, host, Config())

@@ -11,13 +11,13 @@ from __future__ import annotations
 from playground.core import Ask, Crash, Envelope, Fire, Recover
 from playground.protocol import Pid
 from playground.session.transitions import MessageAction
-from playground.why.run import Move, Origin, RecordedRun
+from playground.why.run import Lineage, Move, RecordedRun
 
 
 class CausalOrder:
     """Relates the moves from `first` on. Earlier ones are all treated like the start.
 
-    A move is a step of the run. A message is given by its `Origin`, whose `move` sent it.
+    A move is a step of the run. A message is given by its `Lineage`, whose `move` sent it.
 
     sent     the messages that are in flight at `first`, or are sent later
     arrival  the move that delivers a message
@@ -27,9 +27,9 @@ class CausalOrder:
     def __init__(self, run: RecordedRun, first: int) -> None:
         self.moves = run.moves
         self.indices = range(first, len(run.moves))
-        self.sent: dict[Origin, Envelope] = {}
-        self.arrival: dict[Origin, int] = {}
-        self.loss: dict[Origin, int] = {}
+        self.sent: dict[Lineage, Envelope] = {}
+        self.arrival: dict[Lineage, int] = {}
+        self.loss: dict[Lineage, int] = {}
         self._hops: dict[int, dict[int, int]] = {}  # the result of `past` for each move
         latest: dict[Pid | None, int] = {}  # the last move of each node so far
         for key, flight in run.moves[first].before.flights.items():
@@ -68,7 +68,7 @@ class CausalOrder:
         """
         return self._hops.get(index, {index: 0})
 
-    def trace_back(self, message: Origin | None) -> list[int]:
+    def trace_back(self, message: Lineage | None) -> list[int]:
         """Return the move that sent a message, the one that sent its trigger, and so on."""
         chain: list[int] = []
         while message is not None:
@@ -76,7 +76,7 @@ class CausalOrder:
             message = self.moves[message.move].message if message.move in self.indices else None
         return chain
 
-    def find_overtaker(self, message: Origin, last: int) -> int | None:
+    def find_overtaker(self, message: Lineage, last: int) -> int | None:
         """Return the first move up to `last` that delivers a younger message of the same link."""
         younger = (
             index

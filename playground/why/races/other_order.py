@@ -65,7 +65,7 @@ class Difference(NamedTuple):
     order: tuple[Effect, ...] = ()
 
 
-class Script(NamedTuple):
+class OtherScript(NamedTuple):
     """Commands to be executed after step `first` of the run."""
 
     first: int
@@ -154,10 +154,10 @@ class OtherOrder(NamedTuple):
 
         return [*takewhile(is_shown, self.outcome.steps)]
 
-    def write_script(self, session: Session, end: int) -> Script | None:
+    def write_script(self, session: Session, end: int) -> OtherScript | None:
         """Return the replay as commands, or None unless a session that runs them ends alike."""
         steps = self._list_shown(end)
-        script = Script(steps[0].before.step, tuple(_spell_steps(steps)))
+        script = OtherScript(steps[0].before.step, tuple(_spell_steps(steps)))
         other = session.fork()
         other.history.go(script.first)
         try:

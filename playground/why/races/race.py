@@ -16,9 +16,9 @@ from playground.core import Crash, Envelope
 from playground.session.session import Session
 from playground.session.transitions import MessageAction
 from playground.why.races.causal_order import CausalOrder, find_node
-from playground.why.races.other_order import Difference, OtherOrder, Script
+from playground.why.races.other_order import Difference, OtherOrder, OtherScript
 from playground.why.races.ranking import find_suspect, is_timeout
-from playground.why.run import START, Move, Origin
+from playground.why.run import START, Lineage, Move
 
 
 class LateMessage(NamedTuple):
@@ -52,7 +52,7 @@ class Race(NamedTuple):
     overtaker: Move | None
     meanwhile: Move | None
     difference: Difference
-    script: Script
+    script: OtherScript
     is_missing: bool
 
     @property
@@ -104,7 +104,7 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     )
 
 
-def _read_late(order: CausalOrder, message: Origin, end: int) -> LateMessage:
+def _read_late(order: CausalOrder, message: Lineage, end: int) -> LateMessage:
     """Look up the steps at which a message is sent, delivered and dropped."""
 
     def find_step(index: int | None) -> int | None:
@@ -122,7 +122,7 @@ def _read_late(order: CausalOrder, message: Origin, end: int) -> LateMessage:
     )
 
 
-def _find_meanwhile(order: CausalOrder, message: Origin, rival: int) -> Move | None:
+def _find_meanwhile(order: CausalOrder, message: Lineage, rival: int) -> Move | None:
     """Return the first notable move while a message was on its way and before the rival.
 
     That is a crash of its sender or receiver, or a timeout, crash or suspicion that led to the

@@ -10,7 +10,7 @@ Ranks compare field by field, and the highest wins. They only decide which candi
 in which order. Whether a race is real is decided by a replay (see `search`), so a poor rank can
 make an explanation less helpful, but never false.
 
-A *move* is a step of the recorded run, given by its index. A message is given by its `Origin`,
+A *move* is a step of the recorded run, given by its index. A message is given by its `Lineage`,
 whose `move` sent it. `order` is the happened-before relation: `order.past(move)` has the moves that
 led to a move, and `order.trace_back(message)` the chain of moves whose messages triggered this one.
 """
@@ -26,13 +26,13 @@ from playground.protocol.detector import Accuse
 from playground.session.transitions import is_choice
 from playground.why.faults import Fault
 from playground.why.races.causal_order import CausalOrder, find_node
-from playground.why.run import Move, Origin
+from playground.why.run import Lineage, Move
 
 DELAYS = frozenset({"drop", "duplicate", "reorder", "timing"})
 """The faults that only decide when a message arrives, if at all."""
 
 
-class Rank(NamedTuple):
+class RaceRank(NamedTuple):
     """What makes a race worth naming, the most important first.
 
     under_way  the message, or one that led to it, was in flight, so that no timer must fire sooner
@@ -62,8 +62,8 @@ class Candidate(NamedTuple):
              node than the rival's
     """
 
-    rank: Rank
-    message: Origin
+    rank: RaceRank
+    message: Lineage
     rival: int
     relayed: bool
 
@@ -89,7 +89,7 @@ def list_candidates(order: CausalOrder, rivals: range, clues: Clues) -> list[Can
     return sorted(telling, key=lambda each: (each.rank, each.rival), reverse=True)
 
 
-def could_precede(order: CausalOrder, message: Origin, rival: int) -> bool:
+def could_precede(order: CausalOrder, message: Lineage, rival: int) -> bool:
     """Check whether a message could have arrived before a move that it did not precede.
 
     Its sending must not depend on that move. It may depend on later moves, which would then be
@@ -115,7 +115,7 @@ def find_suspect(move: Move) -> Pid | None:
     return None
 
 
-def _list_racing(order: CausalOrder, rival: int) -> Iterator[Origin]:
+def _list_racing(order: CausalOrder, rival: int) -> Iterator[Lineage]:
     """Yield the messages that race with a move.
 
     A crash point would interrupt another step if a message came in between, so it has no rivals.
@@ -130,7 +130,7 @@ def _list_racing(order: CausalOrder, rival: int) -> Iterator[Origin]:
             yield message
 
 
-def _may_affect(order: CausalOrder, message: Origin, rival: int) -> bool:
+def _may_affect(order: CausalOrder, message: Lineage, rival: int) -> bool:
     """Check whether a message goes to the rival's node, or one that follows from it might."""
     move = order.moves[rival]
     node = find_node(move)
@@ -172,7 +172,7 @@ class _Ranker:
             return rank.at_fault or (rank.overtaken and overtaker is not None)
         return rank.at_fault or rank.overtaken or not self._faults
 
-    def rank(self, message: Origin, rival: int) -> Candidate:
+    def rank(self, message: Lineage, rival: int) -> Candidate:
         order = self._order
         move = order.moves[rival]
         direct = find_node(move) in (message.route.dst, None)  # None if no one node takes it
@@ -181,7 +181,7 @@ class _Ranker:
         arrival = order.arrival.get(message, self._end)
         # A delivery is as old as its message.
         rival_began = move.message.move if move.message else rival
-        rank = Rank(
+        rank = RaceRank(
             under_way=under_way,
             overtaken=under_way and direct and _is_overtaken(order, message, rival),
             at_fault=self._is_at_fault(message, rival),
@@ -193,14 +193,14 @@ class _Ranker:
         )
         return Candidate(rank, message, rival, relayed=not direct)
 
-    def _is_at_fault(self, message: Origin, rival: int) -> bool:
+    def _is_at_fault(self, message: Lineage, rival: int) -> bool:
         """Check whether a race involves a step where the known bug matters, or else a fault."""
         if self._has_bug:
             return rival in self._decisive or self._order.arrival.get(message) in self._decisive
         return any(_is_involved(self._order, fault, message, rival) for fault in self._faults)
 
 
-def _is_overtaken(order: CausalOrder, message: Origin, rival: int) -> bool:
+def _is_overtaken(order: CausalOrder, message: Lineage, rival: int) -> bool:
     """Check whether a message took a path no longer than its rival's, and still came second.
 
     The two paths fork at the last move that led to the message and happens before the rival. Their
@@ -217,7 +217,7 @@ def _is_overtaken(order: CausalOrder, message: Origin, rival: int) -> bool:
     return False
 
 
-def _is_involved(order: CausalOrder, fault: Fault, message: Origin, rival: int) -> bool:
+def _is_involved(order: CausalOrder, fault: Fault, message: Lineage, rival: int) -> bool:
     """Check whether a crash or suspicion concerns either end of a race, or led to the rival."""
     suspect = find_suspect(fault.move)
     if suspect is None or fault.position > rival:

@@ -17,7 +17,7 @@ and no other order does the same work without harm.
 For example, p1's timer fires while the reply that would cancel it is in flight. The flip delivers
 the reply just before the timeout. If the replay then keeps the property, that is the race.
 
-A *move* is a step of the recorded run, given by its index. A message is given by its `Origin`,
+A *move* is a step of the recorded run, given by its index. A message is given by its `Lineage`,
 whose `move` sent it. An `OtherOrder`, called `flipped` here, is a flip with the outcome of its
 replay. The generators yield the number of replayed steps, and return their result.
 """
@@ -29,13 +29,13 @@ from collections.abc import Iterator
 from playground.core import Crash
 from playground.session.long_run import Slices
 from playground.session.session import Session
-from playground.why.change import Change, Flip
+from playground.why.change import Flip, ReplayChange
 from playground.why.races.causal_order import CausalOrder, find_node
 from playground.why.races.other_order import Difference, Effect, OtherOrder, list_effects
 from playground.why.races.race import Race, read_race
 from playground.why.races.ranking import Candidate, Clues, could_precede, list_candidates
 from playground.why.replay import Replayer
-from playground.why.run import Origin, add_deliveries
+from playground.why.run import Lineage, add_deliveries
 
 MAX_RIVALS = 200
 """The number of moves, at the end of a run, among which a rival is sought."""
@@ -147,13 +147,15 @@ class _RaceSearch:
 
     def fails_unchanged(self) -> Slices[bool]:
         """Check that the added deliveries have not reached a blocked goal."""
-        return not self._blocked or (yield from self._replayer.replay(Change())).fails
+        return not self._blocked or (yield from self._replayer.replay(ReplayChange())).fails
 
     def fails_promptly(self) -> Slices[bool]:
         """Check whether the run also fails if every message arrives at once, the oldest first."""
         # For a violation, the moves that drop a message are left out, so that it arrives too.
         drops = frozenset(() if self._blocked else self._order.loss.values())
-        outcome = yield from self._replayer.replay(Change(omitted=drops, prompt=self._rivals.start))
+        outcome = yield from self._replayer.replay(
+            ReplayChange(omitted=drops, prompt=self._rivals.start)
+        )
         return outcome.fails
 
     def is_triangle(self, candidate: Candidate) -> bool:
@@ -185,7 +187,7 @@ class _RaceSearch:
             return flipped if self._has_effect(candidate, flipped) else None
         return None
 
-    def _list_companions(self, candidate: Candidate) -> Iterator[list[Origin]]:
+    def _list_companions(self, candidate: Candidate) -> Iterator[list[Lineage]]:
         """Yield the sets of messages to flip along with the candidate's, in the order to try.
 
         They are: none, the rest of its broadcast, all of its kind, and, if it was overtaken, all
@@ -201,7 +203,7 @@ class _RaceSearch:
             groups.append([other for other in others if other.route.dst == message.route.dst])
         yield from (group for group in groups if len(group) <= MAX_COMPANIONS)
 
-    def _list_others_in_time(self, message: Origin, rival: int) -> list[Origin]:
+    def _list_others_in_time(self, message: Lineage, rival: int) -> list[Lineage]:
         """Return the other messages that could precede the rival, and are sent before it or no
         later than this one.
         """
@@ -220,7 +222,9 @@ class _RaceSearch:
             flipped = (yield from self._try(candidate, fewer)) or flipped
         return flipped
 
-    def _try(self, candidate: Candidate, messages: tuple[Origin, ...]) -> Slices[OtherOrder | None]:
+    def _try(
+        self, candidate: Candidate, messages: tuple[Lineage, ...]
+    ) -> Slices[OtherOrder | None]:
         """Replay with these messages before the rival. Return None unless that confirms a race."""
         order = self._order
         rival = candidate.rival
@@ -229,7 +233,7 @@ class _RaceSearch:
         flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
         if flip not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
-            outcome = yield from self._replayer.replay(Change(omitted=drops, flip=flip))
+            outcome = yield from self._replayer.replay(ReplayChange(omitted=drops, flip=flip))
             flipped = OtherOrder(flip, outcome, self._blocked)
             self._tried[flip] = flipped if self._avoids_failure(flipped) else None
         return self._tried[flip]

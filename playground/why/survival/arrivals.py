@@ -25,7 +25,7 @@ from playground.why.survival.findings import (
     Discarded,
     Fate,
     InFlight,
-    Reaction,
+    NodeReaction,
     Rejected,
     SameOutputs,
     Vanished,
@@ -84,7 +84,7 @@ def _list_contents(envelopes: tuple[Envelope, ...]) -> list[tuple[Pid, Message]]
     return [(each.dst, each.message) for each in envelopes]
 
 
-def _has_changed(reaction: Reaction) -> bool:
+def _has_changed(reaction: NodeReaction) -> bool:
     """Check whether a step may have done more than send and set timers, as a program always may."""
     has_crashed = reaction.pid in reaction.move.after.world.down
     return reaction.is_changed is not False or bool(reaction.outputs) or has_crashed
@@ -109,7 +109,7 @@ def check_absorption(evidence: Evidence, replayer: Replayer, fate: Fate) -> Slic
     """Replay the run without a fault that took effect, and add it if the outputs are the same."""
     fault = fate.fault
     reaction = fate.findings[0]
-    assert isinstance(reaction, Reaction)
+    assert isinstance(reaction, NodeReaction)
     moves = evidence.moves[fault.position :]
     traitors = evidence.world.corrupt
     example = _choose_output(moves, reaction, traitors)
@@ -126,7 +126,7 @@ def check_absorption(evidence: Evidence, replayer: Replayer, fate: Fate) -> Slic
 
 
 def _choose_output(
-    moves: list[Move], reaction: Reaction, traitors: frozenset[Pid]
+    moves: list[Move], reaction: NodeReaction, traitors: frozenset[Pid]
 ) -> SameOutputs | None:
     """Return a loyal node's first output from a reaction on, preferably that of the same node."""
     later = (move for move in moves if move.step >= reaction.move.step)
@@ -151,7 +151,7 @@ def _sort_outputs(
 
 
 def _find_dissent(
-    evidence: Evidence, reaction: Reaction, output: SameOutputs
+    evidence: Evidence, reaction: NodeReaction, output: SameOutputs
 ) -> tuple[Contradicted, ...]:
     """Return the nodes that sent a forgery's receiver the value of its output, if the forgery has
     another value in the same field of the same kind of message.

@@ -21,9 +21,9 @@ from playground.why.survival.findings import (
     Answered,
     AnyFinding,
     Fate,
+    GoalReached,
+    NodeReaction,
     Produced,
-    Reached,
-    Reaction,
     TooEarly,
     Unnoticed,
 )
@@ -57,10 +57,10 @@ class Evidence:
     def is_program(self, pid: Pid) -> bool:
         return self._protocol.hosts_program(self.world, pid)
 
-    def read_reaction(self, move: Move, pid: Pid) -> Reaction:
+    def read_reaction(self, move: Move, pid: Pid) -> NodeReaction:
         old = move.before.world.nodes[pid]
         new = move.after.world.nodes[pid]
-        return Reaction(
+        return NodeReaction(
             move.step,
             move,
             pid,
@@ -69,7 +69,7 @@ class Evidence:
             outputs=tuple(output for _, output in list_outputs(move)),
         )
 
-    def find_progress(self, since: int, until: int) -> Answered | Reached | None:
+    def find_progress(self, since: int, until: int) -> Answered | GoalReached | None:
         """Return an answer between two moves, or else a goal.
 
         Requests of nodes that no crash has interrupted are preferred, and of those an earlier one.
@@ -116,13 +116,15 @@ class Evidence:
                     )
         return None
 
-    def find_goal(self, since: int, until: int) -> Reached | None:
+    def find_goal(self, since: int, until: int) -> GoalReached | None:
         """Return the last goal that was reached between two moves, and has held since."""
         # These count moves, as goals do, whereas a crash point's own number is out of order.
         last = self.moves[until - 1].after.step
         between = range(self.moves[since].after.step + 1, last + 1)
         steps = self.state.goals
-        reached = [Reached(steps[p.name], p.name, p.label) for p in self._goals if p.name in steps]
+        reached = [
+            GoalReached(steps[p.name], p.name, p.label) for p in self._goals if p.name in steps
+        ]
         timely = (each for each in reached if each.step in between)
         return max(timely, key=lambda each: each.step or 0, default=None)
 

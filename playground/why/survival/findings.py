@@ -34,18 +34,18 @@ Outcome = Literal[
 """What became of a fault, as JSON names it."""
 
 
-class Finding(Record):
+class FaultFinding(Record):
     step: int | None
 
 
-class Received(Finding):
+class Received(FaultFinding):
     """The receiver of a lost message got an equal one that was sent no later, or its duplicate."""
 
     arrival: Move
     is_copy: bool
 
 
-class SentAgain(Finding):
+class SentAgain(FaultFinding):
     """The sender of a lost message later sent one of its kind, which arrived."""
 
     sending: Move
@@ -53,13 +53,13 @@ class SentAgain(Finding):
     is_equal: bool
 
 
-class Relayed(Finding):
+class Relayed(FaultFinding):
     """Another node passed an equal message on to the receiver of a lost one."""
 
     arrival: Move
 
 
-class OthersAnswered(Finding):
+class OthersAnswered(FaultFinding):
     """Other receivers of a broadcast answered, and its sender acted on the last answer.
 
     absent  the receiver that had not got it
@@ -73,7 +73,7 @@ class OthersAnswered(Finding):
     heard: tuple[Move, ...]
 
 
-class OthersSent(Finding):
+class OthersSent(FaultFinding):
     """The receiver of a lost message got its kind from other nodes, and acted on the last one.
 
     heard  all arrivals of that kind since the lost message's chain began, even forged ones
@@ -82,7 +82,7 @@ class OthersSent(Finding):
     heard: tuple[Move, ...]
 
 
-class Produced(Finding):
+class Produced(FaultFinding):
     """A node had an output.
 
     timeout  the timeout after the fault that led to it, if any
@@ -96,7 +96,7 @@ class Produced(Finding):
     heard: tuple[Move, ...] = ()
 
 
-class Answered(Finding):
+class Answered(FaultFinding):
     """A request got its first answer, an output of `pid`. `timeout` is as for `Produced`."""
 
     pid: Pid
@@ -105,14 +105,14 @@ class Answered(Finding):
     timeout: Move | None
 
 
-class Reached(Finding):
+class GoalReached(FaultFinding):
     """A goal has held since this step."""
 
     goal: str
     label: str
 
 
-class Reaction(Finding):
+class NodeReaction(FaultFinding):
     """What a node did on a message or a report.
 
     is_changed  whether its state changed, be it only in hidden variables; None for a program
@@ -127,25 +127,25 @@ class Reaction(Finding):
     is_repeat: bool = False
 
 
-class Rejected(Finding):
+class Rejected(FaultFinding):
     """A message failed authentication."""
 
     arrival: Move
 
 
-class Discarded(Finding):
+class Discarded(FaultFinding):
     """The handler failed on a message, which therefore had no effect."""
 
     arrival: Move
 
 
-class AnswersIgnored(Finding):
+class AnswersIgnored(FaultFinding):
     """All messages that a reaction sent have arrived, and none had an effect."""
 
     arrivals: tuple[Move, ...]
 
 
-class Contradicted(Finding):
+class Contradicted(FaultFinding):
     """Several other nodes sent the receiver of a forgery its kind of message with another value,
     which it then output.
     """
@@ -154,7 +154,7 @@ class Contradicted(Finding):
     value: Any
 
 
-class SameOutputs(Finding):
+class SameOutputs(FaultFinding):
     """Each loyal node has the same outputs in a replay without the fault. This is one of them."""
 
     pid: Pid
@@ -162,48 +162,48 @@ class SameOutputs(Finding):
     has_traitors: bool
 
 
-class InFlight(Finding):
+class InFlight(FaultFinding):
     """A message has not arrived yet. `is_down` says whether its receiver is."""
 
     envelope: Envelope
     is_down: bool
 
 
-class Vanished(Finding):
+class Vanished(FaultFinding):
     """A message is no longer in flight. `removal` is the last loss or edit of a copy, if any."""
 
     removal: Move | None
 
 
-class Unsent(Finding):
+class Unsent(FaultFinding):
     """A lost message was one that no node had sent. `made` says how it came about."""
 
     made: Made
 
 
-class Ended(Finding):
+class Ended(FaultFinding):
     """A node recovered, a partition healed, or a suspicion was withdrawn."""
 
     move: Move
 
 
-class Lasting(Finding):
+class Lasting(FaultFinding):
     """A node is still down, or a partition has not healed."""
 
 
-class Dormant(Finding):
+class Dormant(FaultFinding):
     """A crash point was not reached, or a traitor was given no strategy."""
 
     pid: Pid
 
 
-class Unnoticed(Finding):
+class Unnoticed(FaultFinding):
     """Nothing else can be said: the run has come to rest, or all its goals hold."""
 
     is_at_rest: bool
 
 
-class TooEarly(Finding):
+class TooEarly(FaultFinding):
     """Nothing can be said yet."""
 
 
@@ -215,8 +215,8 @@ AnyFinding = (
     | OthersSent
     | Produced
     | Answered
-    | Reached
-    | Reaction
+    | GoalReached
+    | NodeReaction
     | Rejected
     | Discarded
     | AnswersIgnored

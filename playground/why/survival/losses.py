@@ -19,10 +19,10 @@ from playground.why.survival.evidence import Evidence
 from playground.why.survival.findings import (
     Answered,
     Fate,
+    GoalReached,
     OthersAnswered,
     OthersSent,
     Produced,
-    Reached,
     Received,
     Relayed,
     SentAgain,
@@ -122,7 +122,7 @@ def _find_bypass(
 
 def _find_progress(
     evidence: Evidence, fault: Fault, lost: InFlightMessage
-) -> Produced | Answered | Reached | None:
+) -> Produced | Answered | GoalReached | None:
     """Return progress that concerns the two ends of a message, or else all nodes."""
     since = fault.position
 

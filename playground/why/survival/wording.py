@@ -78,9 +78,9 @@ def _describe(fate: f.Fate, finding: f.AnyFinding) -> str:
             return _describe_replacement(finding, is_sequel=finding is not fate.findings[0])
         case f.OthersAnswered() | f.OthersSent():
             return _describe_stand_ins(fate, finding)
-        case f.Produced() | f.Answered() | f.Reached():
+        case f.Produced() | f.Answered() | f.GoalReached():
             return _describe_progress(fate, finding)
-        case f.Reaction():
+        case f.NodeReaction():
             is_first = finding is _find_first_reaction(fate)
             return _describe_reaction(finding, MESSAGE_NOUNS[fate.fault.kind] if is_first else "")
         case f.Rejected() | f.Discarded() | f.InFlight() | f.Vanished() | f.Unsent():
@@ -98,8 +98,8 @@ def _describe(fate: f.Fate, finding: f.AnyFinding) -> str:
             assert_never(finding)
 
 
-def _find_first_reaction(fate: f.Fate) -> f.Reaction:
-    return next(each for each in fate.findings if isinstance(each, f.Reaction))
+def _find_first_reaction(fate: f.Fate) -> f.NodeReaction:
+    return next(each for each in fate.findings if isinstance(each, f.NodeReaction))
 
 
 def _name_kind(event: Event) -> str:
@@ -178,8 +178,8 @@ def _describe_output(output: Output) -> str:
     return verb + space + rest
 
 
-def _describe_progress(fate: f.Fate, finding: f.Produced | f.Answered | f.Reached) -> str:
-    if isinstance(finding, f.Reached):
+def _describe_progress(fate: f.Fate, finding: f.Produced | f.Answered | f.GoalReached) -> str:
+    if isinstance(finding, f.GoalReached):
         progress = f"the goal {quote_title(caption(finding.goal, finding.label))} was reached"
     elif isinstance(finding, f.Answered):
         progress = f"{_describe_answer(finding)}, {_name_cause(finding)}"
@@ -225,7 +225,7 @@ def _name_circumstance(fault: Fault) -> str:
     return "without it" if fault.kind == "drop" else "all the same"
 
 
-def _describe_reaction(reaction: f.Reaction, noun: str) -> str:
+def _describe_reaction(reaction: f.NodeReaction, noun: str) -> str:
     """Say what a node did on a message. Without a `noun`, that is the answer to another one."""
     pid = reaction.pid
     noun = noun or f"that {_name_kind(read_envelope(reaction.move).message)}"
@@ -243,7 +243,7 @@ def _describe_reaction(reaction: f.Reaction, noun: str) -> str:
     return f"{pid} ignored {noun}: nothing changed"
 
 
-def _describe_sends(reaction: f.Reaction) -> str:
+def _describe_sends(reaction: f.NodeReaction) -> str:
     sent = reaction.move.result.step.sent
     again = " again" if reaction.is_repeat else ""
     kinds = group_by(lambda each: _name_kind(each.message), sent)

@@ -9,9 +9,9 @@ On links with a capacity, a node also waits for the receiver of the full link on
 send. A deadlock is a cycle of either kind.
 
 The *standstill* is the state in which the blocked run ends. A replay without some requests is a
-`Repair`, and a `Trial` delivers its messages to a client at the standstill. For example, c1 holds
-lock A and wants B, and c2 holds B and wants A. Without c2's requests, c1 is granted B, so c1 waits
-for c2; and the other way round.
+`Repair`, and a `DeliveryProbe` delivers its messages to a client at the standstill. For example, c1
+holds lock A and wants B, and c2 holds B and wants A. Without c2's requests, c1 is granted B, so c1
+waits for c2; and the other way round.
 
 A function that returns `Slices[T]` is a generator that yields its progress, so that it can be run a
 little at a time. `yield from` calls it, and gives its result of type T.
@@ -33,13 +33,13 @@ from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
 from playground.session.transitions import SessionAction
 from playground.values import naturally, replace, text
-from playground.why.change import Change
+from playground.why.change import ReplayChange
 from playground.why.facts import list_changes
 from playground.why.replay import Replayer
 from playground.why.run import RecordedRun, route_of
 from playground.why.waiting.repairs import Repair, list_missing
 from playground.why.waiting.standstill import Standstill
-from playground.why.waiting.trial import Trial
+from playground.why.waiting.trial import DeliveryProbe
 
 T = TypeVar("T")
 
@@ -124,7 +124,7 @@ def _is_on_record(pid: Pid, run: RecordedRun, standstill: Standstill) -> bool:
     return any(variable.pid != pid and name.search(text(now)) for variable, _, now in changes)
 
 
-def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Change:
+def _omit_requests(run: RecordedRun, clients: list[Pid]) -> ReplayChange:
     """Return the change that leaves out all inputs of these clients, except detector reports."""
 
     def is_omitted(action: SessionAction) -> bool:
@@ -132,14 +132,14 @@ def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Change:
             return False
         return action.pid in clients and not isinstance(action.input, Oracle)
 
-    return Change(frozenset(i for i, move in enumerate(run.moves) if is_omitted(move.action)))
+    return ReplayChange(frozenset(i for i, move in enumerate(run.moves) if is_omitted(move.action)))
 
 
 def _find_freed(
     replayer: Replayer, standstill: Standstill, repair: Repair, clients: set[Pid]
 ) -> Slices[Pid | None]:
     """Return the first of these clients that receives something that it lacks at the standstill."""
-    trials = {pid: Trial(replayer, standstill, repair, pid) for pid in clients}
+    trials = {pid: DeliveryProbe(replayer, standstill, repair, pid) for pid in clients}
     for envelope in list_missing(repair, standstill):
         if envelope.dst in trials and (yield from trials[envelope.dst].lacks(envelope)):
             return envelope.dst

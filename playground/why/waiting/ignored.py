@@ -19,11 +19,11 @@ from playground.values import naturally, replace
 from playground.why.run import route_of
 from playground.why.waiting.owed import is_absent
 from playground.why.waiting.standstill import Standstill
-from playground.why.waiting.trial import Trial
+from playground.why.waiting.trial import DeliveryProbe
 
 
 def find_ignored(
-    trial: Trial, standstill: Standstill, awaited: Sequence[Envelope]
+    trial: DeliveryProbe, standstill: Standstill, awaited: Sequence[Envelope]
 ) -> Slices[tuple[Envelope, ...]]:
     """Return the ignored messages between a node and the peers that could stand in for the absent
     senders of its `awaited` answers, or () if there are no such peers. Raises OutOfSteps.

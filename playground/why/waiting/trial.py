@@ -47,7 +47,7 @@ MAX_MESSAGES = 8
 """The most messages of one kind and sender that are kept. Each trial delivers them all again."""
 
 
-class Trial:
+class DeliveryProbe:
     """Tries the messages of one repaired run on one node. Each delivery counts as a replayed step.
 
     _clients    the nodes that wait for the answer to a request

@@ -38,7 +38,7 @@ from playground.why.waiting.ignored import find_ignored
 from playground.why.waiting.owed import list_owed
 from playground.why.waiting.repairs import Repair
 from playground.why.waiting.standstill import Standstill
-from playground.why.waiting.trial import Trial
+from playground.why.waiting.trial import DeliveryProbe
 
 MAX_TRIES = 64
 """The number of sets of senders that are tried for one node: enough for all subsets of six."""
@@ -46,7 +46,7 @@ MAX_TRIES = 64
 Senders = tuple[Pid, ...]
 
 
-class Wait(NamedTuple):
+class MessageWait(NamedTuple):
     """Nodes that wait for messages of one kind.
 
     messages   those that let the nodes go on; for each node in the order of the repaired run
@@ -74,11 +74,11 @@ class Wait(NamedTuple):
 
 def find_waits(
     replayer: Replayer, standstill: Standstill, repairs: Iterable[Repair]
-) -> Slices[list[Wait]]:
+) -> Slices[list[MessageWait]]:
     """Return the wait of each node that has one, with equal ones joined. Raises OutOfSteps."""
     world = standstill.state.world
     pids = {*world.nodes} - world.down - world.corrupt - world.rules.memory
-    waits: dict[Pid, Wait] = {}
+    waits: dict[Pid, MessageWait] = {}
     for repair in repairs:
         # A wait for an answer is final. Any other wait may be replaced by one for an answer: at any
         # node if this repair is late, and only at a client if it is a replay.
@@ -91,9 +91,9 @@ def find_waits(
     return _join_equal(waits.values())
 
 
-def _join_equal(waits: Iterable[Wait]) -> list[Wait]:
+def _join_equal(waits: Iterable[MessageWait]) -> list[MessageWait]:
     """Join the waits for the same kind of message from the same senders."""
-    joined: dict[object, Wait] = {}
+    joined: dict[object, MessageWait] = {}
     for wait in waits:
         key = wait.kind, wait.senders, wait.enough, wait.ignored
         joined[key] = _join(joined[key], wait) if key in joined else wait
@@ -102,17 +102,19 @@ def _join_equal(waits: Iterable[Wait]) -> list[Wait]:
 
 def _find_waits_ended_by(
     replayer: Replayer, standstill: Standstill, repair: Repair, pids: Collection[Pid]
-) -> Slices[dict[Pid, Wait]]:
+) -> Slices[dict[Pid, MessageWait]]:
     """Return the waits of these nodes that one repaired run ends, in the order in which it does."""
     missing = list_owed(repair, standstill)
     waits = []
     for pid in naturally({envelope.dst for envelope in missing}.intersection(pids)):
-        trial = Trial(replayer, standstill, repair, pid)
+        trial = DeliveryProbe(replayer, standstill, repair, pid)
         if trial.is_idle:
             continue
         messages = yield from _find_awaited(trial, [e for e in missing if e.dst == pid])
         if messages:
-            wait = Wait((pid,), tuple(messages), (), repair.faults, trial.has_asked_for(messages))
+            wait = MessageWait(
+                (pid,), tuple(messages), (), repair.faults, trial.has_asked_for(messages)
+            )
             enough = yield from _find_enough(trial, wait)
             wait = _restrict(wait, enough)
             ignored = yield from find_ignored(trial, standstill, wait.messages)
@@ -121,7 +123,7 @@ def _find_waits_ended_by(
     return {wait.pids[0]: wait for wait in waits}
 
 
-def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope]]:
+def _find_awaited(trial: DeliveryProbe, missing: list[Envelope]) -> Slices[list[Envelope]]:
     """Return the messages of the first kind that lets the node go on, or []."""
     heeded = yield from trial.drop_ignored(missing)  # those that have an effect on the node
     by_kind = group_by(lambda envelope: route_of(envelope).kind, heeded)
@@ -131,7 +133,7 @@ def _find_awaited(trial: Trial, missing: list[Envelope]) -> Slices[list[Envelope
     return []
 
 
-def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
+def _find_enough(trial: DeliveryProbe, wait: MessageWait) -> Slices[list[Senders]]:
     """Return the minimal sets of senders that are enough, or [] if there are too many to try."""
     senders = wait.senders
     enough: list[Senders] = []
@@ -148,7 +150,7 @@ def _find_enough(trial: Trial, wait: Wait) -> Slices[list[Senders]]:
     return enough
 
 
-def _locate_end(wait: Wait, order: list[Envelope]) -> int:
+def _locate_end(wait: MessageWait, order: list[Envelope]) -> int:
     """Return the position in `order` by which messages of enough senders have arrived.
 
     If a1, a2 and a3 are first heard at 2, 5 and 9, and any two of them are enough, that is 5.
@@ -159,16 +161,16 @@ def _locate_end(wait: Wait, order: list[Envelope]) -> int:
     return min(max(first_from[pid] for pid in senders) for senders in sufficient)
 
 
-def _restrict(wait: Wait, enough: Sequence[Senders]) -> Wait:
+def _restrict(wait: MessageWait, enough: Sequence[Senders]) -> MessageWait:
     """Keep only these sets of senders and their messages, unless there are none."""
     senders = {pid for each in enough for pid in each}
     messages = tuple(envelope for envelope in wait.messages if envelope.src in senders)
     return wait._replace(enough=tuple(enough), messages=messages) if enough else wait
 
 
-def _join(one: Wait, other: Wait) -> Wait:
+def _join(one: MessageWait, other: MessageWait) -> MessageWait:
     pids = naturally(one.pids + other.pids)
     steps = sorted({*one.steps, *other.steps})
     messages = one.messages + other.messages
     is_answer = one.is_answer and other.is_answer
-    return Wait(tuple(pids), messages, one.enough, tuple(steps), is_answer)
+    return MessageWait(tuple(pids), messages, one.enough, tuple(steps), is_answer)

@@ -1,8 +1,8 @@
 """Says who waits for what when a goal is blocked.
 
-The *standstill* is the state in which the blocked run ends if it is continued fairly. A `Wait`
-names nodes, the messages that would let them go on there, and the sets of senders that are
-`enough`.
+The *standstill* is the state in which the blocked run ends if it is continued fairly. A
+`MessageWait` names nodes, the messages that would let them go on there, and the sets of senders
+that are `enough`.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from playground.why.phrases import format_value, name_contents, name_nodes
 from playground.why.rows import MAX_FACTS, MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.waiting.deadlock import Deadlock
 from playground.why.waiting.standstill import Standstill
-from playground.why.waiting.waits import Wait
+from playground.why.waiting.waits import MessageWait
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation
@@ -78,7 +78,7 @@ def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator
     yield from rows
 
 
-def _describe_waits(waits: list[Wait], standstill: Standstill) -> Iterator[Row]:
+def _describe_waits(waits: list[MessageWait], standstill: Standstill) -> Iterator[Row]:
     """Yield a row for each awaited message or result, with all nodes that wait for it."""
     waiting = defaultdict[str, set[str]](set)
     for wait in waits:
@@ -128,7 +128,7 @@ def _describe_input(ask: Ask) -> Row:
     return cite(None, f"{inputs} at {ask.pid}")
 
 
-def describe_senders(wait: Wait) -> str:
+def describe_senders(wait: MessageWait) -> str:
     """Say which senders would do, as in " from a2 or a3" or " from any 2 of a1, a2 and a3".
 
     If that is unknown, name none, since "and" could be false. If running nodes would do, say which
@@ -152,7 +152,7 @@ def _describe_ignored(pid: str, ignored: Sequence[Envelope]) -> Iterator[str]:
         yield f"{name_nodes(e.dst for e in requests)} {verb} its {name_contents(requests)}"
 
 
-def _find_quorum_size(wait: Wait) -> int | None:
+def _find_quorum_size(wait: MessageWait) -> int | None:
     """Return k if there is a choice of senders, and exactly the sets of k senders are enough."""
     sizes = {len(senders) for senders in wait.enough}
     if len(wait.enough) < 2 or len(sizes) > 1:

@@ -6,7 +6,7 @@ from playground.checking.fuzz.batches import fuzzer_for
 from playground.checking.fuzz.hang_reduction import confirm_stall
 from playground.checking.fuzz.planning import Scope, make_plan
 from playground.checking.fuzz.runs import run_kinds
-from playground.checking.fuzz.runs.convergence import Stall
+from playground.checking.fuzz.runs.convergence import MissedGoal
 from playground.checking.model_checker.random_runs.tally import Tally
 from playground.core import Ask, Crash
 from playground.session.session import Session
@@ -227,5 +227,5 @@ def test_no_goal_is_owed_once_a_new_configuration_tolerates_no_crash():
     start = Session(load("mongo_reconfig"), {"n": 3})
     asks = make_plan(start, Scope()).inputs.workload
     [removal] = [ask for ask in asks if type(ask.input).__name__ == "RemoveMember"]
-    stall = Stall(start.protocol.property("caught_up"), (Crash("p3"), removal), (asks[:2],))
+    stall = MissedGoal(start.protocol.property("caught_up"), (Crash("p3"), removal), (asks[:2],))
     assert confirm_stall(start, stall) is None

@@ -131,7 +131,7 @@ def test_play_promises_no_repetition_of_a_request_that_will_be_answered(tmp_path
 
 
 def test_a_repair_that_the_trials_miss_is_found_by_the_search(tmp_path, monkeypatch):
-    monkeypatch.setattr(module._Trial, "settle", lambda *_: False)
+    monkeypatch.setattr(module._RepairTrial, "settle", lambda *_: False)
     protocol = Locks("server").load(tmp_path)
     session = play(protocol, f"{HOLD}; {WAIT}; crash s")
     assert judge(session, protocol.property("served")).outcome == "failed_node"

@@ -21,7 +21,7 @@ from playground.checking.portfolio.reaching_bounds import ReachingBounds
 from playground.checking.portfolio.report import describe_verdict
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import Turn
-from playground.checking.search.exercise import DIFFERENCE, Exercise
+from playground.checking.search.exercise import DIFFERENCE, ChangeCoverage
 from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.syntax import SCREEN
@@ -105,9 +105,9 @@ def read_headline(found: PortfolioOutcome) -> str:
     return describe_verdict(found, SCREEN)[0].text
 
 
-def reach(session: Session) -> tuple[ReachingBounds, Exercise]:
+def reach(session: Session) -> tuple[ReachingBounds, ChangeCoverage]:
     """Take the first turn of the searches that reach a change, which ends with their limits."""
-    exercise = Exercise(session)
+    exercise = ChangeCoverage(session)
     options = SearchOptions(asks=parse_inputs(session), auto=True)
     searches = ReachingBounds(session, options, lambda _: None, Stopwatch(None), exercise)
     searches.run(Turn(states=2_000))
@@ -147,7 +147,7 @@ def test_a_copy_of_the_original_needs_only_its_lines_to_run() -> None:
         def abandon_ballot(self):
             self.phase = "idle"
     """
-    assert not Exercise(start(source)).is_copy  # it copies the method of a more distant class
+    assert not ChangeCoverage(start(source)).is_copy  # it copies the method of a more distant class
     found = search_within(start(PICKS_VOTE.format("max"), **SMALL), timers=0)
     assert read_headline(found).startswith("No violation found with the change Mine.")
     assert describe_verdict(found, SCREEN)[1].text.endswith("same code as the original.")

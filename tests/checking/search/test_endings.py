@@ -11,7 +11,7 @@ from playground.catalog import scenario
 from playground.catalog.bugs import search_arguments
 from playground.checking.search.saved_tests.follow import Follower
 from playground.checking.search.saved_tests.script import Script
-from playground.session.budget import Budget
+from playground.session.budget import WorkBudget
 from playground.session.playback.playback import Playback
 from playground.session.verdicts import look_ahead_with_owed_inputs, run_to_end
 from playground.testing import check_run, load
@@ -44,7 +44,9 @@ def follow_in_correct_protocol(path, goal):
     file.scenario.end = {}
     end = Follower(Script(Playback(file).session, lines)).follow().session
     goals = (end.protocol.property(goal),)
-    return goal in run_to_end(look_ahead_with_owed_inputs(end.state, goals, None, Budget())).goals
+    return (
+        goal in run_to_end(look_ahead_with_owed_inputs(end.state, goals, None, WorkBudget())).goals
+    )
 
 
 def check_report(cli, folder, arguments, goal):

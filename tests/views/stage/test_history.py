@@ -14,7 +14,7 @@ from playground.views.node_view import node_view
 from playground.views.selection import Selection
 from playground.views.stage.layout import FLIGHT_ROWS, MIN_PAST_ROWS, StageLayout
 from playground.views.stage.motion import Motion
-from playground.views.stage.past import Past
+from playground.views.stage.past import StagePast
 from playground.views.stage.scene import Look, Scene
 from playground.views.step_log import StepLog
 from tests.sweeps import sweep
@@ -31,7 +31,7 @@ def play(name, *commands, **setup):
 
 
 def draw(session, since=None, columns=120, **settings):
-    state, past = session.state, Past(StepLog(session))
+    state, past = session.state, StagePast(StepLog(session))
     past.follow(state.step if since is None else since)
     vars(past).update(settings)
     views = [node_view(pid, None, state) for pid in state.world.rules.pids]

@@ -14,7 +14,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import line_width, plain_text
 from playground.views.grouping import group_by
 from playground.views.stage.cards import (
-    Overflow,
+    HeaderRest,
     count_rows,
     draw_body,
     draw_header,
@@ -132,7 +132,7 @@ def test_the_mark_is_highlighted_if_it_hides_a_change():
     changed = make_scene(run.state, run.history.at(0))
     for scene, tag in ((changed, "now"), (make_scene(run.state), "dim")):
         proposer = next(view for view in scene.views if view.pid == "p1")
-        [entry] = draw_body(scene, proposer, Overflow(), 30, 1)
+        [entry] = draw_body(scene, proposer, HeaderRest(), 30, 1)
         assert entry.cells[-1][0].startswith("▾") and entry.cells[-1][1] == tag
 
 

@@ -30,7 +30,7 @@ from playground.maelstrom.node import Node
 from playground.maelstrom.settling import FINAL_PROPERTIES
 from playground.maelstrom.timed.schedule import (
     Load,
-    Schedule,
+    TimedSchedule,
     draw_full_schedule,
     draw_short_schedule,
 )
@@ -187,7 +187,7 @@ class _ProgramCampaign:
         self._result = replace(self._result, timed=timed)
         return complain_of_availability(outcome)
 
-    def _sample_timed(self, schedules: Iterable[Schedule], budget: Budget) -> TimedSampler:
+    def _sample_timed(self, schedules: Iterable[TimedSchedule], budget: Budget) -> TimedSampler:
         """Do timed runs. The sampler keeps to the budget itself, so the campaign has no limits."""
         sampler = TimedSampler(self._subject, schedules, budget)
         stopped_before = self._result.stopped  # what ended the short runs, if this is the full test

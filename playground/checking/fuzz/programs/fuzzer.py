@@ -16,7 +16,7 @@ from playground.checking.model_checker.traces.replay import Actions
 from playground.core import World
 from playground.maelstrom.finishing import MAX_STEPS, finish
 from playground.maelstrom.node import Node
-from playground.maelstrom.run import SteppedRun, Violated
+from playground.maelstrom.run import ProgramViolated, SteppedRun
 from playground.maelstrom.settling import Abandoned
 from playground.protocol import Property
 from playground.values import Record
@@ -48,7 +48,9 @@ class ProgramFailure(Record):
     settling: Actions = ()
 
 
-def describe_failure(run: SteppedRun, violated: Violated, length: int | None) -> ProgramFailure:
+def describe_failure(
+    run: SteppedRun, violated: ProgramViolated, length: int | None
+) -> ProgramFailure:
     """Record a run's failure. `length` is the number of steps before `finish`, if it has begun."""
     broken = violated.property
     actions = tuple(run.actions)
@@ -102,7 +104,7 @@ class ProgramFuzzer:
                 length = len(run.actions)
                 self._settle(run, is_essential=must_converge)
                 self._settling_steps += len(run.actions) - length
-        except Violated as violated:
+        except ProgramViolated as violated:
             if length is not None:
                 subject.checks.count_ending(run.operations)
             return describe_failure(run, violated, length)

@@ -9,8 +9,8 @@ from threading import Event
 
 from playground.core import World
 from playground.maelstrom.node import Node
-from playground.maelstrom.timed.schedule import Schedule
-from playground.maelstrom.timed.trial import Trial, TrialResult
+from playground.maelstrom.timed.schedule import TimedSchedule
+from playground.maelstrom.timed.trial import TimedTrial, TrialResult
 from playground.maelstrom.workloads.base import Workload
 from playground.protocol import Property
 
@@ -45,7 +45,7 @@ class TrialPool:
         fitting = max(min(jobs * RUNS_PER_JOB, processes // len(nodes)), 1)
         self.width = fitting if nodes[0].real_time else 1
         self.busiest = 1
-        self._running: dict[Future[TrialResult], Trial] = {}
+        self._running: dict[Future[TrialResult], TimedTrial] = {}
         self._earlier_steps = 0
 
     @property
@@ -54,9 +54,9 @@ class TrialPool:
 
     def run(
         self,
-        schedules: Iterable[Schedule],
+        schedules: Iterable[TimedSchedule],
         poll: Callable[[], None],
-        is_wanted: Callable[[Trial], bool] = lambda _: True,
+        is_wanted: Callable[[TimedTrial], bool] = lambda _: True,
     ) -> Generator[TrialResult, None, None]:
         """Yield the outcomes as they come. A run is cancelled once it is not wanted, and all are
         when `poll` raises or the generator is closed. Raises CannotRun.
@@ -98,11 +98,11 @@ class TrialPool:
             yield outcome
 
     def _prepare(
-        self, schedule: Schedule, closed: Event, is_wanted: Callable[[Trial], bool]
-    ) -> Trial:
+        self, schedule: TimedSchedule, closed: Event, is_wanted: Callable[[TimedTrial], bool]
+    ) -> TimedTrial:
         def poll() -> None:
             if closed.is_set() or not is_wanted(trial):
                 raise _Cancelled
 
-        trial = Trial(self._start, self._workload, self._properties, schedule, poll)
+        trial = TimedTrial(self._start, self._workload, self._properties, schedule, poll)
         return trial

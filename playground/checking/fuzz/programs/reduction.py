@@ -23,7 +23,7 @@ from playground.core.choices import pending_options
 from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.node import Node, Wake
-from playground.maelstrom.run import SteppedRun, Violated
+from playground.maelstrom.run import ProgramViolated, SteppedRun
 from playground.maelstrom.services import Lag, StaleKv
 from playground.maelstrom.settling import Abandoned
 from playground.session.session import Session
@@ -108,7 +108,7 @@ class ProgramReduction:
                 apply_if_possible(run, Ask(service.pid, Lag(lag)))
             length = len(run.actions)
             finish(run, subject.workload)
-        except Violated as violated:
+        except ProgramViolated as violated:
             self._failure = describe_failure(run, violated, length)
         except Abandoned as error:
             self._doubt = f"The replay gave up, because {error}."

@@ -22,7 +22,7 @@ from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.messages import ID_KEYS
 from playground.maelstrom.node import Wake
-from playground.maelstrom.run import SteppedRun, Violated
+from playground.maelstrom.run import ProgramViolated, SteppedRun
 from playground.maelstrom.settling import Abandoned
 from playground.maelstrom.workloads.base import Workload
 
@@ -79,7 +79,7 @@ def _replay(
             length = len(run.actions)
             with suppress(Abandoned):
                 finish(run, workload)
-    except Violated as violated:
+    except ProgramViolated as violated:
         return describe_failure(run, violated, length)
     return None
 

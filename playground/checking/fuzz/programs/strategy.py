@@ -97,7 +97,7 @@ class ProgramStrategy:
         self._with_fate: set[Envelope] = set()  # messages in flight whose fate has been drawn
 
     def play(self, phases: int) -> None:
-        """Take the steps of this many phases. Raises Violated or CannotStep."""
+        """Take the steps of this many phases. Raises ProgramViolated or CannotStep."""
         self._complete_setup()
         focus = ""
         for _ in range(phases):

@@ -11,7 +11,7 @@ from playground.maelstrom.node import format_seconds
 from playground.maelstrom.process import SECOND
 from playground.maelstrom.settling import TIMEOUT
 from playground.maelstrom.timed.measures import Latencies, Measures
-from playground.maelstrom.timed.schedule import Load, Partition, Restart
+from playground.maelstrom.timed.schedule import Load, Restart, TimedPartition
 from playground.maelstrom.timed.trial import TrialResult
 from playground.protocol.display import describe
 from playground.text.english import format_count
@@ -64,7 +64,9 @@ def complain_of_availability(outcome: TrialResult) -> list[str]:
     first = failed[0]
     at = outcome.times[first.invoked]
     earlier = (event.what for event in reversed(outcome.schedule.events) if event.at <= at)
-    partition = next((what for what in earlier if isinstance(what, Partition)), Partition())
+    partition = next(
+        (what for what in earlier if isinstance(what, TimedPartition)), TimedPartition()
+    )
     demanded = "total availability" if wanted == 1 else f"an availability of {wanted:g}"
     during = f", during {partition}" if partition.groups else ""
     answer = first.error or f"no answer within {TIMEOUT // SECOND} s"
@@ -81,7 +83,7 @@ def list_timeline(outcome: TrialResult) -> tuple[str, ...]:
     entries = [
         (at, f"restart {what.node}" if isinstance(what, Restart) else str(what))
         for at, what in outcome.schedule.events
-        if isinstance(what, Partition | Restart)
+        if isinstance(what, TimedPartition | Restart)
     ]
     if outcome.requested < len(outcome.operations):
         entries.append((outcome.schedule.end, "the faults stop"))

@@ -1,8 +1,8 @@
 """Timed runs of a program as a campaign's Sampler.
 
 A *timed run* follows a *schedule* of requests and faults on one clock, as Maelstrom's tests do, and
-a `Trial` carries out one. A failure is shrunk twice: first as a schedule, and then as the steps of
-a session that repeats it.
+a `TimedTrial` carries out one. A failure is shrunk twice: first as a schedule, and then as the
+steps of a session that repeats it.
 
 The classes implement `Sampler` and `Reduction` of `model_checker/random_runs/campaign.py`.
 """
@@ -25,8 +25,8 @@ from playground.checking.fuzz.programs.timed_shrinker import shrink_schedule
 from playground.checking.model_checker.errors import Stopped
 from playground.checking.model_checker.random_runs.campaign import Budget, Poll, Reason
 from playground.checking.model_checker.random_runs.tally import Failure, Tally
-from playground.maelstrom.timed.schedule import Schedule
-from playground.maelstrom.timed.trial import Trial, TrialResult
+from playground.maelstrom.timed.schedule import TimedSchedule
+from playground.maelstrom.timed.trial import TimedTrial, TrialResult
 
 SHRINK_SECONDS = 60
 REPLAY_SECONDS = 45
@@ -41,7 +41,9 @@ class TimedSampler:
     last  the outcome of the last run that ended
     """
 
-    def __init__(self, subject: Subject, schedules: Iterable[Schedule], budget: Budget) -> None:
+    def __init__(
+        self, subject: Subject, schedules: Iterable[TimedSchedule], budget: Budget
+    ) -> None:
         self._subject = subject
         self._schedules = schedules
         self._budget = budget
@@ -68,7 +70,7 @@ class TimedSampler:
                 self.stopped = "steps"
             poll()
 
-        def is_wanted(trial: Trial) -> bool:
+        def is_wanted(trial: TimedTrial) -> bool:
             """Return whether a run may go on. One must end, or a slow start would be a pass."""
             is_first = self.last is None and budget.seconds > 0
             return self.stopped != "seconds" or trial.is_settling or is_first

@@ -16,7 +16,7 @@ from itertools import chain, islice
 from playground.checking.fuzz.programs.pool import TrialPool
 from playground.core import Ask
 from playground.maelstrom.process import SECOND
-from playground.maelstrom.timed.schedule import Partition, Schedule, TimedInput
+from playground.maelstrom.timed.schedule import TimedInput, TimedPartition, TimedSchedule
 from playground.maelstrom.timed.trial import TrialResult
 
 SHORT_GAP = SECOND // 50
@@ -26,7 +26,7 @@ SHORT_TAIL = SECOND // 10
 MAX_LONE_REQUESTS = 8
 """The requests that are tried alone. A long run has too many to give each a run of its own."""
 
-HEALING = Partition()
+HEALING = TimedPartition()
 """The event that ends a partition."""
 
 
@@ -42,7 +42,7 @@ def shrink_schedule(
     broken = failed.violation.property
     tried = set[tuple[tuple[TimedInput, ...], int]]()
 
-    def is_new(schedule: Schedule) -> bool:
+    def is_new(schedule: TimedSchedule) -> bool:
         key = schedule.events, schedule.end
         is_simpler = _measure(schedule) < _measure(failed.schedule) and key not in tried
         tried.add(key)
@@ -58,18 +58,18 @@ def shrink_schedule(
             yield failed
 
 
-def _measure(schedule: Schedule) -> tuple[int, int]:
+def _measure(schedule: TimedSchedule) -> tuple[int, int]:
     return len(schedule.events), schedule.end
 
 
-def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
+def _list_candidates(failed: TrialResult) -> Iterator[TimedSchedule]:
     """Yield parts of a failed run's schedule, the boldest cuts first."""
     schedule = _cut_after_violation(failed)
     events = schedule.events
     requests = [index for index, event in enumerate(events) if isinstance(event.what, Ask)]
     faults = [index for index, event in enumerate(events) if not isinstance(event.what, Ask)]
 
-    def keep(*indices: Sequence[int]) -> Schedule:
+    def keep(*indices: Sequence[int]) -> TimedSchedule:
         return replace(schedule, events=tuple(events[i] for i in sorted(chain(*indices))))
 
     def find_last_fault(request: int) -> list[int]:
@@ -95,7 +95,7 @@ def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
         yield keep(requests, faults[:left_out], faults[left_out + 1 :])
 
 
-def _cut_after_violation(failed: TrialResult) -> Schedule:
+def _cut_after_violation(failed: TrialResult) -> TimedSchedule:
     assert failed.violation is not None
     schedule = replace(failed.schedule, is_full=False)
     at = failed.violation.at
@@ -105,7 +105,7 @@ def _cut_after_violation(failed: TrialResult) -> Schedule:
     return replace(schedule, events=events, end=min(schedule.end, at + SHORT_TAIL))
 
 
-def _hurry(schedule: Schedule) -> Schedule:
+def _hurry(schedule: TimedSchedule) -> TimedSchedule:
     """Remove the long pauses."""
     events = []
     at = 0

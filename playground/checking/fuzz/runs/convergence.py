@@ -57,7 +57,7 @@ FIRST_SERIAL = 20
 """The first serial number of new requests, above those used while there were faults."""
 
 
-class Stall(NamedTuple):
+class MissedGoal(NamedTuple):
     """A goal that a run did not reach.
 
     faulty    the run until the faults stopped, with the final recoveries
@@ -95,7 +95,7 @@ class Convergence(NamedTuple):
     """
 
     hangs: tuple[Hang, ...] = ()
-    stall: Stall | None = None
+    stall: MissedGoal | None = None
     requests: tuple[tuple[Ask, ...], ...] = ()
     is_checked: bool = True
 
@@ -103,7 +103,7 @@ class Convergence(NamedTuple):
         return next((hang for hang in self.hangs if hang.goal.name == name), None)
 
 
-def stall(run: Run, limits: Limits) -> Stall | None:
+def stall(run: Run, limits: Limits) -> MissedGoal | None:
     """Stop the faults, continue `run` in place, and return a goal that stays unreached."""
     return converge(run, limits).stall
 
@@ -144,7 +144,9 @@ def _seek_stall(
         return Convergence(hangs, None, requests)
     # Further requests would undo a workload goal, so its stall is replayed without them.
     replayed = () if goal.name in of_workload else requests
-    return Convergence(hangs, Stall(goal, faulty, replayed, tuple(adversary.run.log)), requests)
+    return Convergence(
+        hangs, MissedGoal(goal, faulty, replayed, tuple(adversary.run.log)), requests
+    )
 
 
 def _stop_faults(adversary: Adversary) -> None:

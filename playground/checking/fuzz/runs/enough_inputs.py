@@ -24,7 +24,7 @@ from random import Random
 
 from playground.checking.fuzz.runs.adversary import Adversary
 from playground.checking.fuzz.runs.limits import Limits
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.fuzz.runs.settling import give_owed_inputs, settle
 from playground.checking.model_checker.errors import Raised
 from playground.checking.model_checker.packed.behaviour import Behaviour
@@ -55,14 +55,14 @@ ORDER_STEPS = 2_000
 """The steps for all orders of a run's requests. Shrinking leaves few enough of those."""
 
 
-def with_per_request_goals(plan: Plan) -> Plan:
+def with_per_request_goals(plan: FuzzPlan) -> FuzzPlan:
     """Mark the goals that are promised per request."""
     goals = (p for p in plan.properties if p.kind == "eventually")
     found = [p.name for p in goals if _is_of_problem(plan, p) or _is_all_declared(plan, p)]
     return replace(plan, per_request_goals=frozenset(found))
 
 
-def _is_of_problem(plan: Plan, goal: Property) -> bool:
+def _is_of_problem(plan: FuzzPlan, goal: Property) -> bool:
     """Check that this is a problem's goal, and that the protocol takes no other input, like a Start
     that its requests may have to wait for.
     """
@@ -72,7 +72,7 @@ def _is_of_problem(plan: Plan, goal: Property) -> bool:
     return False
 
 
-def _is_all_declared(plan: Plan, goal: Property) -> bool:
+def _is_all_declared(plan: FuzzPlan, goal: Property) -> bool:
     """Check that all clients make one kind of request, and declare with `__owes__` what must follow
     it. The goal must need no request, and no client may need a partner or have to await its turn.
     """
@@ -120,7 +120,7 @@ def has_enough_inputs(run: Run, limits: Limits, goal: Check, faulty: Sequence[Ac
     return _is_reached_in_every_order(run.runner, limits, goal, requests)
 
 
-def _do_clients_wait(plan: Plan, actions: Sequence[Action]) -> bool:
+def _do_clients_wait(plan: FuzzPlan, actions: Sequence[Action]) -> bool:
     """Check that no client makes a request while it awaits an answer or owes an input. Few authors
     expect that, except where a problem defines its meaning.
     """
@@ -143,7 +143,7 @@ def _do_clients_wait(plan: Plan, actions: Sequence[Action]) -> bool:
     return True
 
 
-def has_further_inputs(plan: Plan, actions: Sequence[Action]) -> bool:
+def has_further_inputs(plan: FuzzPlan, actions: Sequence[Action]) -> bool:
     """Check for an input beyond the workload, other than those that users owe in every run."""
     worlds = accumulate(actions, step, initial=plan.start)
     asks = ((a, world) for a, world in zip(actions, worlds, strict=False) if isinstance(a, Ask))

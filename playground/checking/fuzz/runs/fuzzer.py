@@ -24,12 +24,12 @@ from typing import Literal
 
 from playground.checking.fuzz.runs import omens, phases
 from playground.checking.fuzz.runs.adversary import Adversary
-from playground.checking.fuzz.runs.convergence import Convergence, Stall, converge
+from playground.checking.fuzz.runs.convergence import Convergence, MissedGoal, converge
 from playground.checking.fuzz.runs.failures import run_failures
 from playground.checking.fuzz.runs.guidance.guide import Guide
 from playground.checking.fuzz.runs.hangs import HangFilter, has_request, is_released, rank_hang
 from playground.checking.fuzz.runs.limits import Limits
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.fuzz.runs.run_kinds import RESUME_RATES, RunKind, RunMix
 from playground.checking.fuzz.runs.twins import translate_twins
 from playground.checking.model_checker.errors import Raised
@@ -74,7 +74,7 @@ def count_batch_steps(number: int) -> int:
 class Fuzzer:
     """Runs batches.  `confirm` says what kind of failure a stall is, if any."""
 
-    def __init__(self, plan: Plan, confirm: Callable[[Stall], StallKind | None]) -> None:
+    def __init__(self, plan: FuzzPlan, confirm: Callable[[MissedGoal], StallKind | None]) -> None:
         self.plan = plan
         self.limits = Limits(plan)
         self.meter = Meter(plan.start)

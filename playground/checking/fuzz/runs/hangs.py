@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from playground.checking.fuzz.runs.convergence import Hang
 from playground.checking.fuzz.runs.enough_inputs import list_requests
-from playground.checking.fuzz.runs.plan import Acquittal, Plan
+from playground.checking.fuzz.runs.plan import Acquittal, FuzzPlan
 from playground.checking.model_checker.errors import SearchError
 from playground.checking.model_checker.liveness.judge import judge_run
 from playground.checking.model_checker.liveness.refusals import may_be_refused
@@ -41,7 +41,7 @@ class _Sort(NamedTuple):
 
 
 def find_acquittal(
-    plan: Plan, goal: Property, trace: Sequence[Action], *, as_it_is: bool = False
+    plan: FuzzPlan, goal: Property, trace: Sequence[Action], *, as_it_is: bool = False
 ) -> Acquittal | None:
     """Return why the end of a run with enough inputs is no proven bug, or None if it is one. The
     rest of the workload may still come, unless the run is judged `as_it_is`.
@@ -59,14 +59,14 @@ def find_acquittal(
     return "turned_down" if is_in_doubt else None
 
 
-def judge_hang(plan: Plan, hang: Hang) -> Acquittal | None:
+def judge_hang(plan: FuzzPlan, hang: Hang) -> Acquittal | None:
     """Return why a hang is no proven bug, or None if it is one."""
     if not hang.has_enough_inputs:
         return "other_inputs"
     return find_acquittal(plan, hang.goal, hang.settled)
 
 
-def is_released(plan: Plan, goal: Property, trace: Sequence[Action]) -> bool:
+def is_released(plan: FuzzPlan, goal: Property, trace: Sequence[Action]) -> bool:
     """Check whether repairs other than a recovery end a stall. Rounds of requests at all clients
     may never do so, as at a lock that refuses one of them each time.
     """
@@ -77,7 +77,7 @@ def is_released(plan: Plan, goal: Property, trace: Sequence[Action]) -> bool:
     return release is not None and not release.recovers
 
 
-def has_request(plan: Plan, hang: Hang) -> bool:
+def has_request(plan: FuzzPlan, hang: Hang) -> bool:
     """Check that a goal is not missed merely because no client has got to make its request."""
     return not plan.inputs.workload or bool(list_requests(hang.faulty))
 
@@ -91,7 +91,7 @@ class HangFilter:
     undecided  the goals with a hang that is neither a proven bug nor excused
     """
 
-    def __init__(self, plan: Plan) -> None:
+    def __init__(self, plan: FuzzPlan) -> None:
         self._plan = plan
         self.undecided: set[str] = set()
         self._trials = Counter[_Sort]()

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from playground.checking.fuzz.runs.fuzzer import Fuzzer
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.model_checker.random_runs.tally import Tally
 from playground.checking.model_checker.traces.replay import Actions
 from playground.checking.model_checker.traces.simplify import cost_of
@@ -28,7 +28,7 @@ class _Spent(Exception):
 
 
 def find_honest_run(
-    plan: Plan, name: str, shrunk: Actions, poll: Callable[[], None]
+    plan: FuzzPlan, name: str, shrunk: Actions, poll: Callable[[], None]
 ) -> Actions | None:
     """Return a run without traitors that violates this property, if `shrunk` has one and the search
     finds it. The seed is fixed, so the result depends on the arguments alone.

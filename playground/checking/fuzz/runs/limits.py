@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Set
 from typing import assert_never
 
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.model_checker.random_runs.runner import Run
 from playground.core import (
     Action,
@@ -47,7 +47,7 @@ from playground.protocol.model import CrashGroup
 from playground.protocol.roles import stack
 
 
-def _is_reboot_safe(plan: Plan) -> bool:
+def _is_reboot_safe(plan: FuzzPlan) -> bool:
     """Return whether the protocol should stay safe across a reboot, whatever its crash bound.
 
     Paxos with two acceptors tolerates no crash, but only its progress depends on that. The sign of
@@ -92,7 +92,7 @@ class Limits:
     owing_nodes    the nodes whose users may owe them an input, such as an unlock
     """
 
-    def __init__(self, plan: Plan) -> None:
+    def __init__(self, plan: FuzzPlan) -> None:
         start = plan.start
         self.plan = plan
         self.model = start.rules.model

@@ -20,7 +20,7 @@ from collections.abc import Sequence
 
 from playground.checking.fuzz.runs.adversary import Adversary
 from playground.checking.fuzz.runs.guidance.declared import project_state
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.fuzz.runs.policy import Policy
 from playground.checking.fuzz.runs.strategies import BURST_STEPS
 from playground.core import Action, Ask, Deliver
@@ -39,7 +39,7 @@ def has_omen(adversary: Adversary, omen: Projection) -> bool:
     return not adversary.twins and project_state(omen, adversary.run) is True
 
 
-def list_due(plan: Plan, spent: Counter[str], steps: int) -> list[Projection]:
+def list_due(plan: FuzzPlan, spent: Counter[str], steps: int) -> list[Projection]:
     """Return the omens that may get sequels after a batch has taken these steps, those that have
     `spent` the fewest first. Each keeps an equal part, lest a common one crowd out a rare one.
     """

@@ -18,7 +18,7 @@ Acquittal = Exemption | Literal["other_inputs", "reachable", "unproved", "turned
 
 
 @dataclass(frozen=True)
-class Plan:
+class FuzzPlan:
     """The configuration of a fuzzing campaign. The faults are those of the model of `start`.
 
     perfect_detector  the oracle may suspect only crashed nodes

@@ -19,7 +19,7 @@ from playground.checking.model_checker.random_runs.runner import Run
 from playground.checking.model_checker.random_runs.safety import Checker, Violated
 from playground.checking.model_checker.random_runs.tally import Failure
 from playground.checking.model_checker.traces.minimise import shrink_run
-from playground.checking.model_checker.traces.replay import Actions, Ended, replay
+from playground.checking.model_checker.traces.replay import Actions, AttemptEnded, replay
 from playground.core import Action, Ask, Envelope, Fire, Tick
 from playground.protocol import Pid
 
@@ -93,20 +93,20 @@ class _Attempt:
         self._run = run
 
     def take(self, action: Action) -> bool:
-        """Take an action if it is allowed, and return whether it was. Raises Ended once the run
-        fails: with its actions if that is the failure being shrunk, and otherwise with None.
+        """Take an action if it is allowed, and return whether it was. Raises AttemptEnded once the
+        run fails: with its actions if that is the failure being shrunk, and otherwise with None.
         """
         try:
             if not (self._shrinker.limits.allows(self._run, action) and self._is_in_turn(action)):
                 return False
             self._run.apply(action)
         except Violated:
-            raise Ended(tuple(self._run.log)) from None
+            raise AttemptEnded(tuple(self._run.log)) from None
         except Raised as raised:
             if self._shrinker.failure.kind != "exception":
-                raise Ended(None) from None
+                raise AttemptEnded(None) from None
             self._shrinker.raised = raised
-            raise Ended(raised.actions) from None
+            raise AttemptEnded(raised.actions) from None
         return True
 
     def in_flight(self) -> list[Envelope]:

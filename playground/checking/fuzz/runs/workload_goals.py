@@ -21,7 +21,7 @@ from playground.checking.fuzz.runs.adversary import Adversary
 from playground.checking.fuzz.runs.convergence import stall
 from playground.checking.fuzz.runs.inputs import AskTemplate, Inputs
 from playground.checking.fuzz.runs.limits import Limits
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.fuzz.runs.settling import settle
 from playground.checking.model_checker.errors import Raised
 from playground.checking.model_checker.packed.behaviour import Behaviour
@@ -38,7 +38,7 @@ MAX_ORDERS = 24
 """The orders in which the requests of a failure are tried: all, for up to four of them."""
 
 
-def with_workload_goals(plan: Plan, own: Sequence[str]) -> Plan:
+def with_workload_goals(plan: FuzzPlan, own: Sequence[str]) -> FuzzPlan:
     """Mark the lasting goals that a fault-free run reaches only without further requests.
 
     A goal is *lasting* if it must stay true once it is reached. The user's `own` goals need not be,
@@ -64,7 +64,7 @@ def with_workload_goals(plan: Plan, own: Sequence[str]) -> Plan:
     return replace(plan, properties=kept, workload_goals=names)
 
 
-def is_missed_by_requests(plan: Plan, name: str, requests: _Requests) -> bool:
+def is_missed_by_requests(plan: FuzzPlan, name: str, requests: _Requests) -> bool:
     """Check that a goal which the workload reaches is missed or lost with these requests, even if
     they come one at a time and without faults.
     """
@@ -79,11 +79,11 @@ def is_missed_by_requests(plan: Plan, name: str, requests: _Requests) -> bool:
     )
 
 
-def _keep_workload(plan: Plan, requests: _Requests) -> _Requests:
+def _keep_workload(plan: FuzzPlan, requests: _Requests) -> _Requests:
     return [*dict.fromkeys(ask for ask in requests if ask in plan.inputs.workload)]
 
 
-def _misses_goal(runner: Runner, plan: Plan, name: str, first: _Requests) -> bool:
+def _misses_goal(runner: Runner, plan: FuzzPlan, name: str, first: _Requests) -> bool:
     """Return whether a fault-free run that starts with these requests misses or loses the goal."""
     checker = Checker(runner.behaviour, [p for p in plan.properties if p.name == name])
     run = Run(runner, checker)

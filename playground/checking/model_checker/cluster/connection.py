@@ -56,7 +56,7 @@ MAX_LOSSES = 4
 
 
 @dataclass(order=True)
-class Task:
+class WorkerTask:
     """Work for one worker. A cancelled task stops at its next report, or never starts.
 
     report  its latest progress report, which begins anew if another worker repeats the task
@@ -92,7 +92,7 @@ class Cluster:
         self.stopped: Bound | None = None
         self._scheduler = scheduler
         self._numbers = count()
-        self._waiting: asyncio.PriorityQueue[Task] = asyncio.PriorityQueue()
+        self._waiting: asyncio.PriorityQueue[WorkerTask] = asyncio.PriorityQueue()
         self._listed: list[str] = []  # the workers that the scheduler knows
         self._ready: set[str] = set()  # those that have answered the greeting, and are not lost
         self._refused: set[str] = set()
@@ -116,8 +116,8 @@ class Cluster:
         if self.failure or not self.workers:
             raise SearchError("; ".join(self._list_problems()))
 
-    def submit(self, work: Work) -> Task:
-        task = Task(next(self._numbers), pickle.dumps(work))
+    def submit(self, work: Work) -> WorkerTask:
+        task = WorkerTask(next(self._numbers), pickle.dumps(work))
         self._loop.call_soon_threadsafe(self._waiting.put_nowait, task)
         return task
 
@@ -238,7 +238,7 @@ class Cluster:
     async def _drive(self, worker: str) -> None:
         """Start a child on a worker, and give it tasks until it is lost or refused."""
         name = os.urandom(8).hex()
-        greeting = Task(-1, pickle.dumps(greet))
+        greeting = WorkerTask(-1, pickle.dumps(greet))
         task = greeting
 
         async def call(function: Callable[..., Any], *given: Any) -> Any:
@@ -286,7 +286,7 @@ class Cluster:
             self._record_problem(worker, str(error) if isinstance(error, _Refused) else unable)
             self._refused.add(worker)
 
-    async def _run_task(self, worker: str, call: Callable[..., Any], task: Task) -> None:
+    async def _run_task(self, worker: str, call: Callable[..., Any], task: WorkerTask) -> None:
         """Send a task to a worker's child, and poll until its answer arrives. Check each reply
         for a difference in code. Raises OSError or _Refused.
         """

@@ -1,7 +1,7 @@
 """Splits a request into independent searches, and merges their results.
 
 A `Share` is one of these searches: a block of random walks, or the whole exhaustive search. A
-`Task` runs it on a worker.
+`WorkerTask` runs it on a worker.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from playground.checking.model_checker.cluster.connection import (
     GRACE_SECONDS,
     IDLE_SECONDS,
     Cluster,
-    Task,
+    WorkerTask,
 )
 from playground.checking.model_checker.cluster.job import Job, ModuleLoader, load_nothing
 from playground.checking.model_checker.cluster.worker import (
@@ -210,7 +210,7 @@ class DistributedSearch:
         return Violation.of(self._job.start, self._job.properties[index], trace, minimal)
 
 
-def _stop(tasks: Iterable[Task]) -> None:
+def _stop(tasks: Iterable[WorkerTask]) -> None:
     for task in tasks:
         task.is_cancelled = True
 

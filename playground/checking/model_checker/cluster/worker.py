@@ -32,7 +32,7 @@ class Share(NamedTuple):
     seed: int = 0
 
 
-class BrokenProperty(NamedTuple):
+class SentViolation(NamedTuple):
     """A picklable violation. `place` is the index of the property in the job."""
 
     place: int
@@ -49,7 +49,7 @@ class Findings(NamedTuple):
     """
 
     result: Result
-    broken: BrokenProperty | None
+    broken: SentViolation | None
     calls: list[tuple[int, Body, Action, Instant | None]]
     effective: set[tuple[type[Role], type[Event]]]
     forged: set[Message]
@@ -109,7 +109,7 @@ def _collect_findings(job: Job, result: Result) -> Findings:
     broken = None
     if violation is not None:
         place = job.properties.index(violation.property)
-        broken = BrokenProperty(place, violation.trace, violation.minimal)
+        broken = SentViolation(place, violation.trace, violation.minimal)
     return Findings(
         replace(result, start=job.start, violation=None, behaviour=None),
         broken,

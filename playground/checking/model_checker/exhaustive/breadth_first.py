@@ -23,7 +23,7 @@ from playground.checking.model_checker.errors import (
     Raised,
     Stopped,
 )
-from playground.checking.model_checker.packed.networks import Move, Overflow, ParentMap
+from playground.checking.model_checker.packed.networks import Overflow, PackedMove, ParentMap
 from playground.checking.model_checker.packed.space import LARGE_CLUSTER, MAX_CACHED_STEPS, Space
 from playground.checking.model_checker.properties.checks import (
     Checks,
@@ -325,7 +325,7 @@ class Search:
         trace = actions_of(self.space, moves)
         return Violation.of(self.space.start, broken.property, trace, "shortest")
 
-    def path(self, world: int) -> list[Move]:
+    def path(self, world: int) -> list[PackedMove]:
         return find_path(self.space, self.seen, world)
 
     def _unpermute_violation(self, symmetry: Symmetry, broken: PackedViolation) -> Violation:

@@ -48,7 +48,7 @@ _GENERATED_METHODS = frozenset(
 _MONITORING: Any = getattr(sys, "monitoring", None)
 
 
-class Line(NamedTuple):
+class CodeLine(NamedTuple):
     """A line of a role's code that no step ever ran."""
 
     file: str
@@ -80,7 +80,7 @@ def find_unforged_kinds(behaviour: Behaviour) -> tuple[str, ...]:
     return tuple(e.__name__ for e in messages if e not in forged)
 
 
-def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
+def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[CodeLine, ...]:
     """Return the lines of the roles that no handler call ran; () if there are too many calls."""
     searches = (*behaviour.earlier, behaviour)
     if sum(each.calls for each in searches) > (MAX_HURRIED_RERUNS if hurried else MAX_RERUNS):
@@ -211,12 +211,12 @@ class LineTracer:
             for number in self._unrun_by_code[id(code)]
         )
 
-    def list_unrun_lines(self, unrun: frozenset[Place]) -> tuple[Line, ...]:
+    def list_unrun_lines(self, unrun: frozenset[Place]) -> tuple[CodeLine, ...]:
         """Return the branches never taken: the lines among `unrun` whose method has been called."""
         called = [(index, number) for index, number in unrun if self._was_called(index, unrun)]
         return self.list_all_lines(called)
 
-    def list_all_lines(self, places: Iterable[Place]) -> tuple[Line, ...]:
+    def list_all_lines(self, places: Iterable[Place]) -> tuple[CodeLine, ...]:
         """Read the source at each of these places, whether or not its method has been called."""
         return tuple(_read_line(self._codes[index], number) for index, number in sorted(places))
 
@@ -262,9 +262,9 @@ def _list_line_numbers(code: CodeType) -> set[int]:
     return {code.co_firstlineno, *(number for _, number in dis.findlinestarts(code) if number)}
 
 
-def _read_line(code: CodeType, number: int) -> Line:
+def _read_line(code: CodeType, number: int) -> CodeLine:
     text = linecache.getline(code.co_filename, number).strip()
-    return Line(Path(code.co_filename).name, number, code.co_name, text)
+    return CodeLine(Path(code.co_filename).name, number, code.co_name, text)
 
 
 def _first_states(behaviour: Behaviour) -> list[Role]:

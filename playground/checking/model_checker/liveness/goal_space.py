@@ -24,7 +24,7 @@ from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.detector_space import DetectorSpace
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    Move,
+    PackedMove,
     StepCache,
     Steps,
     Table,
@@ -95,7 +95,7 @@ class GoalSpace(DetectorSpace):
         common = [(ALL_BITS, self._fault_free_common)] if self.rounds or self.timed else []
         return own + common + self._report_table
 
-    def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def _first_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Also yield the input that a node's user owes, such as the release of a lock."""
         yield from super()._first_moves(i, bits)
         pid = self.pids[i]
@@ -106,19 +106,21 @@ class GoalSpace(DetectorSpace):
             body_number = self.body_fields[i].of(bits)
             yield from self._event_moves(i, bits, body_number, Ask(pid, owed), cost=0)
 
-    def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[Move]:
+    def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[PackedMove]:
         return _filter_fault_free(super()._report_moves(i, asks, bits))
 
     def _fault_free_steps(self, i: int) -> Callable[[int], Steps]:
         return lambda bits: self._compile_moves(_filter_fault_free(self.local_moves(i, bits)))
 
-    def _link_fault_moves(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
+    def _link_fault_moves(
+        self, i: int, bits: int, arriving: list[Envelope]
+    ) -> Iterator[PackedMove]:
         """Also yield the loss of each message to a crashed node that may still recover."""
         yield from super()._link_fault_moves(i, bits, arriving)
         if self.body(i, bits).down and self._has_budget(bits, "recoveries"):
             for e in arriving:
-                yield Move((Drop(e),), self.network.take(e, bits))
+                yield PackedMove((Drop(e),), self.network.take(e, bits))
 
 
-def _filter_fault_free(moves: Iterable[Move]) -> Iterator[Move]:
+def _filter_fault_free(moves: Iterable[PackedMove]) -> Iterator[PackedMove]:
     return (move for move in moves if not any(isinstance(a, FaultAction) for a in move.actions))

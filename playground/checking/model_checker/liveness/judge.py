@@ -106,7 +106,7 @@ def judge_dead_end(start: World, found: Violation, faults: Faults) -> Ruling:
 
 def is_reached_with(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
     """Check whether a trial reaches the goal if it gets these inputs whenever it has settled."""
-    trial = _Trial(world, (), seed=0)
+    trial = _RepairTrial(world, (), seed=0)
     with suppress(CannotStep):
         for _ in range(ROUNDS + len(asks)):  # each client may have to wait for its turn
             if trial.settle(goal):
@@ -234,7 +234,7 @@ class _Hang:
         """Check whether a random run without faults reaches the goal after these repairs."""
         release = Release(self._world, repairs)
         repeated = self._repeated.setdefault(repairs, {})
-        trial = _Trial(self._world, self._requests, seed)
+        trial = _RepairTrial(self._world, self._requests, seed)
         with suppress(CannotStep):
             for action in self._list_first_actions(repairs):
                 trial.take(action)
@@ -252,7 +252,7 @@ class _Hang:
         self.stays_turned_down = any(_is_turned_away(pid, trial.requests) for pid in clients)
         return False
 
-    def _list_due_repeats(self, release: Release, trial: _Trial) -> list[Ask]:
+    def _list_due_repeats(self, release: Release, trial: _RepairTrial) -> list[Ask]:
         """Return the requests that the permitted clients have a reason to repeat now."""
         open_now = list_repeats(trial.requests, trial.world, after_failure=self._has_failed_node)
         due = {each.owner: each for each in open_now}
@@ -275,7 +275,7 @@ class _Hang:
         return self._has_failed_node and (self._goal.lasting or are_prompts)
 
 
-class _Trial:
+class _RepairTrial:
     """A random run without faults, in which messages are faster than timers."""
 
     def __init__(self, world: World, requests: Requests, seed: int) -> None:

@@ -5,8 +5,8 @@ on a world that contains nothing else, and can be cached. To check that the hand
 deterministic, new transitions are computed twice; `_examine_call` says when a sample suffices.
 
 Throughout, `i` is the index of a node, and `body` is one of its states (`Body`) or the number of
-that state. The invariant is that numbers never change their meaning, so a cached `Reaction` stays
-valid for the whole search.
+that state. The invariant is that numbers never change their meaning, so a cached `PackedReaction`
+stays valid for the whole search.
 
 What properties observe of the past is in `World.ghosts`, with one entry per observation. Here it is
 split into *facts*, which are unordered and kept per node, and *traces*, which are ordered and
@@ -32,7 +32,7 @@ from playground.checking.model_checker.errors import Raised, SearchError
 from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.packed.dispatches import DispatchLog
 from playground.checking.model_checker.packed.fields import SIGNATURES, Facts
-from playground.checking.model_checker.packed.identity import Collisions, Numbering
+from playground.checking.model_checker.packed.identity import Collisions, Interner
 from playground.checking.model_checker.packed.networks import Traces
 from playground.core import (
     Action,
@@ -85,7 +85,7 @@ REACTION_BYTES = 700
 """The estimated bytes of a cached transition, including the steps compiled from it."""
 
 
-class Reaction(NamedTuple):
+class PackedReaction(NamedTuple):
     """A node's transition: the index of its next state, its observations and messages, and the
     number of its effects, after any of which it may crash.
     """
@@ -110,7 +110,7 @@ class _Performed(NamedTuple):
 Call = tuple[int, int, Action, Instant | None]
 """A transition by its cause: the node's index, the number of its state, the action and the time."""
 
-Reactions = dict[tuple[int, Action, Instant | None], Reaction]
+Reactions = dict[tuple[int, Action, Instant | None], PackedReaction]
 """The transition cache, keyed by node state, action and time."""
 
 
@@ -163,7 +163,7 @@ class Behaviour:
         self._remote_calls: dict[Call, None] = {}  # made in other processes
 
         # The states and their caches. Each node's initial state has the number 0.
-        self._ids = [Numbering() for _ in self.pids]
+        self._ids = [Interner() for _ in self.pids]
         self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
         self._reactions: list[Reactions] = [{} for _ in self.pids]
         self._uncached: set[int] = set()  # the nodes whose transitions are no longer cached
@@ -225,7 +225,9 @@ class Behaviour:
         parts.update(zip(self._traces, traced, strict=True))
         return tuple(parts[k] for k in sorted(parts))
 
-    def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
+    def react(
+        self, i: int, body: int, action: Action, now: Instant | None = None
+    ) -> PackedReaction:
         """Return node `i`'s transition on `action` in this state and time. Raises Raised."""
         key = body, action, now
         reaction = self._reactions[i].get(key)
@@ -237,7 +239,7 @@ class Behaviour:
                 self._cached_calls.append((i, *key))
         return reaction
 
-    def discard(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
+    def discard(self, i: int, body: int, action: Action, now: Instant | None) -> PackedReaction:
         """Return node `i`'s transition for an action whose handler raises. The run is treated as
         tampered, so the failure is tolerated.
         """
@@ -247,7 +249,9 @@ class Behaviour:
         # A preset crash still happens, and may be observed.
         facts, traced = self.split_observations(world.ghosts, world.spoken)
         after = self.body_id(i, Body.of(world, self.pids[i]))
-        return Reaction(after, facts if any(facts) else None, traced if any(traced) else (), (), 0)
+        return PackedReaction(
+            after, facts if any(facts) else None, traced if any(traced) else (), (), 0
+        )
 
     def forget(self, i: int) -> None:
         """Stop caching this node's transitions, and check only a sample for determinism."""
@@ -370,12 +374,14 @@ class Behaviour:
         due = Map(((pid, timer), when) for timer, when in body.due)
         return Time(self._clocks | {pid: body.clock}, now, due)
 
-    def _compute_reaction(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
+    def _compute_reaction(
+        self, i: int, body: int, action: Action, now: Instant | None
+    ) -> PackedReaction:
         """Compute a transition that is not cached, and check it. Raises Raised or SearchError."""
         state = self.bodies[i][body]
         if self._trusting and isinstance(action, Deliver) and self._is_ignored_again(state, action):
             self._calls[i] += 1
-            return Reaction(body, None, (), (), 0)
+            return PackedReaction(body, None, (), (), 0)
         after, facts, traced, sent, node_steps = self._perform(i, state, action, now)
         if self._trusting and now is None and not sent and after == state:
             self._ignored.add(action)  # next time, try the shortcut above
@@ -384,7 +390,7 @@ class Behaviour:
         # The network has already merged equal messages of one step, so look at the effects.
         messages = [effect.message for effect in effects if type(effect) is Send]
         self.collisions.check(chain(messages, *facts[:SIGNATURES], *traced))
-        return Reaction(
+        return PackedReaction(
             self.body_id(i, after),
             None if facts == self.no_facts else facts,
             () if traced == self.no_traces else traced,

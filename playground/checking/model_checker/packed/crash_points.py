@@ -63,7 +63,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from playground.checking.model_checker.faults import Faults
-from playground.checking.model_checker.packed.behaviour import Behaviour, Reaction
+from playground.checking.model_checker.packed.behaviour import Behaviour, PackedReaction
 from playground.core import Action, Ask, Crash, Tick
 from playground.protocol import Instant, Property
 
@@ -71,9 +71,9 @@ from playground.protocol import Instant, Property
 class _Step(NamedTuple):
     """A step of node `i` from the state `body`; `whole` is its reaction without a new crash.
 
-    A state is given by its number in `behaviour.bodies[i]`. A `Reaction` has the next `body`, the
-    messages `sent`, the number of `effects`, and what observations record: `facts` for those that
-    are sets, and `traced` for those that are sequences.
+    A state is given by its number in `behaviour.bodies[i]`. A `PackedReaction` has the next `body`,
+    the messages `sent`, the number of `effects`, and what observations record: `facts` for those
+    that are sets, and `traced` for those that are sequences.
     """
 
     behaviour: Behaviour
@@ -81,7 +81,7 @@ class _Step(NamedTuple):
     body: int
     action: Action
     now: Instant | None
-    whole: Reaction
+    whole: PackedReaction
 
     @property
     def is_tick(self) -> bool:
@@ -90,12 +90,12 @@ class _Step(NamedTuple):
     def is_down(self, body: int) -> bool:
         return self.behaviour.bodies[self.i][body].down
 
-    def cut_at(self, k: int) -> Reaction:
+    def cut_at(self, k: int) -> PackedReaction:
         """Return the reaction that ends in a crash after `k` effects."""
         doomed = self.behaviour.with_crash_point(self.i, self.body, k)
         return self.behaviour.react(self.i, doomed, self.action, self.now)
 
-    def crash(self, body: int) -> Reaction:
+    def crash(self, body: int) -> PackedReaction:
         """Return the reaction to a plain crash in this state."""
         return self.behaviour.react(self.i, body, Crash(self.behaviour.pids[self.i]), self.now)
 
@@ -111,7 +111,7 @@ class _Step(NamedTuple):
 def interrupted(
     behaviour: Behaviour, faults: Faults, i: int, body: int, action: Action, now: Instant | None,
     *, every: bool = False, loses: bool = False, pairs: Sequence[Property] = (),
-) -> Iterator[tuple[int, Reaction]]:  # fmt: skip
+) -> Iterator[tuple[int, PackedReaction]]:  # fmt: skip
     """Yield the crash points to try in a step of node `i`, each with the reaction that it leaves.
 
     every  also yield the redundant points
@@ -147,7 +147,7 @@ def _may_differ(step: _Step, k: int) -> bool:
     return k > 0 and bool(has_layers) and step.changes_disk()
 
 
-def _is_redundant(step: _Step, cut: Reaction, pairs: Sequence[Property]) -> bool:
+def _is_redundant(step: _Step, cut: PackedReaction, pairs: Sequence[Property]) -> bool:
     """Return whether the crash before or after the step has the same outcome as `cut`."""
     before = step.crash(step.body)
     whole = step.whole
@@ -171,7 +171,7 @@ def _records_fact_for(step: _Step, properties: Sequence[Property]) -> bool:
     return facts is not None and any(facts[index_of(o)] for p in properties for o in p.sees)
 
 
-def _has_outcome_of(cut: Reaction, *steps: Reaction) -> bool:
+def _has_outcome_of(cut: PackedReaction, *steps: PackedReaction) -> bool:
     """Return whether taking `steps` in order gives the node state and observations of `cut`."""
     # For each observation, what the steps add to it: sets are united, and traces concatenated.
     facts = zip(*(step.facts for step in steps if step.facts), strict=True)

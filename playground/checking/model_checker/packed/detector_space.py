@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    Move,
+    PackedMove,
     StepCache,
     Steps,
     Table,
@@ -55,7 +55,7 @@ class DetectorSpace(Space):
     def table(self) -> Table:
         return super().table() + self._report_table
 
-    def moves(self, world: int) -> Iterator[Move]:
+    def moves(self, world: int) -> Iterator[PackedMove]:
         yield from super().moves(world)
         for i, asks in self._list_reports(world) if self._has_reports else ():
             yield from self._report_moves(i, asks, world & self.mask(i))
@@ -101,7 +101,7 @@ class DetectorSpace(Space):
     def _compile_reports(self, i: int, asks: tuple[Ask, ...], bits: int) -> Steps:
         return self._compile_moves(self._report_moves(i, asks, bits))
 
-    def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[Move]:
+    def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[PackedMove]:
         """Yield the moves in which node `i` handles one of `asks` that affects it, and perhaps
         crashes meanwhile.
         """

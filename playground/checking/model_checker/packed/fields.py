@@ -13,7 +13,7 @@ SIGNATURES = -1
 """The index in `Facts` of the signatures that have been sent."""
 
 
-class Field:
+class BitField:
     """A number in a packed world, whose lowest bit is at the position `at`."""
 
     def __init__(self, bits: BitAllocator, width: int) -> None:

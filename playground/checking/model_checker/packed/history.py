@@ -13,8 +13,8 @@ from typing import Any
 
 from playground.checking.model_checker.packed.networks import (
     BitAllocator,
-    Move,
     PackedBag,
+    PackedMove,
     ParentMap,
     PlainNetwork,
     SequenceField,
@@ -55,7 +55,7 @@ class HistoryNetwork:
     def guard(self) -> int:
         return self.below.guard
 
-    def compile(self, move: Move) -> Any:
+    def compile(self, move: PackedMove) -> Any:
         network_step = self.below.compile(move)
         append = self.history.append(move.traced) if move.traced else None
         return network_step, append

@@ -51,7 +51,7 @@ def find_difference(a: Any, b: Any) -> tuple[Any, Any] | None:
     return None
 
 
-class Numbering:
+class Interner:
     """Numbers values consecutively; only indistinguishable values share a number.
 
     A dictionary finds the first equal value. Further equal ones form a linked list behind it.

@@ -15,8 +15,8 @@ The messages come last because they take more bits as they are discovered. No fi
 a packed world keeps its meaning for as long as the layout exists. If a number outgrows its field,
 `Overflow` is raised, and the search starts again with a new layout and larger `Widths`.
 
-`number << field.at` puts a number into an empty `Field`, and `field.of(packed)` reads it. A node is
-known by its index `i` in `pids`. What a `World` keeps in `ghosts` is stored in two places: the
+`number << field.at` puts a number into an empty `BitField`, and `field.of(packed)` reads it. A node
+is known by its index `i` in `pids`. What a `World` keeps in `ghosts` is stored in two places: the
 observations that are sets as facts, and those that are sequences of events as the *history*.
 """
 
@@ -28,7 +28,7 @@ from playground.checking.model_checker.errors import unsupported_action
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.body import Body
-from playground.checking.model_checker.packed.fields import SIGNATURES, Facts, FactTable, Field
+from playground.checking.model_checker.packed.fields import SIGNATURES, BitField, Facts, FactTable
 from playground.checking.model_checker.packed.history import HistoryNetwork
 from playground.checking.model_checker.packed.networks import (
     BitAllocator,
@@ -54,7 +54,7 @@ BUDGETS = ("drops", "duplicates", "recoveries", "timers", "forgeries", "drifts",
 """The fields of `Faults` that count faults. Those of crashes come from `crash_budgets`."""
 
 
-class Layout:
+class BitLayout:
     """The bit layout of the worlds of one search.
 
     The argument `goal` says that the search checks a goal, and not only safety properties.
@@ -107,22 +107,24 @@ class Layout:
         faults = self.faults
         bits = self.bits = BitAllocator()
         self._max_bodies = 1 << widths.body
-        self.body_fields = [Field(bits, widths.body) for _ in self.pids]
+        self.body_fields = [BitField(bits, widths.body) for _ in self.pids]
         no_facts = self.behaviour.no_facts
         has_facts = len(no_facts) > 1 or self.signed  # one of the sets is for signatures
         fact_width = widths.ghost if has_facts else 0
-        self.fact_fields = [Field(bits, fact_width) for _ in self.pids]
+        self.fact_fields = [BitField(bits, fact_width) for _ in self.pids]
         self.all_facts = sum(field.mask for field in self.fact_fields)
         # "ghost", like "time" below, names the entry of `Widths` to raise after an overflow.
         self.fact_tables = [FactTable("ghost", fact_width, no_facts) for _ in self.pids]
         self._totals = _finite_budgets(faults)
-        self.budgets = {name: Field(bits, n.bit_length()) for name, n in self._totals.items()}
+        self.budgets = {name: BitField(bits, n.bit_length()) for name, n in self._totals.items()}
         # Moves are cached per node, so the nodes that are down in a group need a shared counter.
         groups = binding_groups(self.start, faults.crashes)
-        self.outages = [(group, Field(bits, len(group.members).bit_length())) for group in groups]
-        self.now = Field(bits, widths.time if self.timed else 0)
+        self.outages = [
+            (group, BitField(bits, len(group.members).bit_length())) for group in groups
+        ]
+        self.now = BitField(bits, widths.time if self.timed else 0)
         self.moments = Interned[Instant]("time", widths.time)
-        self.extras = [(action, self._owner(action), Field(bits, 1)) for action in faults.extra]
+        self.extras = [(action, self._owner(action), BitField(bits, 1)) for action in faults.extra]
         # A negative mask has every higher bit set, so it also covers messages yet to be discovered.
         self.traffic = -1 << bits.used
 

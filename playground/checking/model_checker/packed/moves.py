@@ -1,7 +1,7 @@
 """The moves of a packed world: what may happen next, and the difference that it makes.
 
-A *packed world* is the state of all nodes and links as bit fields of one integer (`Layout`), so a
-move is applied by adding its *delta*. This is `core.enabled_actions` and `core.step` for such
+A *packed world* is the state of all nodes and links as bit fields of one integer (`BitLayout`), so
+a move is applied by adding its *delta*. This is `core.enabled_actions` and `core.step` for such
 integers, within the fault budgets. The package's docstring says which moves are omitted, and why
 that is safe. The methods share these parameters:
 
@@ -19,7 +19,8 @@ Each field has a `mask`, the position `at` of its lowest bit, and `of(bits)`, wh
     - (1 << budgets["timers"].at)                     the `cost`: one timeout less remains
 
 and a further term if the step is observed. The messages that it sends are listed beside the delta,
-in `Move.sent`. In `Faults`, a budget of 0 forbids a fault, and None allows any number of them.
+in `PackedMove.sent`. In `Faults`, a budget of 0 forbids a fault, and None allows any number of
+them.
 
 The invariant is that a node's moves depend on no bits outside its mask, because `Space` caches them
 by those bits. The order of the moves decides which of several shortest counterexamples is found.
@@ -32,13 +33,13 @@ from contextlib import suppress
 
 from playground.checking.model_checker.errors import Raised
 from playground.checking.model_checker.faults import ALL_CRASH_POINTS, Faults
-from playground.checking.model_checker.packed.behaviour import Behaviour, Reaction
+from playground.checking.model_checker.packed.behaviour import Behaviour, PackedReaction
 from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.packed.crash_points import interrupted
 from playground.checking.model_checker.packed.fields import SIGNATURES
 from playground.checking.model_checker.packed.forgeries import forge_envelope, prepare_forgery
-from playground.checking.model_checker.packed.layout import Layout
-from playground.checking.model_checker.packed.networks import Move, Widths
+from playground.checking.model_checker.packed.layout import BitLayout
+from playground.checking.model_checker.packed.networks import PackedMove, Widths
 from playground.checking.model_checker.packed.rounds import round_moves
 from playground.checking.model_checker.packed.time_steps import TimeSteps
 from playground.core import (
@@ -62,7 +63,7 @@ from playground.protocol import Pid, Property, Signed, Timer
 from playground.values import replace
 
 
-class MoveGenerator(Layout):
+class MoveGenerator(BitLayout):
     """The moves between packed worlds.
 
     exact    every core action is a separate step. Otherwise a mid-step crash is merged with its
@@ -72,9 +73,9 @@ class MoveGenerator(Layout):
              or a goal waits for them
     pairs    the properties that compare the states before and after each step
 
-    `Layout` describes the inherited fields, and the flags such as `copies` and `counts_messages`.
-    `goal` says that the search is for a goal. A node with `body.options` has a nondeterministic
-    choice pending, and handles no other event until it has taken one of them.
+    `BitLayout` describes the inherited fields, and the flags such as `copies` and
+    `counts_messages`. `goal` says that the search is for a goal. A node with `body.options` has a
+    nondeterministic choice pending, and handles no other event until it has taken one of them.
 
     `moves` are the `local_moves` of each node, and then the `common_moves` of all. Most methods
     yield one kind of local move. Those that run a node's code do so through one of three:
@@ -129,12 +130,12 @@ class MoveGenerator(Layout):
         # Whether a node may send on a bounded link depends on its own messages in flight.
         return bits if self.capacity is None else bits | self.network.sent_by(self.pids[i])
 
-    def moves(self, world: int) -> Iterator[Move]:
+    def moves(self, world: int) -> Iterator[PackedMove]:
         for i in range(len(self.pids)):
             yield from self.local_moves(i, world & self.mask(i))
         yield from self.common_moves(world)
 
-    def local_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def local_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Return the enabled moves of one node."""
         moves = self._moves_ignoring_capacity(i, bits)
         if self.capacity is None:
@@ -142,11 +143,11 @@ class MoveGenerator(Layout):
         in_flight = [e for e in self.network.contents(bits) if e.src == self.pids[i]]
         return (m for m in moves if self._fits_capacity(self.pids[i], in_flight, m))
 
-    def _fits_capacity(self, pid: Pid, in_flight: list[Envelope], move: Move) -> bool:
+    def _fits_capacity(self, pid: Pid, in_flight: list[Envelope], move: PackedMove) -> bool:
         sent = [e for e in move.sent if e.src == pid]
         return not describe_overflow(in_flight, sent, self.capacity or 0)
 
-    def _moves_ignoring_capacity(self, i: int, bits: int) -> Iterator[Move]:
+    def _moves_ignoring_capacity(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Yield the moves of node `i` in their fixed order, without regard to link capacity.
 
         The first, timeout and last moves depend on no message in flight, so `Space` caches them
@@ -160,7 +161,7 @@ class MoveGenerator(Layout):
         yield from self._link_fault_moves(i, bits, arriving)
         yield from self._last_moves(i, bits)
 
-    def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def _first_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Yield the moves of node `i` that are tried before its deliveries: a crash or recovery,
         nondeterministic choices, and its next client input.
         """
@@ -173,7 +174,7 @@ class MoveGenerator(Layout):
         if body.program is not None and not (body.program.busy or body.down or body.options):
             yield from self._event_moves(i, bits, number, Ask(pid, body.program.inputs[0]), 0)
 
-    def _timeout_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def _timeout_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         pid = self.pids[i]
         number = self.body_fields[i].of(bits)
         body = self.body(i, bits)
@@ -183,7 +184,7 @@ class MoveGenerator(Layout):
                     i, bits, number, Fire(pid, timer), self._budget_delta("timers")
                 )
 
-    def _last_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def _last_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Yield the moves of node `i` that are tried last: forgeries, extras and clock drift."""
         number = self.body_fields[i].of(bits)
         body = self.body(i, bits)
@@ -199,14 +200,14 @@ class MoveGenerator(Layout):
         local = body.local_time(now)
         return sorted((timer for timer, when in body.due if when <= local), key=repr)
 
-    def _drift_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
+    def _drift_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[PackedMove]:
         if self._rates and body.clock is not None and self._has_budget(bits, "drifts"):
             for rate in self._rates:
                 if rate != body.clock.rate:
                     action = SetClock(self.pids[i], rate)
                     yield self._local_move(i, bits, number, action, self._budget_delta("drifts"))
 
-    def _reaction(self, i: int, bits: int, number: int, *actions: Action) -> Reaction:
+    def _reaction(self, i: int, bits: int, number: int, *actions: Action) -> PackedReaction:
         """Return node `i`'s transition on the last of `actions`. If its handler raises, all of
         `actions` are attached to the exception.
         """
@@ -218,7 +219,7 @@ class MoveGenerator(Layout):
 
     def _event_moves(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
-    ) -> Iterator[Move]:
+    ) -> Iterator[PackedMove]:
         """Yield the moves in which the node handles an event, and perhaps crashes meanwhile."""
         actions = (*before, action)
         reaction = self._reaction(i, bits, number, *actions)
@@ -226,7 +227,7 @@ class MoveGenerator(Layout):
         # A message without effect may as well stay in flight, unless something waits for it.
         is_kept = self.patient or state_delta or reaction.sent or reaction.traced
         if is_kept:
-            yield Move(actions, cost + state_delta, reaction.sent, reaction.traced)
+            yield PackedMove(actions, cost + state_delta, reaction.sent, reaction.traced)
         for crash in self._crash_point_moves(i, bits, number, action, cost, *before):
             # A step without effect may write a value to disk and restore the old one before it
             # ends. A crash in between matters if it leaves something else than a plain crash.
@@ -237,7 +238,7 @@ class MoveGenerator(Layout):
 
     def _crash_point_moves(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
-    ) -> Iterator[Move]:
+    ) -> Iterator[PackedMove]:
         """Yield the moves in which the node crashes after some effects of this step.
 
         Each sets a crash point and takes the step at once. If crash points are instead preset,
@@ -262,9 +263,9 @@ class MoveGenerator(Layout):
         ):  # fmt: skip
             actions = (*before, Crash(self.pids[i], point), action)
             delta = cost + self._state_delta(i, bits, number, reaction)
-            yield Move(actions, delta, reaction.sent, reaction.traced)
+            yield PackedMove(actions, delta, reaction.sent, reaction.traced)
 
-    def _state_delta(self, i: int, bits: int, number: int, reaction: Reaction) -> int:
+    def _state_delta(self, i: int, bits: int, number: int, reaction: PackedReaction) -> int:
         """Return the number to add to a packed world to give node `i` the state and observed facts
         that result from `reaction`.
         """
@@ -296,7 +297,9 @@ class MoveGenerator(Layout):
         mine = ((g, count) for g, count in self.outages if self.pids[i] in g.members)
         return all(count.of(bits) < group.crashes for group, count in mine)
 
-    def _link_fault_moves(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
+    def _link_fault_moves(
+        self, i: int, bits: int, arriving: list[Envelope]
+    ) -> Iterator[PackedMove]:
         """Yield the losses and duplications of the messages to node `i`.
 
         `arriving` are those that may be delivered next: on a FIFO link, only the first.
@@ -319,13 +322,15 @@ class MoveGenerator(Layout):
             if self.start.rules.accesses(e):  # shared memory has no faulty links
                 continue
             if may_drop and (self.counts_messages or e in arriving):
-                yield Move((Drop(e),), self.network.take(e, bits) + self._budget_delta("drops"))
+                yield PackedMove(
+                    (Drop(e),), self.network.take(e, bits) + self._budget_delta("drops")
+                )
             if may_duplicate and duplicates_travel:
-                yield Move((Duplicate(e),), duplicate_cost, (e,))
+                yield PackedMove((Duplicate(e),), duplicate_cost, (e,))
             elif may_duplicate:
                 yield from self.arrival_moves(i, bits, e, duplicate_cost, Duplicate(e))
 
-    def crash_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def crash_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Yield the node's recovery if it is down. Otherwise yield its crash between steps, and
         then, if crash points are preset, a move that sets each of them.
         """
@@ -348,13 +353,13 @@ class MoveGenerator(Layout):
                 for k in range(self.faults.crash_points or 0):
                     yield self._local_move(i, bits, number, Crash(pid, k), cost)
 
-    def _local_move(self, i: int, bits: int, number: int, action: Action, cost: int) -> Move:
+    def _local_move(self, i: int, bits: int, number: int, action: Action, cost: int) -> PackedMove:
         """Return the move in which node `i` takes an action, with no crash in its middle."""
         reaction = self._reaction(i, bits, number, action)
         delta = cost + self._state_delta(i, bits, number, reaction)
-        return Move((action,), delta, reaction.sent, reaction.traced)
+        return PackedMove((action,), delta, reaction.sent, reaction.traced)
 
-    def _forgery_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def _forgery_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Yield the moves that forge a message to node `i`. A forgery is accepted only if the
         signatures that it needs have been sent, so that the attacker can copy them.
         """
@@ -368,16 +373,18 @@ class MoveGenerator(Layout):
             if needs <= signatures:
                 self.behaviour.forged.add(made.message)
                 if forgeries_travel:
-                    yield Move((Forge(wanted),), self._budget_delta("forgeries"), (made,))
+                    yield PackedMove((Forge(wanted),), self._budget_delta("forgeries"), (made,))
                 else:
                     yield from self._forge_and_deliver(i, bits, made, Forge(wanted))
             elif self.counts_messages:
                 # Its receiver rejects a bad tag, but until then it is in flight.
                 with suppress(NotEnabled):
                     bad = forge_envelope(replace(self.start, spoken=signatures), wanted)
-                    yield Move((Forge(wanted),), self._budget_delta("forgeries"), (bad,))
+                    yield PackedMove((Forge(wanted),), self._budget_delta("forgeries"), (bad,))
 
-    def _forge_and_deliver(self, i: int, bits: int, e: Envelope, forge: Forge) -> Iterator[Move]:
+    def _forge_and_deliver(
+        self, i: int, bits: int, e: Envelope, forge: Forge
+    ) -> Iterator[PackedMove]:
         """Yield the moves that forge a message and deliver it at once. If duplication is allowed, a
         duplicate may stay in flight.
         """
@@ -392,11 +399,11 @@ class MoveGenerator(Layout):
                 if self._has_budget(bits, "duplicates"):
                     actions = (forge, Duplicate(e), *move.actions[1:])  # the first is `forge`
                     delta = move.delta + self._budget_delta("duplicates")
-                    yield Move(actions, delta, (*move.sent, e), move.traced)
+                    yield PackedMove(actions, delta, (*move.sent, e), move.traced)
 
     def arrival_moves(
         self, i: int, bits: int, e: Envelope, cost: int = 0, *before: Action
-    ) -> Iterator[Move]:
+    ) -> Iterator[PackedMove]:
         """Yield the moves that deliver envelope `e` to node `i`.
 
         `cost` is added to the packed world; the caller uses it to remove the envelope from the
@@ -409,13 +416,13 @@ class MoveGenerator(Layout):
 
     def forged_arrival_moves(
         self, i: int, bits: int, e: Envelope, *before: Action
-    ) -> Iterator[Move]:
+    ) -> Iterator[PackedMove]:
         """Yield the moves that deliver a forgery, if the budget allows one."""
         if self._has_budget(bits, "forgeries"):
             self.behaviour.forged.add(e.message)
             yield from self.arrival_moves(i, bits, e, self._budget_delta("forgeries"), *before)
 
-    def _extra_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
+    def _extra_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[PackedMove]:
         """Yield the moves for those of `Faults.extra` that concern node `i` and are unused.
 
         These are given actions, such as requests, that may each occur once. Each has a bit that is
@@ -426,7 +433,9 @@ class MoveGenerator(Layout):
             if owner != i or not bits & bit.mask:
                 continue
             if isinstance(action, Forge):
-                yield Move((action,), -bit.mask, (forge_envelope(self.start, action.envelope),))
+                yield PackedMove(
+                    (action,), -bit.mask, (forge_envelope(self.start, action.envelope),)
+                )
             elif isinstance(action, Ask) and is_choosing:
                 continue
             elif isinstance(action, Recover) == body.down:  # a crashed node can only recover
@@ -434,7 +443,7 @@ class MoveGenerator(Layout):
                 if isinstance(action, Ask):
                     yield from self._crash_point_moves(i, bits, number, action, -bit.mask)
 
-    def common_moves(self, world: int) -> Iterator[Move]:
+    def common_moves(self, world: int) -> Iterator[PackedMove]:
         """Yield the moves that involve all nodes: the end of a round, and the passing of time."""
         if self.rounds:
             yield from round_moves(self, world)
@@ -445,14 +454,14 @@ class MoveGenerator(Layout):
         per_node = [self.facts(i, world)[SIGNATURES] for i in range(len(self.pids))]
         return frozenset[Signed]().union(*per_node)
 
-    def tick_moves(self, i: int, bits: int) -> Iterator[Move]:
+    def tick_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
         """Yield the moves in which node `i` handles the end of a round: first the complete step,
         then the steps that a crash interrupts.
         """
         yield self.tick_move(i, bits)
         yield from self._crash_point_moves(i, bits, self.body_fields[i].of(bits), Tick(), 0)
 
-    def tick_move(self, i: int, bits: int) -> Move:
+    def tick_move(self, i: int, bits: int) -> PackedMove:
         """Return the move in which node `i` handles the end of a round without crashing."""
         return self._local_move(i, bits, self.body_fields[i].of(bits), Tick(), 0)
 

@@ -8,9 +8,9 @@ flight:
     SetNetwork    one bit per message, which delivery clears: further copies are not counted
     PackedFifo    a field per link, which holds the index of its queue
 
-Each compiles a `Move` to a *step*: the form that its own inner loop, `advance`, applies fastest.
-These loops run once per transition, so each is written out in full, without calls. All networks
-have the same methods:
+Each compiles a `PackedMove` to a *step*: the form that its own inner loop, `advance`, applies
+fastest. These loops run once per transition, so each is written out in full, without calls. All
+networks have the same methods:
 
     heads     the messages that may arrive at a node next
     take      the number to add to a world to remove a message
@@ -77,7 +77,7 @@ class Widths(NamedTuple):
         return self._replace(**{name: 2 * getattr(self, name)})
 
 
-class Move(NamedTuple):
+class PackedMove(NamedTuple):
     """A transition of a packed world.
 
     actions  the core actions that it consists of
@@ -252,7 +252,7 @@ class PackedBag:
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
         return world + self._sum_counters(sent)
 
-    def compile(self, move: Move) -> Any:
+    def compile(self, move: PackedMove) -> Any:
         return move.delta + self._sum_counters(move.sent) if move.sent else move.delta
 
     def after(self, world: int, step: Any) -> int:
@@ -333,9 +333,9 @@ class MonotonicBag(PackedBag):
         return -self._slot(envelope).one if self._is_access(envelope) else 0
 
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
-        return self.after(world, self.compile(Move((), 0, tuple(sent))))
+        return self.after(world, self.compile(PackedMove((), 0, tuple(sent))))
 
-    def compile(self, move: Move) -> Any:
+    def compile(self, move: PackedMove) -> Any:
         """Return the number to add to a world, and the bits to set in it."""
         messages = 0
         for envelope in move.sent:
@@ -412,7 +412,7 @@ class PackedFifo:
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
         return self.after(world, (0, self._appends(sent)))
 
-    def compile(self, move: Move) -> Any:
+    def compile(self, move: PackedMove) -> Any:
         return move.delta, self._appends(move.sent)
 
     def after(self, world: int, step: Any) -> int:

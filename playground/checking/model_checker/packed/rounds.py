@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from playground.checking.model_checker.packed.networks import Move
+from playground.checking.model_checker.packed.networks import PackedMove
 from playground.core import Drop, Tick
 from playground.protocol import Pid
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from playground.checking.model_checker.packed.moves import MoveGenerator
 
 
-def round_moves(space: MoveGenerator, world: int) -> Iterator[Move]:
+def round_moves(space: MoveGenerator, world: int) -> Iterator[PackedMove]:
     """Yield the drops of crashed nodes' messages, and the moves that end the round."""
     network = space.network
     down = {pid for i, pid in enumerate(space.pids) if space.body(i, world).down}
@@ -30,18 +30,18 @@ def round_moves(space: MoveGenerator, world: int) -> Iterator[Move]:
     losable = dict.fromkeys(network.contents(world)) if space.fifo else heads
     for e in losable:
         if e.src in down:
-            yield Move((Drop(e),), network.take(e, world))
+            yield PackedMove((Drop(e),), network.take(e, world))
     may_arrive = any(e.dst not in down and (e.src, e.dst) not in space.start.cuts for e in heads)
     if not (may_arrive or space.is_choosing(world)):
         yield from _list_ticks(space, world, down)
 
 
-def _list_ticks(space: MoveGenerator, world: int, down: set[Pid]) -> list[Move]:
+def _list_ticks(space: MoveGenerator, world: int, down: set[Pid]) -> list[PackedMove]:
     cleared = world  # without the messages to crashed nodes, which end with the round
     for e in list(space.network.contents(world)):
         if e.dst in down:
             cleared += space.network.take(e, cleared)
-    ticks = [Move((Tick(),), cleared - world)]
+    ticks = [PackedMove((Tick(),), cleared - world)]
     for i, pid in enumerate(space.pids):
         if pid not in down:
             # Each node sees the crash budget that the earlier ones have left.
@@ -53,10 +53,10 @@ def _list_ticks(space: MoveGenerator, world: int, down: set[Pid]) -> list[Move]:
     return ticks
 
 
-def _join_moves(tick: Move, part: Move) -> Move:
+def _join_moves(tick: PackedMove, part: PackedMove) -> PackedMove:
     """Add one node's part to a tick. Both end with the action `Tick`, which is kept once."""
     traced = tick.traced or part.traced
     if tick.traced and part.traced:
         traced = tuple(a + b for a, b in zip(tick.traced, part.traced, strict=True))
     actions = (*tick.actions[:-1], *part.actions)
-    return Move(actions, tick.delta + part.delta, tick.sent + part.sent, traced)
+    return PackedMove(actions, tick.delta + part.delta, tick.sent + part.sent, traced)

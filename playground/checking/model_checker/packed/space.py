@@ -1,9 +1,10 @@
 """The transition table of packed worlds: the moves of each node, compiled and cached.
 
-A *step* is a `Move` that the network has compiled for its inner loop, usually to one integer that
-is added to the world, which is an integer too. The table is a list of (mask, cache), and the steps
-from a world are those under `cache[world & mask]` for each entry. A miss asks `MoveGenerator`, so
-the caches can be cleared or regrouped at any time without changing the set of successors.
+A *step* is a `PackedMove` that the network has compiled for its inner loop, usually to one integer
+that is added to the world, which is an integer too. The table is a list of (mask, cache), and the
+steps from a world are those under `cache[world & mask]` for each entry. A miss asks
+`MoveGenerator`, so the caches can be cleared or regrouped at any time without changing the set of
+successors.
 
 There are three levels, of which each is filled from the one below:
 
@@ -31,7 +32,7 @@ from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.moves import MoveGenerator
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    Move,
+    PackedMove,
     StepCache,
     Steps,
     Table,
@@ -167,7 +168,7 @@ class Space(MoveGenerator):
         masks = 2 * self.bits.offsets  # each field has a mask and a unit
         return (masks + cached * self.bits.used // 2) // BITS_PER_BYTE
 
-    def after(self, world: int, move: Move) -> int:
+    def after(self, world: int, move: PackedMove) -> int:
         return self.network.after(world, self.network.compile(move))
 
     def _make_step_function(self, i: int) -> Callable[[int], Steps]:
@@ -224,7 +225,7 @@ class Space(MoveGenerator):
     def _common_steps(self, world: int) -> Steps:
         return self._compile_moves(self.common_moves(world))
 
-    def _compile_moves(self, moves: Iterable[Move]) -> Steps:
+    def _compile_moves(self, moves: Iterable[PackedMove]) -> Steps:
         self.behaviour.poll()
         steps = tuple([self.network.compile(move) for move in moves])
         self._compiled += len(steps)

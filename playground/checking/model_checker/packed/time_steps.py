@@ -15,8 +15,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from playground.checking.model_checker.packed.layout import Layout
-from playground.checking.model_checker.packed.networks import Move
+from playground.checking.model_checker.packed.layout import BitLayout
+from playground.checking.model_checker.packed.networks import PackedMove
 from playground.core import Elapse
 from playground.protocol import Instant, Pid
 
@@ -27,12 +27,12 @@ class TimeSteps:
     grain.
     """
 
-    def __init__(self, layout: Layout) -> None:
+    def __init__(self, layout: BitLayout) -> None:
         self._layout = layout
         self._delay = layout.start.rules.model.delay
         self._deadlines_by_state: dict[tuple[int, int], tuple[Instant | None, ...]] = {}
 
-    def moves(self, world: int) -> Iterator[Move]:
+    def moves(self, world: int) -> Iterator[PackedMove]:
         """Yield the time steps that stay within the time limit."""
         now = self._now(world)
         until = self._layout.faults.until
@@ -102,7 +102,7 @@ class TimeSteps:
         layout = self._layout
         return {pid for i, pid in enumerate(layout.pids) if layout.body(i, world).down}
 
-    def _make_move(self, world: int, now: Instant, by: Instant) -> Move:
+    def _make_move(self, world: int, now: Instant, by: Instant) -> PackedMove:
         """Advance the time, and remove the messages to crashed nodes that are overdue by then."""
         layout = self._layout
         cleared = world
@@ -115,4 +115,4 @@ class TimeSteps:
         # The time is stored as the number of a moment, in a bit field that begins at bit `at`. A
         # move is the difference that it adds to the world: here, the time and the removals.
         time_delta = (layout.moments.number(now + by) - layout.now.of(world)) << layout.now.at
-        return Move((Elapse(by),), time_delta + cleared - world)
+        return PackedMove((Elapse(by),), time_delta + cleared - world)

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from playground.checking.model_checker.errors import UnsupportedModel
 from playground.checking.model_checker.packed.fields import SIGNATURES
-from playground.checking.model_checker.packed.networks import Move, Traces
+from playground.checking.model_checker.packed.networks import PackedMove, Traces
 from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.proof.effort import CALL_COST, STATE_COST, ProofEffort
 from playground.checking.model_checker.proof.messages import Messages
@@ -151,7 +151,7 @@ class Automaton:
         new_calls = space.behaviour.calls - calls_before
         self._effort.spend(CALL_COST * new_calls + STATE_COST * lookups)
 
-    def _arrival_moves(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
+    def _arrival_moves(self, state: int, bit: int, envelope: Envelope) -> Iterator[PackedMove]:
         if bit & self._messages.forged:
             return self._space.forged_arrival_moves(self.i, state, envelope)
         return self._space.arrival_moves(self.i, state, envelope)
@@ -174,7 +174,7 @@ class Automaton:
             f"each duplicate of {type(envelope.message).__name__} changes {self.pid} again"
         )
 
-    def _as_edges(self, state: int, needs: int, moves: Iterable[Move]) -> Iterator[Edge]:
+    def _as_edges(self, state: int, needs: int, moves: Iterable[PackedMove]) -> Iterator[Edge]:
         """Convert moves to edges. A step interrupted by a crash counts as having sent everything if
         it leaves the same state as a crash after the step, since the rest may be lost anyway.
 
@@ -182,7 +182,9 @@ class Automaton:
         the messages, if it ends in the same state either way. A move's last action is its event,
         and a `Crash` before that is a crash point.
         """
-        wholes = dict[Action, Move]()  # the uninterrupted moves, which precede their crash points
+        wholes = dict[
+            Action, PackedMove
+        ]()  # the uninterrupted moves, which precede their crash points
         for move in moves:
             after = state + move.delta
             sent = move.sent
@@ -194,7 +196,7 @@ class Automaton:
                 sent += whole.sent
             yield Edge(needs, after, self._messages.bits(sent), move.traced)
 
-    def _crashes_to(self, state: int, whole: Move, after: int) -> bool:
+    def _crashes_to(self, state: int, whole: PackedMove, after: int) -> bool:
         """Return whether the uninterrupted move `whole`, followed by a crash, leads to `after`."""
         done = state + whole.delta
         return any(done + crash.delta == after for crash in self._space.crash_moves(self.i, done))

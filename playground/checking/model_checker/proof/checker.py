@@ -23,7 +23,7 @@ from functools import cache, partial
 from typing import NamedTuple
 
 from playground.checking.model_checker.errors import UnsupportedModel
-from playground.checking.model_checker.packed.identity import Numbering
+from playground.checking.model_checker.packed.identity import Interner
 from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.proof.automaton import Automaton, Closure, States
 from playground.checking.model_checker.proof.budgets import Budgets, SpentBudgets
@@ -110,7 +110,7 @@ class RegionChecker:
             cache(partial(self._representative, node.i)) for node in self._nodes
         ]
         self._first_alike = dict[int, int]()  # the representative of each class, by its number
-        self._classes = Numbering()
+        self._classes = Interner()
         # One shared object for each set of classes.
         self._interned = dict[Representatives, Representatives]()
         self._cached_states = cache(self._project_states)

@@ -24,7 +24,7 @@ from typing import NamedTuple
 from playground.checking.model_checker.errors import AsymmetricProperty
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    Move,
+    PackedMove,
     StepCache,
     Steps,
     Table,
@@ -44,7 +44,7 @@ class PackedViolation(NamedTuple):
     property: Property
     verdict: Verdict
     world: int
-    move: Move | None = None
+    move: PackedMove | None = None
 
 
 class _Group:
@@ -211,20 +211,20 @@ class Checks:
     def _make_step_finder(self, i: int) -> Callable[[int], Steps]:
         return lambda bits: self._keep_watched(bits, self.space.local_moves(i, bits))
 
-    def _keep_watched(self, bits: int, moves: Iterable[Move]) -> Steps:
+    def _keep_watched(self, bits: int, moves: Iterable[PackedMove]) -> Steps:
         """Return (delta, move) for each different change that a move makes to the watched bits.
 
         Properties cannot tell two moves with the same change apart, so the first stands for both.
         """
         read = self._between.read
-        found: dict[int, Move] = {}
+        found: dict[int, PackedMove] = {}
         for move in moves:
             delta = ((bits + move.delta) & read) - (bits & read)
             if delta:
                 found.setdefault(delta, move)
         return tuple(found.items())
 
-    def _check_step(self, world: int, move: Move) -> PackedViolation | None:
+    def _check_step(self, world: int, move: PackedMove) -> PackedViolation | None:
         after = world + move.delta
         images = [*zip(self._images(world), self._images(after), strict=True)]
         for p in self._between.members:

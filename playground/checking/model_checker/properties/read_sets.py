@@ -22,7 +22,7 @@ from typing import Any
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.packed.fields import Facts
-from playground.checking.model_checker.packed.identity import Numbering
+from playground.checking.model_checker.packed.identity import Interner
 from playground.checking.model_checker.packed.networks import Memo
 from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.properties.view import (
@@ -140,7 +140,7 @@ class VerdictCache:
         space = self._space
         rest = self.read
         self._known = dict[tuple[int, ...], Verdict]()
-        self._projections = Numbering()
+        self._projections = Interner()
         self._parts = list[tuple[int, Memo]]()  # a mask, and the number for each value under it
         for i, (body, facts) in enumerate(zip(space.body_fields, space.fact_fields, strict=True)):
             if mask := self.read & (body.mask | facts.mask):

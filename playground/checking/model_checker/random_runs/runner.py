@@ -14,10 +14,10 @@ from collections.abc import Callable, Hashable, Sequence
 from typing import Any, NamedTuple, assert_never
 
 from playground.checking.model_checker.errors import Raised, unsupported_action
-from playground.checking.model_checker.packed.behaviour import Behaviour, Reaction
+from playground.checking.model_checker.packed.behaviour import Behaviour, PackedReaction
 from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.packed.forgeries import Forgery, prepare_forgery
-from playground.checking.model_checker.random_runs.safety import Checker, Snapshot, Strategies
+from playground.checking.model_checker.random_runs.safety import Checker, Strategies, VisibleState
 from playground.checking.model_checker.random_runs.transitions import Transitions
 from playground.core import (
     Action,
@@ -183,10 +183,10 @@ class Run:
         other.changes = []
         return other
 
-    def snapshot(self) -> Snapshot:
+    def snapshot(self) -> VisibleState:
         network = tuple(self.network) if self.runner.observes_network else ()
         adversary = self.corrupt, self.tampered, self.strategies
-        return Snapshot(tuple(self.bodies), self.ghosts, self.now, network, *adversary)
+        return VisibleState(tuple(self.bodies), self.ghosts, self.now, network, *adversary)
 
     def body(self, pid: Pid) -> Body:
         i = self.runner.index[pid]
@@ -286,7 +286,7 @@ class Run:
         sent = self.reaction(node_of(action), action).sent
         return not describe_overflow(self.network, sent, self.model.capacity)
 
-    def reaction(self, pid: Pid, action: Action, *before: Action) -> Reaction:
+    def reaction(self, pid: Pid, action: Action, *before: Action) -> PackedReaction:
         """Return what a node would do.  If its handler raises, the exception carries the run, with
         the actions that would have come `before` this one."""
         i = self.runner.index[pid]
@@ -421,7 +421,7 @@ class Run:
             self._observe(done)
         return done.sent
 
-    def _observe(self, done: Reaction) -> None:
+    def _observe(self, done: PackedReaction) -> None:
         """Add a reaction's facts, signatures and events to what the run has recorded."""
         ghosts = list(self.ghosts)
         if done.facts:

@@ -39,7 +39,7 @@ Strategies = tuple[tuple[Pid, type[Role]], ...]
 """The roles that traitors have taken."""
 
 
-class Snapshot(Record):
+class VisibleState(Record):
     """The state that properties can read.
 
     bodies    the number of each node's state in `Behaviour.bodies`
@@ -78,7 +78,7 @@ class Check:
         self.property = checked
         self.reads_time = False
         self.roles: set[type[Role]] = set()
-        # The index in `Snapshot.ghosts` of each observation that the property reads.
+        # The index in `VisibleState.ghosts` of each observation that the property reads.
         self.places = {o: behaviour.start.rules.observed.index(o) for o in checked.sees}
         self.verdicts: dict[Hashable, bool] = {}
         self._nodes_of: dict[tuple[type[Role], Strategies], list[int]] = {}
@@ -86,7 +86,7 @@ class Check:
         self._select_watched: Callable[[tuple[int, ...]], Hashable] = _SELECT_NONE
         self._select_ghosts = itemgetter(*self.places.values()) if self.places else _SELECT_NONE
 
-    def holds(self, *states: Snapshot) -> bool:
+    def holds(self, *states: VisibleState) -> bool:
         """Return the verdict on a state, or on a step between two. Raises PropertyRaised."""
         verdict = self.verdicts.get(self.make_key(*states))
         if verdict is None:
@@ -124,7 +124,7 @@ class Check:
             self._select_watched = itemgetter(*watched)
             self.verdicts.clear()
 
-    def is_stutter(self, before: Snapshot, after: Snapshot) -> bool:
+    def is_stutter(self, before: VisibleState, after: VisibleState) -> bool:
         """Return whether a step changes nothing that the property reads. A session does not check
         such a step, so it is no violation here either.
         """
@@ -137,7 +137,7 @@ class Check:
             and all(old.parts(role) == new.parts(role) for role in self.roles)
         )
 
-    def make_key(self, state: Snapshot, after: Snapshot | None = None) -> Hashable:
+    def make_key(self, state: VisibleState, after: VisibleState | None = None) -> Hashable:
         """Return all that the property has read of a state, or of both states of a step."""
         return (
             self._select_watched(state.bodies),
@@ -169,7 +169,7 @@ class Checker:
         cached = sum(len(check.verdicts) for check in self._checks) + len(self._passed_node_steps)
         return VERDICT_BYTES * cached
 
-    def check_state(self, state: Snapshot) -> None:
+    def check_state(self, state: VisibleState) -> None:
         """Check the invariants on a state. Raises Violated."""
         # Those without a cached verdict, or with a false one.
         unknown = [c for c in self._invariants if not c.verdicts.get(c.make_key(state))]
@@ -191,7 +191,7 @@ class Checker:
                 check.verdicts.pop(check.make_key(state), None)
         return check_all()
 
-    def check_step(self, before: Snapshot, after: Snapshot) -> None:
+    def check_step(self, before: VisibleState, after: VisibleState) -> None:
         """Check the step properties. Raises Violated.
 
         A property about each node alone depends only on that node's states before and after. So it
@@ -213,7 +213,7 @@ class Checker:
 class _View(SystemView):
     """A snapshot as the `System` that a property takes."""
 
-    def __init__(self, check: Check, state: Snapshot) -> None:
+    def __init__(self, check: Check, state: VisibleState) -> None:
         self._check = check
         self._state = state
         self.tampered = state.tampered

@@ -9,11 +9,13 @@ Throughout, `i` is the index of a node, a `Body` is its state, and `number` is t
 state (which `react` calls `body`). `ghosts` has what each observation has recorded. `collisions`
 detects values that are equal and yet differ, such as 1 and True, which the tables would confuse.
 
-A transition is the `Reaction` of one state to one action. `react` tries three sources in turn:
+A transition is the `PackedReaction` of one state to one action. `react` tries three sources in
+turn:
 
 1. The cache, which is keyed by the state's number, the action and the time.
-2. `_react_directly`, which runs the handlers and has `_apply` turn their effects into a `Reaction`.
-   A node may take several `NodeStep`s in one action, as when it sends a message to itself.
+2. `_react_directly`, which runs the handlers and has `_apply` turn their effects into a
+   `PackedReaction`. A node may take several `NodeStep`s in one action, as when it sends a message
+   to itself.
 3. The core, whenever a method of the second source returns None.
 
 Attributes and methods that this class does not define, such as `_find_call`, are `Behaviour`'s.
@@ -27,7 +29,11 @@ from operator import attrgetter, is_
 from typing import Any
 
 from playground.checking.model_checker.errors import SearchError
-from playground.checking.model_checker.packed.behaviour import SAMPLE_INTERVAL, Behaviour, Reaction
+from playground.checking.model_checker.packed.behaviour import (
+    SAMPLE_INTERVAL,
+    Behaviour,
+    PackedReaction,
+)
 from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.packed.fields import SIGNATURES, Facts
 from playground.checking.model_checker.packed.identity import Collisions
@@ -75,7 +81,9 @@ class Transitions(Behaviour):
         self._observers_of: Callable[[type], list[tuple[int, Any]]]
         self._observers_of = cache(lambda kind: [(k, o) for k, o in every if not is_blind(o, kind)])
 
-    def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
+    def react(
+        self, i: int, body: int, action: Action, now: Instant | None = None
+    ) -> PackedReaction:
         """Return a node's transition: from the cache, or computed directly, or else by the core."""
         key = body, action, now
         reaction = self._reactions[i].get(key)
@@ -104,7 +112,7 @@ class Transitions(Behaviour):
 
     def _react_directly(
         self, i: int, number: int, action: Action, now: Instant | None
-    ) -> Reaction | None:
+    ) -> PackedReaction | None:
         """Return the transition, or None if only the core can compute it."""
         body = self.bodies[i][number]
         if type(action) is Crash:
@@ -128,7 +136,7 @@ class Transitions(Behaviour):
             self.note(steps)
         return reaction
 
-    def _crash(self, i: int, body: Body, crash: Crash) -> Reaction | None:
+    def _crash(self, i: int, body: Body, crash: Crash) -> PackedReaction | None:
         """Return the transition that crashes a node or sets its crash point, or None if only the
         core can compute it.
         """
@@ -137,7 +145,7 @@ class Transitions(Behaviour):
             return None
         if crash.after is not None:  # it stays up, to crash after that many effects of a step
             after = self.body_id(i, body._replace(crash_point=crash.after))
-            return Reaction(after, None, (), (), 0)  # nothing is observed, sent or done
+            return PackedReaction(after, None, (), (), 0)  # nothing is observed, sent or done
         if body.program:  # a client that has a sequence of inputs to submit
             return None
         try:
@@ -146,11 +154,11 @@ class Transitions(Behaviour):
             return None
         facts, traced = self._observe([NodeStep(crash.pid, Crashed(), body.role, body.role, ())])
         after = self.body_id(i, Body(survivor, down=True, clock=body.clock))
-        return Reaction(after, facts, traced, (), 0)
+        return PackedReaction(after, facts, traced, (), 0)
 
     def _apply(
         self, i: int, number: int, action: Action, now: Instant | None, steps: list[NodeStep]
-    ) -> Reaction | None:
+    ) -> PackedReaction | None:
         """Apply the effects of a node's handlers, as `core.step` does. Return None if an effect
         needs the core. This runs in most steps of the fuzzer, so it avoids calls.
         """
@@ -189,7 +197,7 @@ class Transitions(Behaviour):
         facts, traced = self._observe(steps)
         if sent:  # a broadcast sends one object, which is checked once
             self.collisions.check({id(e.message): e.message for e in sent}.values())
-        return Reaction(
+        return PackedReaction(
             # The fields are the next state's number, the new facts, the new trace events, the
             # messages, and the number of effects.
             number if after is body else self.body_id(i, after),
@@ -206,7 +214,7 @@ class Transitions(Behaviour):
         return sort_envelopes(sent, self._rules.model.fifo)
 
     def _observe(self, steps: list[NodeStep]) -> tuple[Facts | None, Traces]:
-        """Return the facts and the trace events that these steps add, as `Reaction` has them.
+        """Return the facts and the trace events that these steps add, as `PackedReaction` has them.
 
         A *fact* belongs to an unordered observation, such as the decisions, and a *trace event* to
         an ordered one. Recording starts from empty observations, so the result has only what is

@@ -35,8 +35,8 @@ from playground.checking.model_checker.errors import AsymmetricNodes, CoreMismat
 from playground.checking.model_checker.packed.history import HistoryNetwork
 from playground.checking.model_checker.packed.networks import (
     Memo,
-    Move,
     PackedBag,
+    PackedMove,
     ParentMap,
     Table,
 )
@@ -251,7 +251,7 @@ class Symmetry:
             self._refresh_masks()
         return self._rename(world, order)
 
-    def path(self, seen: ParentMap, world: int, last: Move | None) -> tuple[Action, ...]:
+    def path(self, seen: ParentMap, world: int, last: PackedMove | None) -> tuple[Action, ...]:
         """Return the actions that lead to a world, with the renamings undone.
 
         Say that a2 promises, and the result is stored with a1 and a2 swapped. Then the stored "a1"
@@ -276,7 +276,7 @@ class Symmetry:
             actions += (rename_action(action, real_names) for action in last.actions)
         return tuple(actions)
 
-    def _find_move(self, before: int, after: int) -> tuple[Move, int]:
+    def _find_move(self, before: int, after: int) -> tuple[PackedMove, int]:
         """Return a move between two canonical worlds, and its result before the renaming."""
         for move in self.space.moves(before):
             reached = self.space.after(before, move)
@@ -353,7 +353,7 @@ class Symmetry:
         return {} if order is None else dict(zip(self._group, order, strict=True))
 
 
-def _is_testable(move: Move) -> bool:
+def _is_testable(move: PackedMove) -> bool:
     """Return whether a move is used to test the symmetry. Forgeries are not, nor are mid-step
     crashes, where the order of node names determines which messages are lost.
     """

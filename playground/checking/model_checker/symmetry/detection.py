@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterator
 from itertools import pairwise
 
 from playground.checking.model_checker.errors import AsymmetricNodes, Raised
-from playground.checking.model_checker.packed.behaviour import Reaction
+from playground.checking.model_checker.packed.behaviour import PackedReaction
 from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.symmetry.canonical import MAX_SMALL_GROUP, Symmetry, clients
 from playground.checking.model_checker.symmetry.renaming import (
@@ -143,7 +143,7 @@ class DetectedSymmetry(Symmetry):
 
     def _reactions(
         self, i: int, body: int, action: Action, now: Instant | None
-    ) -> Iterator[Reaction]:
+    ) -> Iterator[PackedReaction]:
         """Yield node `i`'s transition on `action`. If the node has a crash point, also yield the
         transitions for the other crash points, since renaming changes the order of its sends.
         """

@@ -6,10 +6,11 @@ result if it still fails and has a lower `simplify.Cost`. The edits are repeated
 The invariant is that the best trace has been replayed and fails, so shrinking may be stopped at any
 time. It ends because the cost falls with every trace that is kept.
 
-A replay runs in an `Attempt`, which refuses the actions that are impossible or outside the model.
-It raises `Ended` with its actions if it fails like the original, and with None if in another way.
-The replay's `Tolerance` says what becomes of a step whose message is gone: "exact" skips it,
-"redirect" takes a similar message, and "repair" also adds the steps that fewer faults call for.
+A replay runs in a `ShrinkAttempt`, which refuses the actions that are impossible or outside the
+model. It raises `AttemptEnded` with its actions if it fails like the original, and with None if in
+another way. The replay's `Tolerance` says what becomes of a step whose message is gone: "exact"
+skips it, "redirect" takes a similar message, and "repair" also adds the steps that fewer faults
+call for.
 """
 
 from __future__ import annotations
@@ -23,8 +24,8 @@ from playground.checking.model_checker.timekeeping import stop_if_overdue
 from playground.checking.model_checker.traces import simplify
 from playground.checking.model_checker.traces.replay import (
     Actions,
-    Attempt,
-    Ended,
+    AttemptEnded,
+    ShrinkAttempt,
     Tolerance,
     replay,
 )
@@ -54,7 +55,7 @@ MAX_CORE_STEPS = 100_000
 Edits = Callable[[Actions], Iterable[Actions]]
 
 
-def shrink_run(begin: Callable[[], Attempt], run: Actions) -> Iterator[Actions]:
+def shrink_run(begin: Callable[[], ShrinkAttempt], run: Actions) -> Iterator[Actions]:
     """Yield ever simpler traces that fail like `run`, in the order of `simplify.Cost`. A trace with
     fewer faults may be longer. `begin` starts an attempt.
 
@@ -67,7 +68,7 @@ def shrink_run(begin: Callable[[], Attempt], run: Actions) -> Iterator[Actions]:
 class _Shrinking:
     """The state of one shrinking: the best trace so far, and the candidates already replayed."""
 
-    def __init__(self, begin: Callable[[], Attempt], run: Actions) -> None:
+    def __init__(self, begin: Callable[[], ShrinkAttempt], run: Actions) -> None:
         self._begin = begin
         self._best = run
         # The nodes in whose name the original has forged messages.
@@ -215,7 +216,7 @@ class _CoreAttempt:
         except NotEnabled:
             return False
         except HandlerFailed:
-            raise Ended(None) from None
+            raise AttemptEnded(None) from None
         rules.steps += 1
         if rules.steps > MAX_CORE_STEPS:
             raise Stopped
@@ -228,7 +229,7 @@ class _CoreAttempt:
         broken = rules.broken
         holds = broken(world, done.world) if broken.kind == "between" else broken(done.world)
         if not holds:
-            raise Ended(tuple(self._log))
+            raise AttemptEnded(tuple(self._log))
         return True
 
     def in_flight(self) -> list[Envelope]:

@@ -35,7 +35,7 @@ MAX_ROUND_DELIVERIES = 10_000
 """The most deliveries in one round, in case its messages cause new ones for ever."""
 
 
-class Ended(Exception):
+class AttemptEnded(Exception):
     """An attempt has failed: like the original after `actions`, or in another way if None."""
 
     def __init__(self, actions: Actions | None) -> None:
@@ -43,14 +43,14 @@ class Ended(Exception):
         self.actions = actions
 
 
-class Attempt(Protocol):
+class ShrinkAttempt(Protocol):
     """A run that stays inside the model."""
 
     @property
     def model(self) -> Model: ...
 
     def take(self, action: Action) -> bool:
-        """Take an action if it is possible and allowed, and return whether it was. Raises Ended."""
+        """Take an action if the model allows it now, and return whether so. Raises AttemptEnded."""
 
     def in_flight(self) -> Sequence[Envelope]:
         """Return the messages in flight, oldest first."""
@@ -79,7 +79,7 @@ class ReplayResult(NamedTuple):
 
 
 def replay(
-    attempt: Attempt,
+    attempt: ShrinkAttempt,
     actions: Iterable[Action],
     tolerance: Tolerance = "exact",
     forged_for: Collection[Pid] = (),
@@ -102,12 +102,12 @@ def replay(
         found = attempt.conclude()
         if found is None and tolerance == "repair":
             _deliver_all(attempt, MAX_ADDED_STEPS)
-    except Ended as ended:
+    except AttemptEnded as ended:
         found = ended.actions
     return ReplayResult(found, exact)
 
 
-def _redirect(attempt: Attempt, action: Action) -> Action | None:
+def _redirect(attempt: ShrinkAttempt, action: Action) -> Action | None:
     if not isinstance(action, Deliver | Drop | Duplicate):
         return None
     if isinstance(action, Deliver) and attempt.model.timing == "rounds":
@@ -117,13 +117,13 @@ def _redirect(attempt: Attempt, action: Action) -> Action | None:
     return None if latest is None else type(action)(latest)
 
 
-def _deliver_all(attempt: Attempt, limit: int) -> None:
+def _deliver_all(attempt: ShrinkAttempt, limit: int) -> None:
     for _ in range(limit):
         if not any(attempt.take(Deliver(e)) for e in attempt.in_flight()):
             return
 
 
-def _prepare(attempt: Attempt, action: Action, forged_for: Collection[Pid]) -> Attempt:
+def _prepare(attempt: ShrinkAttempt, action: Action, forged_for: Collection[Pid]) -> ShrinkAttempt:
     """Return the attempt after steps that may make an impossible action possible."""
     if isinstance(action, Elapse) and attempt.model.delay is not None:
         _deliver_all(attempt, MAX_ADDED_STEPS)
@@ -139,7 +139,7 @@ def _prepare(attempt: Attempt, action: Action, forged_for: Collection[Pid]) -> A
     return attempt
 
 
-def _elicit(attempt: Attempt, wanted: Envelope) -> Attempt:
+def _elicit(attempt: ShrinkAttempt, wanted: Envelope) -> ShrinkAttempt:
     """Lead a node to send a message, or else one of its kind, by handing it what it has not yet
     received and by firing its timers. Return the attempt as it was if neither works.
     """
@@ -163,23 +163,23 @@ def _elicit(attempt: Attempt, wanted: Envelope) -> Attempt:
     return similar or attempt
 
 
-def _arrivals(attempt: Attempt, pid: Pid) -> list[Action]:
+def _arrivals(attempt: ShrinkAttempt, pid: Pid) -> list[Action]:
     return [Deliver(e) for e in attempt.in_flight() if e.dst == pid]
 
 
-def _oldest_first(attempt: Attempt, pid: Pid) -> Iterable[Action]:
+def _oldest_first(attempt: ShrinkAttempt, pid: Pid) -> Iterable[Action]:
     return *_arrivals(attempt, pid), *attempt.timers(pid)
 
 
-def _newest_first(attempt: Attempt, pid: Pid) -> Iterable[Action]:
+def _newest_first(attempt: ShrinkAttempt, pid: Pid) -> Iterable[Action]:
     return *reversed(_arrivals(attempt, pid)), *attempt.timers(pid)
 
 
-def _timers_first(attempt: Attempt, pid: Pid) -> Iterable[Action]:
+def _timers_first(attempt: ShrinkAttempt, pid: Pid) -> Iterable[Action]:
     return *attempt.timers(pid), *_arrivals(attempt, pid)
 
 
-def _all_nodes(attempt: Attempt, pid: Pid) -> Iterator[Action]:
+def _all_nodes(attempt: ShrinkAttempt, pid: Pid) -> Iterator[Action]:
     """Let the other nodes run too: the sender may need messages that they have yet to send."""
     yield from _arrivals(attempt, pid)
     yield from (Deliver(e) for e in reversed(attempt.in_flight()) if e.src != pid)

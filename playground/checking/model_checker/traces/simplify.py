@@ -24,7 +24,7 @@ from playground.core import (
 from playground.protocol import Pid
 
 
-class Cost(NamedTuple):
+class Complexity(NamedTuple):
     """What a reader has to understand about a trace. An earlier field outweighs all later ones.
 
     refinements  Byzantine strategies, and crashes in the middle of a step
@@ -37,9 +37,9 @@ class Cost(NamedTuple):
     steps: int
 
 
-def cost_of(actions: Sequence[Action]) -> Cost:
+def cost_of(actions: Sequence[Action]) -> Complexity:
     faults = [action for action in actions if isinstance(action, FaultAction)]
-    return Cost(
+    return Complexity(
         traitors=sum(1 for fault in faults if isinstance(fault, Corrupt)),
         forgeries=sum(1 for fault in faults if isinstance(fault, Forge)),
         faults=len(faults),

@@ -33,7 +33,7 @@ from playground.checking.portfolio.used_bounds import count_by_role
 from playground.checking.portfolio.way.counters import Counters
 from playground.checking.portfolio.way.filled_in import find_dependence
 from playground.checking.portfolio.way.needs import find_needs
-from playground.checking.portfolio.way.question import Question
+from playground.checking.portfolio.way.question import WayQuestion
 from playground.checking.portfolio.way.series import SEARCH_STATES, PathSeries
 from playground.checking.search.auto_report import AutoAttempt
 from playground.checking.search.counterexample import spell_input
@@ -81,7 +81,7 @@ def find_way(
     parsed = read(session, condition)
     untimed = options.with_bounds(seconds=options.given_seconds)
     watch = Stopwatch(options.given_seconds)
-    question = Question(session, parsed.words, untimed, progress, watch)
+    question = WayQuestion(session, parsed.words, untimed, progress, watch)
     may_rise = not options.walks and options.given.isdisjoint(RUN_BOUNDS)
     if may_rise:
         way = _rise(question, options)
@@ -104,20 +104,20 @@ def find_way(
         return replace(way, is_interrupted=True)
 
 
-def _list_known_inputs(question: Question) -> list[Ask]:
+def _list_known_inputs(question: WayQuestion) -> list[Ask]:
     """Return the inputs whose words are no misspellings in the condition."""
     if question.is_scripted:
         return [*question.options.asks]
     return [*question.options.asks, *question.variety.workload, *question.list_letter_inputs()]
 
 
-def _refuse_misspelt(question: Question) -> None:
+def _refuse_misspelt(question: WayQuestion) -> None:
     """Raise BadInput for a misspelt word, before a further input makes it come true."""
     words = (doubt for doubt in question.parsed.doubts if doubt.word)
     refuse_doubts(words, _list_known_inputs(question), is_met=False)
 
 
-def _search_bare(question: Question, timed: SearchOptions) -> SearchOutcome:
+def _search_bare(question: WayQuestion, timed: SearchOptions) -> SearchOutcome:
     """Search within the typed bounds, with fitted inputs unless the workload soon has a path."""
     goal = question.parsed.goal()
     brief = Turn().limit_search(timed, SEARCH_STATES)
@@ -135,7 +135,7 @@ def _search_bare(question: Question, timed: SearchOptions) -> SearchOutcome:
     return replace(found, options=fitted)
 
 
-def _narrow(question: Question, way: Possibility, is_bare: bool) -> Possibility:
+def _narrow(question: WayQuestion, way: Possibility, is_bare: bool) -> Possibility:
     """Add the largest complete search to an unknown answer, unless a smaller one finds a path."""
     found = (way.beyond and way.beyond.fitted) or way.plain
     bound = "timers" if question.session.world.time is None else "horizon"
@@ -155,7 +155,7 @@ def _narrow(question: Question, way: Possibility, is_bare: bool) -> Possibility:
     return _accept_largest(question, way, found) if is_bare and bound == "timers" else way
 
 
-def _accept_largest(question: Question, way: Possibility, largest: SearchOutcome) -> Possibility:
+def _accept_largest(question: WayQuestion, way: Possibility, largest: SearchOutcome) -> Possibility:
     """Answer with fewer timeouts, unless the user has chosen them or the protocol starts on one."""
     if "timers" in question.options.given or question.session.world.timers:
         return way
@@ -165,7 +165,7 @@ def _accept_largest(question: Question, way: Possibility, largest: SearchOutcome
     return replace(way, plain=largest) if is_fitted and way.beyond is None else way
 
 
-def _search_lower(question: Question, large: SearchOutcome, bound: str) -> SearchOutcome:
+def _search_lower(question: WayQuestion, large: SearchOutcome, bound: str) -> SearchOutcome:
     """Return the last search that ends as a bound rises towards that of a `large` one, or that."""
     most = getattr(large.options, bound)
     largest = large
@@ -192,7 +192,7 @@ def _refuse_unfit(options: SearchOptions) -> None:
             raise BadInput(f"--way can't be combined with {flag}; leave it out")
 
 
-def _rise(question: Question, timed: SearchOptions) -> Possibility:
+def _rise(question: WayQuestion, timed: SearchOptions) -> Possibility:
     """Run the plain search, and look beyond it. `timed` are its options with a time limit."""
     has_own_limit = question.options.bounds.states is not None
     plain = question.search(question.options, None if has_own_limit else SEARCH_STATES)
@@ -217,7 +217,7 @@ def _rise(question: Question, timed: SearchOptions) -> Possibility:
     return Possibility(question.condition, plain, beyond)
 
 
-def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
+def _look_beyond(question: WayQuestion, plain: SearchOutcome) -> Beyond:
     fitted, first = _search_fitted(question, plain)
     if is_final(first.result):
         return _accept(question, first)
@@ -253,7 +253,9 @@ def _look_beyond(question: Question, plain: SearchOutcome) -> Beyond:
     )
 
 
-def _search_fitted(question: Question, plain: SearchOutcome) -> tuple[Question, SearchOutcome]:
+def _search_fitted(
+    question: WayQuestion, plain: SearchOutcome
+) -> tuple[WayQuestion, SearchOutcome]:
     """Return the question with inputs that test it, and its search within the default bounds."""
     asks = question.fit_inputs()
     if not (asks or plain.result.transitions):  # nothing has happened, so faults would test nothing
@@ -264,7 +266,7 @@ def _search_fitted(question: Question, plain: SearchOutcome) -> tuple[Question, 
     return fitted, fitted.search(fitted.options, SEARCH_STATES)
 
 
-def _make_random_runs(question: Question, counters: Counters) -> list[SearchOutcome]:
+def _make_random_runs(question: WayQuestion, counters: Counters) -> list[SearchOutcome]:
     """Fuzz with the usual requests and, while that finds no path, with further ones."""
     runs = [question.fuzz(question.usual_inputs, RANDOM_STEPS, counters.record)]
     for inputs in question.list_further_inputs():
@@ -273,7 +275,7 @@ def _make_random_runs(question: Question, counters: Counters) -> list[SearchOutc
     return runs
 
 
-def _accept(question: Question, found: SearchOutcome | None) -> Beyond:
+def _accept(question: WayQuestion, found: SearchOutcome | None) -> Beyond:
     """Conclude from a method that has ended the work, with a path or by an interrupt."""
     if found is None or found.result.violation is None:
         return Beyond(stopped="interrupt")
@@ -284,7 +286,7 @@ def _leaves_model(found: SearchOutcome) -> bool:
     return not set(found.outside) <= set(found.session.outside())
 
 
-def _list_unusual_inputs(question: Question, found: SearchOutcome) -> tuple[Ask, ...]:
+def _list_unusual_inputs(question: WayQuestion, found: SearchOutcome) -> tuple[Ask, ...]:
     """Return the further requests of a path with which it would answer another question.
 
     After a script with requests, that is any. Otherwise it is a kind that the workload lacks, in a
@@ -302,7 +304,7 @@ def _list_unusual_inputs(question: Question, found: SearchOutcome) -> tuple[Ask,
     return tuple(a for a in asks if type(a.input) in kinds and (a.pid, a.input) not in planned)
 
 
-def _list_repeated_values(question: Question, found: SearchOutcome) -> tuple[Ask, ...]:
+def _list_repeated_values(question: WayQuestion, found: SearchOutcome) -> tuple[Ask, ...]:
     """Return the further requests of a path that repeat a value. Whether a message can be delivered
     twice is no question about two broadcasts of it.
     """
@@ -319,7 +321,7 @@ def _list_repeated_values(question: Question, found: SearchOutcome) -> tuple[Ask
 
 
 def _find_doubt(
-    question: Question, series: PathSeries, random: SearchOutcome, counters: Counters
+    question: WayQuestion, series: PathSeries, random: SearchOutcome, counters: Counters
 ) -> str:
     """Return why the searches do not earn "impossible", as a clause, or ""."""
     if series.excluded or _leaves_model(random):

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from playground.checking.model_checker.packed.behaviour import Behaviour
-from playground.checking.portfolio.way.question import Question
+from playground.checking.portfolio.way.question import WayQuestion
 from playground.protocol import Pid, Role
 from playground.protocol.roles import variables
 from playground.values import parts_of
@@ -29,7 +29,7 @@ class Counters:
     plain  the states of the plain search, with which all later ones are compared
     """
 
-    def __init__(self, question: Question, plain: Behaviour | None) -> None:
+    def __init__(self, question: WayQuestion, plain: Behaviour | None) -> None:
         self._question = question
         self._target = max((int(word) for word in question.words if word.isdecimal()), default=0)
         self._highest: dict[tuple[Pid, str], int] = {}

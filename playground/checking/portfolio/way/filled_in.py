@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from playground.catalog.given_settings import list_stated
-from playground.checking.portfolio.way.question import Question
+from playground.checking.portfolio.way.question import WayQuestion
 from playground.checking.search.outcome import SearchOutcome
 from playground.checking.search.possibility import Dependence
 from playground.protocol import Map
@@ -30,7 +30,7 @@ ALTERNATIVE_STEPS = 5_000
 
 
 def find_dependence(
-    question: Question, found: SearchOutcome, script: Sequence[str], may_rise: bool
+    question: WayQuestion, found: SearchOutcome, script: Sequence[str], may_rise: bool
 ) -> Dependence | None:
     """Return the first alternative that gives the opposite of what a search has `found`.
 
@@ -53,7 +53,7 @@ def find_dependence(
     return None
 
 
-def _rules_out(other: Question, found: SearchOutcome) -> bool:
+def _rules_out(other: WayQuestion, found: SearchOutcome) -> bool:
     """Return whether a complete search with the bounds of a path finds none."""
     if not found.result.behaviour:  # it is a random run, which has no bounds
         return False
@@ -67,7 +67,7 @@ def _rules_out(other: Question, found: SearchOutcome) -> bool:
     return other.search(found.options, ALTERNATIVE_STATES).result.complete
 
 
-def _find_run(other: Question, may_rise: bool) -> tuple[str, ...] | None:
+def _find_run(other: WayQuestion, may_rise: bool) -> tuple[str, ...] | None:
     found = other.search(other.options, ALTERNATIVE_STATES)
     if may_rise and not found.result.violation:
         found = other.fuzz(other.usual_inputs, ALTERNATIVE_STEPS)
@@ -95,7 +95,7 @@ def _leads_to(session: Session, script: Sequence[str]) -> bool:
     return all(getattr(again, name) == getattr(world, name) for name in parts)
 
 
-def _list_alternatives(question: Question) -> Iterator[Alternative]:
+def _list_alternatives(question: WayQuestion) -> Iterator[Alternative]:
     session = question.session
     declared = session.protocol.given_states
     if declared is None:

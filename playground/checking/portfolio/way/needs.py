@@ -13,7 +13,7 @@ from typing import Any
 
 from playground.checking.portfolio.lacked import OTHER_INPUT, list_exceeded
 from playground.checking.portfolio.used_bounds import count_by_role, count_used, list_crashed
-from playground.checking.portfolio.way.question import Question
+from playground.checking.portfolio.way.question import WayQuestion
 from playground.checking.search.auto_report import AutoAttempt
 from playground.checking.search.counterexample import spell_input
 from playground.checking.search.outcome import SearchOutcome
@@ -30,7 +30,7 @@ REPEAT_STATES = 40_000
 """The most states of the search that confirms the bounds."""
 
 
-def find_needs(question: Question, found: SearchOutcome) -> RaisedPath:
+def find_needs(question: WayQuestion, found: SearchOutcome) -> RaisedPath:
     """Return a path with the bounds that it needs."""
     for are_reports_inputs in (False, True) if _list_reports(question, found) else (False,):
         bounds = dict(_count_bounds(question, found, are_reports_inputs))
@@ -44,7 +44,7 @@ def find_needs(question: Question, found: SearchOutcome) -> RaisedPath:
 
 
 def _describe_path(
-    question: Question, found: SearchOutcome, are_reports_inputs: bool, is_repeated: bool
+    question: WayQuestion, found: SearchOutcome, are_reports_inputs: bool, is_repeated: bool
 ) -> RaisedPath:
     run = found.actions
     # Each part is compared by itself, or a fault would hide that the inputs differ.
@@ -64,14 +64,14 @@ def _describe_path(
     return RaisedPath(found, tuple(needs), attempt, is_repeated)
 
 
-def _list_reports(question: Question, found: SearchOutcome) -> list[Ask]:
+def _list_reports(question: WayQuestion, found: SearchOutcome) -> list[Ask]:
     """Return the run's reports of a failure detector, other than those among the inputs."""
     asks = (action for action in found.actions if isinstance(action, Ask))
     return [a for a in asks if isinstance(a.input, Oracle) and a not in question.options.asks]
 
 
 def _count_bounds(
-    question: Question, found: SearchOutcome, are_reports_inputs: bool
+    question: WayQuestion, found: SearchOutcome, are_reports_inputs: bool
 ) -> Iterator[tuple[str, Any]]:
     """Yield each option that the run exceeds, with the least value that allows it.
 
@@ -86,7 +86,7 @@ def _count_bounds(
         yield "asks", tuple(requests)
 
 
-def _count_faults(question: Question, found: SearchOutcome) -> Iterator[tuple[str, Any]]:
+def _count_faults(question: WayQuestion, found: SearchOutcome) -> Iterator[tuple[str, Any]]:
     world = question.session.world
     used = count_used(world, found.actions)
     traitors = used.pop("corrupt")

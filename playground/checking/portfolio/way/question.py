@@ -13,7 +13,7 @@ from playground.checking.fuzz.planning import Scope, make_path_plan
 from playground.checking.fuzz.report import relay_progress
 from playground.checking.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
 from playground.checking.fuzz.workload import vary_workload
-from playground.checking.model_checker.driver import Finding
+from playground.checking.model_checker.driver import DriverResult
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.random_runs.campaign import Budget
 from playground.checking.model_checker.result import Progress
@@ -35,7 +35,7 @@ SMALL_CLUSTER = 8
 
 
 @dataclass(frozen=True)
-class Question:
+class WayQuestion:
     """Whether `condition` can follow the session's state.
 
     options  those of the plain search, without a time limit unless the user has typed one
@@ -128,7 +128,7 @@ class Question:
             plan = replace(plan, inputs=inputs)
             progress = relay_progress(self.progress)
             result = fuzz_path(plan, self.options.seed, budget, progress, inspect)
-        return build_outcome(session, self.options, Finding(result))
+        return build_outcome(session, self.options, DriverResult(result))
 
     @property
     def is_scripted(self) -> bool:

@@ -11,7 +11,7 @@ from playground.checking.portfolio.ladders import Ladder, list_ladders
 from playground.checking.portfolio.rising_bounds import Point, RisingBounds
 from playground.checking.portfolio.turns import Turn
 from playground.checking.portfolio.way.counters import Counters
-from playground.checking.portfolio.way.question import Question
+from playground.checking.portfolio.way.question import WayQuestion
 from playground.checking.search.auto_report import AutoAttempt
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
@@ -27,7 +27,7 @@ _PREREQUISITES = {"forgeries": "corrupt", "reports": "crashes"}
 class PathSeries(RisingBounds):
     """The series that goes on from a `plain` search without a path. It informs `counters`."""
 
-    def __init__(self, question: Question, plain: SearchOutcome, counters: Counters) -> None:
+    def __init__(self, question: WayQuestion, plain: SearchOutcome, counters: Counters) -> None:
         self.question = question
         self.plain = plain
         self._counters = counters

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from playground.catalog.program_names import is_program
 from playground.checking.search.folding import ScriptLine
-from playground.checking.search.saved_tests.script import Line, Script, Subject, refuse_line
+from playground.checking.search.saved_tests.script import SavedLine, Script, Subject, refuse_line
 from playground.core import CannotStep, Elapse, Fire, NotEnabled
 from playground.core.enabled import time_until_due
 from playground.protocol import Instant
@@ -116,7 +116,7 @@ class Follower:
         """Continue after the last line, since the failure may now take more steps."""
         self._run(self._draw_schedule() if self._noise else FairSchedule(), ENDING_STEPS)
 
-    def _follow_line(self, line: Line) -> None:
+    def _follow_line(self, line: SavedLine) -> None:
         if self.variation is not None and not _interrupts_step(line.command):
             self._deliver_new_messages()
             if self._is_lucky(self._noise) and self._depart(line):
@@ -130,7 +130,7 @@ class Follower:
                 raise refuse_line(line.text, error) from error
             self.misses.append(Miss(line.text, str(error)))
 
-    def _depart(self, line: Line) -> bool:
+    def _depart(self, line: SavedLine) -> bool:
         """Add random steps before a line, or postpone it. Return whether it was postponed."""
         distance = self._random.randint(1, DETOUR_STEPS)
         if not self._rest or self._is_lucky(0.5):
@@ -139,7 +139,7 @@ class Follower:
         self._rest.insert(distance, line)
         return True
 
-    def _adapt(self, line: Line) -> c.Command:
+    def _adapt(self, line: SavedLine) -> c.Command:
         """Return the command that a line stands for now, after the steps that it needs."""
         command = line.command
         if line.has_subject:
@@ -166,7 +166,7 @@ class Follower:
 
     # Finding the message or timer of a line
 
-    def _aim(self, line: Line) -> c.Command:
+    def _aim(self, line: SavedLine) -> c.Command:
         """Return the command for the event that is most like the line's, or else the line's own."""
         command = line.command
         is_found = self._bring_about(lambda: bool(self._list_candidates(line, exact=True)))
@@ -183,7 +183,7 @@ class Follower:
         assert isinstance(command, c.MessageCommand)
         return self._address(command.verb, chosen)
 
-    def _list_candidates(self, line: Line, exact: bool) -> list[InFlightMessage | Fire]:
+    def _list_candidates(self, line: SavedLine, exact: bool) -> list[InFlightMessage | Fire]:
         """Return the events that a line may mean: the nearest first, and then the oldest."""
         distances: list[tuple[int, InFlightMessage | Fire]] = []
         for event in self._list_events(line.command):

@@ -27,7 +27,7 @@ Subject = Envelope | Fire
 """What a line acts on."""
 
 
-class Line:
+class SavedLine:
     """One line of a run. It caches its distances, because every variation asks for them."""
 
     def __init__(self, text: str, named: frozenset[str]) -> None:
@@ -115,10 +115,10 @@ class Script:
         self.start = start
         self.strict = strict
         self.named = frozenset(re.findall(r"\w+", " ".join(lines)))
-        self.lines: list[Line] = []
+        self.lines: list[SavedLine] = []
         for line in lines:
             try:
-                self.lines.append(Line(line, self.named))
+                self.lines.append(SavedLine(line, self.named))
             except BadInput as error:
                 raise refuse_line(line, error) from error
 

@@ -1,7 +1,7 @@
 """The requests, replies and other outputs that the overview of a comparison shows for a lane.
 
 A comparison runs one script on several protocols, each in its *lane*. Its overview has a box for
-each side of a lane's partition, and an `Answer` is one line in such a box:
+each side of a lane's partition, and a `LaneAnswer` is one line in such a box:
 
     read → A ✗ stale     a *store* has a line for each read and write
     Acquire → waits      any other protocol has one for each request,
@@ -40,7 +40,7 @@ from playground.teaching.compare.overview.operations import (
     describe_result,
     describe_stale_read,
 )
-from playground.teaching.compare.overview.standing import LaneStanding, Snapshot
+from playground.teaching.compare.overview.standing import LaneSnapshot, LaneStanding
 from playground.teaching.compare.summaries import is_outdated
 from playground.text.styled_text import Cell, Line, line
 from playground.values import naturally
@@ -57,7 +57,7 @@ WAITS: Cell = "waits", "warn"
 UNDER_WAY: Cell = "…", "dim"
 
 
-class Answer(NamedTuple):
+class LaneAnswer(NamedTuple):
     """A request with its outcome, or the outputs of some nodes.
 
     waits     its reply is held up (see `_is_held_up`)
@@ -71,7 +71,7 @@ class Answer(NamedTuple):
     is_stale: bool = False
 
 
-def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
+def list_answers(lane: LaneStanding, asking: bool) -> list[LaneAnswer]:
     """Return a lane's lines.
 
     In a partition, they cover all of it. Otherwise they go back to the last step of the script in
@@ -104,7 +104,7 @@ def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
     return lane.whole.find_stale_reads(state)
 
 
-def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[Answer]:
+def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[LaneAnswer]:
     """Yield the operations that have changed after step `since`, and last those that still wait."""
     history = sorted(lane.whole.read_history(lane.run.state), key=lambda op: op.invoked)
     # An operation that has been answered since then differs from its earlier, pending form.
@@ -125,14 +125,14 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
         else:
             outcome = describe_result(op, history, was_held_up=op.invoked in held_up)
         cells = line(describe_call(op, has_keys), " → ", *outcome)
-        yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)
+        yield LaneAnswer([str(op.process)], cells, waits=waits, is_stale=op in stale)
 
 
 def _get_response_time(op: Operation) -> float:
     return inf if op.responded is None else op.responded
 
 
-def _find_waiting(run: Snapshot, history: History) -> dict[Operation, ClientRequest]:
+def _find_waiting(run: LaneSnapshot, history: History) -> dict[Operation, ClientRequest]:
     """Return the last operation of each client that has no reply yet, with its request."""
     requests = {each.pid: each for each in run.state.requests if _waits(each, run)}
     latest = {str(op.process): op for op in history}
@@ -164,7 +164,7 @@ def _list_waiting_at_heal(lane: LaneStanding) -> set[int]:
 # ---- other requests
 
 
-def _merge_equal_nodes(requests: Sequence[Answer]) -> Sequence[Answer]:
+def _merge_equal_nodes(requests: Sequence[LaneAnswer]) -> Sequence[LaneAnswer]:
     """Let nodes share their lines if they have made the same requests, with the same outcomes.
 
     If p1 and p2 each have only the line "Acquire → waits", the result has it once, with both pids.
@@ -189,7 +189,7 @@ def _is_held_up(request: ClientRequest, lane: LaneStanding, asking: bool) -> boo
     return any(each.step == request.step and each.pending for each in end.requests)
 
 
-def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
+def _is_current(request: ClientRequest, run: LaneSnapshot, since: int) -> bool:
     """Check whether a request gets a line: it was made or answered after step `since`, or still
     waits. Announced replies make the two exceptions below.
     """
@@ -204,7 +204,7 @@ def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
     return _waits(request, run)
 
 
-def _waits(request: ClientRequest, run: Snapshot) -> bool:
+def _waits(request: ClientRequest, run: LaneSnapshot) -> bool:
     """Return whether a client that is up still waits for a reply that can come.
 
     A proposal or a broadcast does not count: it is answered at other nodes too, and whether that
@@ -228,26 +228,28 @@ def _is_announced(reply: Output) -> bool:
     return bool(rule and (rule.final or rule.anywhere))
 
 
-def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) -> Answer:
+def _describe_request(request: ClientRequest, lane: LaneStanding, asking: bool) -> LaneAnswer:
     """Return the line of a request, with its reply, "waits" or "ignored" if one applies."""
     asked = event_text(request.input)
     reply = request.reply
     if reply is not None and not _is_announced(reply):
         outcome = (event_text(reply), "bad" if is_refused(reply) else "good")
-        return Answer([request.pid], line(asked, " → ", outcome))
+        return LaneAnswer([request.pid], line(asked, " → ", outcome))
     if _waits(request, lane.run):
         waits = _is_held_up(request, lane, asking)
-        return Answer([request.pid], line(asked, " → ", WAITS if waits else UNDER_WAY), waits=waits)
+        return LaneAnswer(
+            [request.pid], line(asked, " → ", WAITS if waits else UNDER_WAY), waits=waits
+        )
     # `ignored` is the world in which the request changed nothing, or None if it had an effect.
     if request.ignored is not None and expects_reply(request.input):
-        return Answer([request.pid], line(asked, " → ", ("ignored", "warn")))
-    return Answer([request.pid], line(asked))
+        return LaneAnswer([request.pid], line(asked, " → ", ("ignored", "warn")))
+    return LaneAnswer([request.pid], line(asked))
 
 
 # ---- other outputs
 
 
-def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> Iterator[Answer]:
+def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> Iterator[LaneAnswer]:
     """Yield the nodes' latest outputs in this phase, other than those on a request's line.
 
     The reader compares them, so either all are shown or none: all if any has come after step
@@ -264,10 +266,10 @@ def _list_outputs(lane: LaneStanding, phase_start: int, recent_after: int) -> It
     if any(last_outputs[pid].step > recent_after for pid in pids if pid in last_outputs):
         by_text = group_by(lambda pid: _join_outputs(outputs[pid], run.track.hues), pids)
         for text, group in by_text.items():
-            yield Answer(group, line((text, "strong")), is_request=False)
+            yield LaneAnswer(group, line((text, "strong")), is_request=False)
 
 
-def _list_undecided(lane: LaneStanding, asking: bool) -> Iterator[Answer]:
+def _list_undecided(lane: LaneStanding, asking: bool) -> Iterator[LaneAnswer]:
     """Yield the running nodes that lack a final decision, which others of their role have made.
 
     They wait if there is a partition, a goal is not reached, and no decision is on its way to them.
@@ -281,10 +283,10 @@ def _list_undecided(lane: LaneStanding, asking: bool) -> Iterator[Answer]:
     running = (pid for pid in world.rules.pids if pid not in {*world.down, *world.corrupt})
     deciders = (pid for pid in running if type(world.nodes[pid]) in roles)
     if pids := [pid for pid in deciders if pid not in lane.whole.let_arrive(state).decisions]:
-        yield Answer(pids, line("decision → ", WAITS), is_request=False, waits=True)
+        yield LaneAnswer(pids, line("decision → ", WAITS), is_request=False, waits=True)
 
 
-def _collect_outputs(run: Snapshot, first: int) -> dict[Pid, list[Event]]:
+def _collect_outputs(run: LaneSnapshot, first: int) -> dict[Pid, list[Event]]:
     """Return each node's outputs after step `first` that no request's line shows.
 
     A replica's `Executed` is left out too, since it is not addressed to a client.

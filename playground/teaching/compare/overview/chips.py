@@ -20,7 +20,7 @@ from playground.protocol import Pid
 from playground.protocol.consistency.history import format_value
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.roles import variables
-from playground.teaching.compare.overview.answers import Answer
+from playground.teaching.compare.overview.answers import LaneAnswer
 from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.overview.store import Contents
 from playground.text.styled_text import Line, line, make_visible
@@ -38,7 +38,7 @@ _SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")
 """A value with three letters in a row, such as "prepared", needs no name. A Boolean does."""
 
 
-class Chip(NamedTuple):
+class ValueChip(NamedTuple):
     """One server's value, or the names of some nodes with what they have in common."""
 
     cells: Line
@@ -47,7 +47,7 @@ class Chip(NamedTuple):
     is_changed: bool = False
 
 
-def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> list[Chip]:
+def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> list[ValueChip]:
     """Return the chips of the nodes on one side."""
     every_server = list_servers(lane.run.state.world)
     servers = [pid for pid in pids if pid in every_server]
@@ -62,7 +62,7 @@ def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> l
     return [*_merge(chips, always_shown=servers if lane.is_split else [])]
 
 
-def _merge(chips: Mapping[Pid, Chip], always_shown: Collection[Pid]) -> Iterator[Chip]:
+def _merge(chips: Mapping[Pid, ValueChip], always_shown: Collection[Pid]) -> Iterator[ValueChip]:
     """Yield one chip with the names of all nodes that have it. Empty ones are usually left out."""
     shown = [pid for pid, chip in chips.items() if chip.cells or chip.flag or pid in always_shown]
     for chip, group in group_by(lambda pid: chips[pid]._replace(is_changed=False), shown).items():
@@ -71,12 +71,14 @@ def _merge(chips: Mapping[Pid, Chip], always_shown: Collection[Pid]) -> Iterator
         yield chip._replace(cells=line((names, "dim"), *chip.cells), is_changed=is_changed)
 
 
-def name_idle(lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[Answer]) -> list[Chip]:
+def name_idle(
+    lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[LaneAnswer]
+) -> list[ValueChip]:
     """Return the clients of a side that no answer names."""
     world = lane.run.state.world
     named = {*list_servers(world), *world.down, *(pid for each in answers for pid in each.pids)}
     idle = node_list(pid for pid in pids if pid not in named)
-    return [Chip(line((idle, "dim")))] if idle else []
+    return [ValueChip(line((idle, "dim")))] if idle else []
 
 
 def _view(lane: LaneStanding, pid: Pid) -> NodeView:
@@ -97,7 +99,7 @@ def _has_short_values(lane: LaneStanding) -> bool:
     )
 
 
-def _describe_server(standing: Standing, lane: LaneStanding, view: NodeView) -> Chip:
+def _describe_server(standing: Standing, lane: LaneStanding, view: NodeView) -> ValueChip:
     """Return the chip of a store's server, with the value that it holds."""
     store = lane.whole.store
     assert store and view.node and view.before
@@ -106,9 +108,9 @@ def _describe_server(standing: Standing, lane: LaneStanding, view: NodeView) -> 
         flag = flag or _flag_leader(view)
     contents = store.read(view.node)
     if not view.up or contents is None:
-        return Chip((), flag, not view.up)
+        return ValueChip((), flag, not view.up)
     cells = line((_word_contents(contents, store.has_keys), "strong"))
-    return Chip(cells, flag, is_changed=contents != store.read(view.before))
+    return ValueChip(cells, flag, is_changed=contents != store.read(view.before))
 
 
 def _word_contents(contents: Contents, has_keys: bool) -> str:
@@ -132,21 +134,23 @@ def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[Vari
     return [rows[name] for name in names if name in rows]
 
 
-def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip:
+def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> ValueChip:
     """Return the chip of a node with the named fields, except those that have stayed empty."""
     view = _view(lane, pid)
     flag = _flag_fault(view)
     if not view.up:
-        return Chip((), flag, is_down=True)
+        return ValueChip((), flag, is_down=True)
     chosen = choose_rows(lane, pid, names)
     # `was` is the earlier value of a field that has changed, and otherwise None.
     rows = [row for row in chosen if not row.is_empty or row.was is not None]
     if not flag and _is_notable_leader(lane, view, has_fields=bool(rows)):
         flag = _flag_leader(view)
     if not rows:
-        return Chip((), flag)
+        return ValueChip((), flag)
     is_changed = any(row.was is not None for row in rows)
-    return Chip(_word_fields(rows, is_only_field=len(chosen) == 1), flag, is_changed=is_changed)
+    return ValueChip(
+        _word_fields(rows, is_only_field=len(chosen) == 1), flag, is_changed=is_changed
+    )
 
 
 def _word_fields(rows: Sequence[VariableRow], is_only_field: bool) -> Line:

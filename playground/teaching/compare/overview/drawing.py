@@ -17,7 +17,7 @@ from itertools import groupby, pairwise, zip_longest
 from typing import NamedTuple
 
 from playground.teaching.compare.lane_table import name_lane
-from playground.teaching.compare.overview.chips import Chip
+from playground.teaching.compare.overview.chips import ValueChip
 from playground.teaching.compare.overview.marks import INCONSISTENT
 from playground.teaching.compare.overview.rows import LaneRow, SideBox
 from playground.text.elision import elide_line
@@ -48,7 +48,7 @@ class Drawing(NamedTuple):
     owners: list[int | None]
 
 
-class Look(NamedTuple):
+class OverviewLook(NamedTuple):
     """How an overview is drawn.
 
     chosen   the index of the selected lane
@@ -64,7 +64,7 @@ class Look(NamedTuple):
     enlarge: Enlarge | None = None
 
 
-def draw_overview(rows: Sequence[LaneRow], look: Look) -> Drawing:
+def draw_overview(rows: Sequence[LaneRow], look: OverviewLook) -> Drawing:
     wall = _place_wall(rows, look.columns)
     edges = [_list_edges(row, wall, look.columns) for row in rows]
     if not all(_can_enlarge(*lane, look) for lane in zip(rows, edges, strict=True)):
@@ -100,7 +100,7 @@ def _list_edges(row: LaneRow, wall: int, columns: int) -> list[int]:
     return [columns * n // count for n in range(count + 1)]
 
 
-def _can_enlarge(row: LaneRow, edges: Sequence[int], look: Look) -> bool:
+def _can_enlarge(row: LaneRow, edges: Sequence[int], look: OverviewLook) -> bool:
     """Check whether all of a lane's values have large letters, with room for the answers beside."""
     for box, (left, right) in zip(row.boxes, pairwise(edges), strict=True):
         large = _enlarge(box.chips, look)
@@ -109,7 +109,7 @@ def _can_enlarge(row: LaneRow, edges: Sequence[int], look: Look) -> bool:
     return True
 
 
-def _share_rows(needs: Sequence[int], look: Look) -> list[int]:
+def _share_rows(needs: Sequence[int], look: OverviewLook) -> list[int]:
     """Return each lane's height. If room is short, blank rows go first, and then the tallest's."""
     heights = [max(need, look.pitch) for need in needs]
     lanes = range(len(heights) - 1, -1, -1)  # the last gives way first, which moves the fewest
@@ -120,7 +120,7 @@ def _share_rows(needs: Sequence[int], look: Look) -> list[int]:
 
 
 def _align_answers(
-    rows: Sequence[LaneRow], edges: Sequence[Sequence[int]], look: Look
+    rows: Sequence[LaneRow], edges: Sequence[Sequence[int]], look: OverviewLook
 ) -> dict[int, int]:
     """Return how far answers are indented in the boxes that begin in each column.
 
@@ -152,7 +152,11 @@ def _draw_labels(row: LaneRow, edges: Sequence[int]) -> Line:
 
 
 def _draw_lane(
-    row: LaneRow, edges: Sequence[int], indents: dict[int, int], look: Look, height: int | None
+    row: LaneRow,
+    edges: Sequence[int],
+    indents: dict[int, int],
+    look: OverviewLook,
+    height: int | None,
 ) -> list[Line]:
     """Return a lane in `height` rows, or in as many as it needs."""
     walls = [number > 0 and not box.is_between for number, box in enumerate(row.boxes)]
@@ -180,7 +184,7 @@ def _draw_name(row: LaneRow, chosen: int | None) -> Line:
 
 
 def _draw_heading(
-    row: LaneRow, edges: Sequence[int], walls: Sequence[bool], look: Look
+    row: LaneRow, edges: Sequence[int], walls: Sequence[bool], look: OverviewLook
 ) -> list[Line]:
     """Return the rule, and further rows for the marks that it has no room for.
 
@@ -236,7 +240,7 @@ def _join_boxes(parts: Sequence[Line], edges: Sequence[int], walls: Sequence[boo
 # ---- a box
 
 
-def _draw_box(box: SideBox, columns: int, indent: int, look: Look) -> list[Line]:
+def _draw_box(box: SideBox, columns: int, indent: int, look: OverviewLook) -> list[Line]:
     """Return the nodes with the answers beside them or, if they do not fit there, below."""
     nodes = _draw_nodes(box, columns, look)
     label = [line((box.label, "dim"))] if box.is_between else []
@@ -249,7 +253,7 @@ def _draw_box(box: SideBox, columns: int, indent: int, look: Look) -> list[Line]
     return [*label, *filter(None, nodes), *answers]
 
 
-def _fit_box(box: SideBox, columns: int, indent: int, look: Look, rows: int) -> list[Line]:
+def _fit_box(box: SideBox, columns: int, indent: int, look: OverviewLook, rows: int) -> list[Line]:
     """Fill exactly `rows` rows. The oldest answers give way first, and then the later nodes."""
     lines = _draw_box(box, columns, indent, look)
     for omitted in range(1, len(box.lines)):
@@ -265,7 +269,7 @@ def _fit_box(box: SideBox, columns: int, indent: int, look: Look, rows: int) -> 
     return [line(*lines[0], (" …", "dim")), *lines[1 - rows :]]
 
 
-def _draw_nodes(box: SideBox, columns: int, look: Look) -> list[Line]:
+def _draw_nodes(box: SideBox, columns: int, look: OverviewLook) -> list[Line]:
     if large := _enlarge(box.chips, look):
         return large
     lines: list[Line] = [()]
@@ -276,7 +280,7 @@ def _draw_nodes(box: SideBox, columns: int, look: Look) -> list[Line]:
     return [part for each in lines for part in wrap(each, max(columns - MARGIN, 1), GAP)] or [()]
 
 
-def _draw_chips(chips: Sequence[Chip]) -> list[Line]:
+def _draw_chips(chips: Sequence[ValueChip]) -> list[Line]:
     """Return "(A leader)" for each chip. Several neighbours with one flag share it after them."""
     drawn = []
     for flag, group in groupby(chips, lambda chip: chip.flag):
@@ -289,14 +293,14 @@ def _draw_chips(chips: Sequence[Chip]) -> list[Line]:
     return drawn
 
 
-def _outline(chip: Chip) -> Line:
+def _outline(chip: ValueChip) -> Line:
     tag = "now" if chip.is_changed else "dim"
     space = " " if chip.cells and chip.flag else ""
     inside = line(*chip.cells, space, *chip.flag) or line(("?", "dim"))
     return line(("(", tag), *inside, (")", tag))
 
 
-def _enlarge(chips: Sequence[Chip], look: Look) -> list[Line]:
+def _enlarge(chips: Sequence[ValueChip], look: OverviewLook) -> list[Line]:
     """Return values of one letter in large letters, each flag after its own, or else []."""
     if not (look.enlarge and chips) or any(line_width(chip.cells) > 1 for chip in chips):
         return []

@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from playground.session.state import cost
-from playground.teaching.compare.overview.answers import Answer, is_for_all, list_stale_reads
+from playground.teaching.compare.overview.answers import LaneAnswer, is_for_all, list_stale_reads
 from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.text.english import format_count
@@ -28,7 +28,7 @@ INCONSISTENT = "✗ inconsistent"
 
 
 def list_marks(
-    standing: Standing, index: int, answers: Sequence[Answer], asking: bool
+    standing: Standing, index: int, answers: Sequence[LaneAnswer], asking: bool
 ) -> Iterator[Line]:
     """Yield a lane's marks, the worst first. An open question gets none that is new."""
     lane = standing.lanes[index]
@@ -47,7 +47,7 @@ def list_marks(
         yield from _describe_cost(lane, standing.costs)
 
 
-def _is_judged_by_clients(lane: LaneStanding, answers: Sequence[Answer]) -> bool:
+def _is_judged_by_clients(lane: LaneStanding, answers: Sequence[LaneAnswer]) -> bool:
     """Check whether the replies to a lane's clients say more than its goals.
 
     They do not for a proposal or a broadcast, which is answered at other nodes too.
@@ -85,7 +85,7 @@ def _state_verdict(row: PropertyRow, tag: str) -> Line:
 
 
 def _judge_availability(
-    known: Standing | None, index: int, answers: Sequence[Answer]
+    known: Standing | None, index: int, answers: Sequence[LaneAnswer]
 ) -> Iterator[Line]:
     """Yield "unavailable" if a client waits, and the run shows that it will not be served.
 
@@ -108,13 +108,13 @@ def _name_contrast(standing: Standing, lane: LaneStanding) -> Iterator[Line]:
         yield line((f"✓ {summary.short_title(name)}", "good"))
 
 
-def is_answered_between(lane: LaneStanding, answers: Sequence[Answer]) -> bool:
+def is_answered_between(lane: LaneStanding, answers: Sequence[LaneAnswer]) -> bool:
     """Return whether the nodes between the sides have answers, and so get a box of their own."""
     bridges = partition_of(lane.run.state.world).bridges
     return any(pid in bridges for answer in answers for pid in answer.pids)
 
 
-def _describe_network(lane: LaneStanding, answers: Sequence[Answer]) -> Iterator[Line]:
+def _describe_network(lane: LaneStanding, answers: Sequence[LaneAnswer]) -> Iterator[Line]:
     """Yield the faults that no box shows."""
     world = lane.run.state.world
     partition = partition_of(world)

@@ -16,7 +16,12 @@ from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.overview.marks import COST_NOUNS
 from playground.teaching.compare.overview.rows import LaneRow, describe_lane
-from playground.teaching.compare.overview.standing import LaneRun, LaneStanding, Snapshot, Standing
+from playground.teaching.compare.overview.standing import (
+    LaneRun,
+    LaneSnapshot,
+    LaneStanding,
+    Standing,
+)
 from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary, summarize
 from playground.text.commands import AskCommand
@@ -151,7 +156,7 @@ def _follow_lane(
     else:
         track = replace(track, moves=track.list_moves(0, shared))
     track.extend(session, last, with_goals=False)
-    run = Snapshot(lane.heading, track, start, start, track.get_state(last))
+    run = LaneSnapshot(lane.heading, track, start, start, track.get_state(last))
     if step.ask and (answered := track.find_answer(step.ask, max(shared, track.start.step) + 1)):
         paused = track.get_state(answered - 1)
         run = run._replace(before=paused, paused=paused)

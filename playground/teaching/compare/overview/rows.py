@@ -15,8 +15,8 @@ from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
 from playground.session.verbs import StepVerb
-from playground.teaching.compare.overview.answers import Answer, list_answers
-from playground.teaching.compare.overview.chips import Chip, choose_rows, list_chips, name_idle
+from playground.teaching.compare.overview.answers import LaneAnswer, list_answers
+from playground.teaching.compare.overview.chips import ValueChip, choose_rows, list_chips, name_idle
 from playground.teaching.compare.overview.marks import is_answered_between, list_marks
 from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
@@ -40,7 +40,7 @@ class SideBox(NamedTuple):
     """
 
     label: str
-    chips: Sequence[Chip]
+    chips: Sequence[ValueChip]
     lines: Sequence[Line]
     fill: Fill
     is_between: bool = False
@@ -97,7 +97,7 @@ def _fill_box(
     lane: LaneStanding,
     label: str,
     pids: Sequence[Pid],
-    answers: Sequence[Answer],
+    answers: Sequence[LaneAnswer],
 ) -> SideBox:
     """Return the box of some nodes. Where no client has news, it counts the messages instead."""
     own = [*_select_answers(standing, lane, pids, answers)]
@@ -110,15 +110,15 @@ def _fill_box(
     if lane.is_split and not standing.is_anonymous:
         chips += name_idle(lane, pids, own)
     if not (chips or lane.run.state.step):  # before anything happens, introduce the nodes
-        chips = [Chip(line((pid, "dim"))) for pid in pids]
+        chips = [ValueChip(line((pid, "dim"))) for pid in pids]
     paint = lane.run.track.hues.paint
     painted = [chip._replace(cells=paint(chip.cells)) for chip in chips]
     return SideBox(label, painted, [*map(paint, lines)], _choose_fill(standing, own))
 
 
 def _select_answers(
-    standing: Standing, lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[Answer]
-) -> Iterator[Answer]:
+    standing: Standing, lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[LaneAnswer]
+) -> Iterator[LaneAnswer]:
     """Yield the answers at these nodes. A node whose fields are shown needs no outputs too."""
     for answer in answers:
         here = [pid for pid in answer.pids if pid in pids]
@@ -128,14 +128,14 @@ def _select_answers(
             yield answer._replace(pids=here)
 
 
-def _choose_fill(standing: Standing, answers: Sequence[Answer]) -> Fill:
+def _choose_fill(standing: Standing, answers: Sequence[LaneAnswer]) -> Fill:
     if any(answer.is_stale for answer in answers):
         return "alarm"
     is_held_up = standing.has_partition and any(answer.waits for answer in answers)
     return "step" if is_held_up else "card"
 
 
-def _word_answer(answer: Answer, is_anonymous: bool) -> Line:
+def _word_answer(answer: LaneAnswer, is_anonymous: bool) -> Line:
     if is_anonymous and answer.is_request:
         return answer.cells
     return line((f"{node_list(answer.pids)}: ", "dim"), *answer.cells)

@@ -41,7 +41,7 @@ MAX_ARRIVALS = 200
 """The most events that are tried to see whether an answer is on its way."""
 
 
-class Snapshot(NamedTuple):
+class LaneSnapshot(NamedTuple):
     """A lane's run after a step.
 
     start   the state before the step, and `state` that after it
@@ -157,7 +157,7 @@ class LaneStanding(NamedTuple):
     shows_goals  the step is about goals that are stuck
     """
 
-    run: Snapshot
+    run: LaneSnapshot
     whole: LaneRun
     summary: LaneSummary
     since: int
@@ -266,7 +266,7 @@ class Standing(NamedTuple):
         runs = (lane.run for lane in self.lanes)
         return self._show([run._replace(start=run.state, before=run.state) for run in runs])
 
-    def _show(self, runs: Sequence[Snapshot]) -> Standing:
+    def _show(self, runs: Sequence[LaneSnapshot]) -> Standing:
         lanes = [lane._replace(run=run) for lane, run in zip(self.lanes, runs, strict=True)]
         return self._replace(lanes=lanes)
 
@@ -284,5 +284,5 @@ class Standing(NamedTuple):
         return [row for row in earlier if (row.name, row.word) in lasting]
 
 
-def _pause(run: Snapshot) -> Snapshot:
+def _pause(run: LaneSnapshot) -> LaneSnapshot:
     return run._replace(before=run.start, state=run.paused) if run.paused else run

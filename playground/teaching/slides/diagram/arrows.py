@@ -11,9 +11,9 @@ from itertools import pairwise
 from typing import Literal, NamedTuple
 
 from playground.session.state import State
-from playground.teaching.slides.diagram.events import Message, Step
+from playground.teaching.slides.diagram.events import RunStep, Transfer
 from playground.teaching.slides.diagram.lifelines import Window
-from playground.teaching.slides.diagram.placement import Point, Stroke
+from playground.teaching.slides.diagram.placement import ArrowPiece, Point
 from playground.teaching.slides.diagram.positions import LOSS_GAP, STUB
 from playground.teaching.slides.geometry import trace_cross, trace_line
 from playground.teaching.slides.slide import Shape
@@ -48,7 +48,7 @@ DIAMOND_RADIUS = 13
 class Arrow(NamedTuple):
     """A message as one slide shows it."""
 
-    message: Message
+    message: Transfer
     points: list[Point]
     fate: ArrowFate
     weight: Weight = "faint"
@@ -64,14 +64,14 @@ class Arrow(NamedTuple):
             tip -= direction * DOT_DISTANCE
         return tip, tip - direction * HEAD_LENGTHS[self.weight]
 
-    def list_strokes(self) -> list[Stroke]:
+    def list_strokes(self) -> list[ArrowPiece]:
         message = self.message
         is_faint = self.weight == "faint"
         segments = pairwise(self.points)
-        return [Stroke(each, message.content, message.colour, is_faint) for each in segments]
+        return [ArrowPiece(each, message.content, message.colour, is_faint) for each in segments]
 
 
-def route(message: Message, window: Window, run: Sequence[Step], now: State) -> Arrow:
+def route(message: Transfer, window: Window, run: Sequence[RunStep], now: State) -> Arrow:
     """Return a message's arrow in the state `now`.
 
     `run` has consecutive steps, so step n is `run[n - run[0].n]`. A message is in flight until its
@@ -94,7 +94,7 @@ def route(message: Message, window: Window, run: Sequence[Step], now: State) -> 
     return Arrow(message, [start, *_trace_wait(message, window, run), end], "delivered")
 
 
-def _trace_wait(message: Message, window: Window, run: Sequence[Step]) -> list[Point]:
+def _trace_wait(message: Transfer, window: Window, run: Sequence[RunStep]) -> list[Point]:
     """Return the corners of an arrow that runs along a partition until that heals, if it does."""
     if message.healed is None:
         return []
@@ -110,7 +110,7 @@ def _trace_wait(message: Message, window: Window, run: Sequence[Step]) -> list[P
     return [(min(sent + STUB * window.layout.scale, heal), wall), (heal, wall)]
 
 
-def _find_stop(message: Message, window: Window, state: State, shortfall: float) -> float:
+def _find_stop(message: Transfer, window: Window, state: State, shortfall: float) -> float:
     """Return the height at which an arrow ends: at a wall, or `shortfall` gaps before its goal."""
     wall = _find_wall(message, window, state)
     if wall is not None:
@@ -118,7 +118,7 @@ def _find_stop(message: Message, window: Window, state: State, shortfall: float)
     return window.ys[message.envelope.dst] - _find_sign(message, window) * shortfall * window.gap
 
 
-def _find_wall(message: Message, window: Window, state: State) -> float | None:
+def _find_wall(message: Transfer, window: Window, state: State) -> float | None:
     """Return the height just before the first partition that holds a message up, if any does."""
     if message.link not in state.world.cuts:
         return None
@@ -130,7 +130,7 @@ def _find_wall(message: Message, window: Window, state: State) -> float | None:
     return nearest - WALL_DISTANCE * _find_sign(message, window)
 
 
-def _find_sign(message: Message, window: Window) -> int:
+def _find_sign(message: Transfer, window: Window) -> int:
     """Return 1 for an arrow that points down, and -1 for any other."""
     src, dst = message.link
     return 1 if window.ys[dst] > window.ys[src] else -1

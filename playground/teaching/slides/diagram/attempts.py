@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from playground.teaching.slides.diagram.events import Message
+from playground.teaching.slides.diagram.events import Transfer
 from playground.teaching.slides.diagram.lifelines import Window
-from playground.teaching.slides.diagram.placement import Anchor, Box, Label
+from playground.teaching.slides.diagram.placement import Anchor, Box, Placeable
 from playground.teaching.slides.diagram.spots import BOTTOM_COST
 from playground.teaching.slides.diagram.wording import PART_WIDTH, SIZE
 from playground.teaching.slides.geometry import trace_box
@@ -27,12 +27,12 @@ CORNER_RADIUS = 12
 class AttemptSpan(NamedTuple):
     """The part of a figure from the message `first` to the beginning of the next attempt."""
 
-    first: Message
+    first: Transfer
     left: float
     right: float
 
 
-def list_attempts(firsts: Sequence[Message], window: Window) -> list[AttemptSpan]:
+def list_attempts(firsts: Sequence[Transfer], window: Window) -> list[AttemptSpan]:
     """Return the attempts that begin with these messages, if one clearly follows the other."""
     area = window.area
     edges = [max(window.locate(first.source) - LEAD, area.left) for first in firsts]
@@ -49,7 +49,7 @@ def shade_attempts(attempts: Sequence[AttemptSpan], area: Box) -> Iterator[Shape
         yield Shape("attempt", band, fill="card")
 
 
-def label_attempts(attempts: Sequence[AttemptSpan], area: Box) -> Iterator[Label]:
+def label_attempts(attempts: Sequence[AttemptSpan], area: Box) -> Iterator[Placeable]:
     for first, left, right in attempts:
         heading = shorten(line((first.parts[0], first.hue or "strong")), SIZE, PART_WIDTH)
         middle = (left + right) / 2
@@ -57,4 +57,4 @@ def label_attempts(attempts: Sequence[AttemptSpan], area: Box) -> Iterator[Label
         # side, and last the bottom edge. An anchor has a cost, a point, and the offset of the
         # label's centre from it, in half widths to the right and half heights down.
         spots = [Anchor(abs(across), middle, area.top, across, 1) for across in (0, 0.5, -0.5)]
-        yield Label([heading], [*spots, Anchor(BOTTOM_COST, middle, area.bottom, 0, -1)])
+        yield Placeable([heading], [*spots, Anchor(BOTTOM_COST, middle, area.bottom, 0, -1)])

@@ -13,18 +13,18 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 
-from playground.teaching.slides.diagram.events import Event, Message
+from playground.teaching.slides.diagram.events import NodeEvent, Transfer
 from playground.teaching.slides.diagram.wording import Rows
 from playground.views.grouping import group_by
 
 
 def list_batches(
-    messages: Sequence[Message], labels: Mapping[Message, Rows]
-) -> list[list[Message]]:
+    messages: Sequence[Transfer], labels: Mapping[Transfer, Rows]
+) -> list[list[Transfer]]:
     """Return the batches, and the messages in each, in the order of their sending."""
-    hops: dict[Message, int] = {}
-    waves: dict[Hashable, dict[Event, int]] = defaultdict(dict)  # by look and link
-    batches: dict[Hashable, list[Message]] = defaultdict(list)
+    hops: dict[Transfer, int] = {}
+    waves: dict[Hashable, dict[NodeEvent, int]] = defaultdict(dict)  # by look and link
+    batches: dict[Hashable, list[Transfer]] = defaultdict(list)
     for message in sorted(messages, key=lambda message: message.n):
         causes = message.source.received
         hops[message] = max((hops.get(cause, 0) + 1 for cause in causes), default=0)
@@ -36,13 +36,13 @@ def list_batches(
     return [*batches.values()]
 
 
-def find_round(message: Message) -> int:
+def find_round(message: Transfer) -> int:
     """Return the step that sent a message at the start of a round, or 0 if another cause did."""
     source = message.source
     return 0 if source.received or source.verb or message.origin else source.n
 
 
-def split_into_fans(batch: Sequence[Message]) -> list[list[Message]]:
+def split_into_fans(batch: Sequence[Transfer]) -> list[list[Transfer]]:
     """Group messages by their senders, or by their receivers if these are fewer."""
     by_sender = group_by(lambda message: message.envelope.src, batch)
     by_receiver = group_by(lambda message: message.envelope.dst, batch)

@@ -12,14 +12,14 @@ from functools import cached_property
 from typing import Literal
 
 from playground.session.verbs import StepVerb
-from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.teaching.slides.diagram.wording import measure_label
 from playground.text.styled_text import Line, plain_text
 
 FLAT_GAP = 85
 """If lifelines are closer than so many pixels, a caption's rows are joined into one."""
 
-Subject = Event | Message | Step
+Subject = NodeEvent | Transfer | RunStep
 
 Place = Literal["above", "below", "output", "arrows", "moment"]
 """Above or below an event's dot, tied to it as an output, on arrows, or at a vertical line."""
@@ -50,7 +50,7 @@ class Caption:
     subjects: Sequence[Subject]
     rows: Sequence[Line]
     least: int = 1
-    favoured: Collection[Message] = ()
+    favoured: Collection[Transfer] = ()
 
     @cached_property
     def width(self) -> float:
@@ -68,7 +68,7 @@ class Caption:
         return sum(len(plain_text(row).split()) for row in self.rows)
 
 
-def list_moments(steps: Sequence[Step]) -> list[Step]:
+def list_moments(steps: Sequence[RunStep]) -> list[RunStep]:
     """Return the steps that get a vertical line: those that concern all nodes.
 
     If time passes in several steps in a row, only the last gets one, and any in which a node acts.

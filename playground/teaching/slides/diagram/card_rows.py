@@ -21,7 +21,7 @@ from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
 from playground.session.verbs import StepVerb
-from playground.teaching.slides.diagram.events import Event, Step, find_operation
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, find_operation
 from playground.teaching.slides.diagram.fields import VALUE_POINTS, repeats_events
 from playground.teaching.slides.diagram.summary import DiagramPage, Focus
 from playground.teaching.slides.diagram.wording import SIZE, Wording
@@ -86,7 +86,7 @@ class RowChooser:
 
     def __init__(
         self,
-        steps: Sequence[Step],
+        steps: Sequence[RunStep],
         before: State,
         page: DiagramPage,
         focus: Focus,
@@ -102,7 +102,7 @@ class RowChooser:
         self._only_comments = page.is_still or not self._state.step
         self._has_violation = any(step.n in focus.violations for step in steps)
         self._named_nodes = page.beat.words.intersection(self._state.world.nodes)
-        self._events: dict[Pid, list[Event]] = {pid: [] for pid in self._state.world.nodes}
+        self._events: dict[Pid, list[NodeEvent]] = {pid: [] for pid in self._state.world.nodes}
         for step in steps:
             for event in step.events.values():
                 self._events.setdefault(event.pid, []).append(event)

@@ -14,7 +14,7 @@ from itertools import pairwise
 from math import copysign, hypot
 
 from playground.teaching.slides.diagram.arrows import Arrow
-from playground.teaching.slides.diagram.events import Event
+from playground.teaching.slides.diagram.events import NodeEvent
 from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.placement import Point
 
@@ -38,7 +38,7 @@ TIE_BREAK = 0.1
 """Of two events that line up, the later counts as so far right, and may move only that way."""
 
 
-def join_crashes(events: Sequence[Event], window: Window) -> None:
+def join_crashes(events: Sequence[NodeEvent], window: Window) -> None:
     """Move each crash in mid-step next to the event that it interrupts."""
     xs = window.layout.events
     for event in events:
@@ -51,8 +51,8 @@ class Clearer:
 
     def __init__(
         self,
-        events: Sequence[Event],
-        ringed: Collection[Event],
+        events: Sequence[NodeEvent],
+        ringed: Collection[NodeEvent],
         arrows: Sequence[Arrow],
         window: Window,
     ) -> None:
@@ -83,8 +83,8 @@ class Clearer:
         return points
 
     def _list_touches(
-        self, arrows: Sequence[Arrow], events: Sequence[Event]
-    ) -> Iterator[tuple[Arrow, Event]]:
+        self, arrows: Sequence[Arrow], events: Sequence[NodeEvent]
+    ) -> Iterator[tuple[Arrow, NodeEvent]]:
         """Yield each arrow with each of the events that it passes too closely."""
         for arrow in arrows:
             for (ax, ay), (bx, by) in pairwise(self._trace(arrow)):
@@ -99,7 +99,7 @@ class Clearer:
                     if abs(cross) < least * hypot(bx - ax, by - ay):
                         yield arrow, event
 
-    def _move(self, event: Event) -> None:
+    def _move(self, event: NodeEvent) -> None:
         """Give an event the nearest position at which it and its arrows touch the least."""
         start = self._xs[event]
         own = [a for a in self._arrows if event in (a.message.source, a.message.target)]
@@ -114,7 +114,7 @@ class Clearer:
         # Of equally good positions `min` takes the first, which is the nearest.
         self._xs[event] = min([start, *allowed], key=count_touches)
 
-    def _find_range(self, event: Event) -> tuple[float, float]:
+    def _find_range(self, event: NodeEvent) -> tuple[float, float]:
         """Return how far an event can move. One on a vertical line cannot."""
         x = self._xs[event]
         barriers = [*self._list_barriers(event)]
@@ -122,7 +122,7 @@ class Clearer:
         right = min((each - MIN_DISTANCE for each in barriers if each >= x), default=x)
         return left, right
 
-    def _list_barriers(self, event: Event) -> Iterator[float]:
+    def _list_barriers(self, event: NodeEvent) -> Iterator[float]:
         """Yield the positions that an event must not pass, on either side of it."""
         layout = self._window.layout
         yield from (layout.start, layout.end, self._window.area.left, *layout.moments.values())
@@ -136,7 +136,7 @@ class Clearer:
         yield from (tip for message, tip in layout.tips.items() if message.source is event)
 
 
-def _are_ordered(event: Event, other: Event) -> bool:
+def _are_ordered(event: NodeEvent, other: NodeEvent) -> bool:
     """Check whether the order of two events has a meaning, although no message links them."""
     if event is other:
         return False

@@ -8,9 +8,9 @@ avoid that. An arrow's *weight* shows how much it matters: it is faint if it is 
 and has no caption, thick if the slide is about it, and otherwise thin. A *break* stands for omitted
 steps, and a *moment* is a step that concerns all nodes, such as a partition.
 
-An `Event` is what happens at one node in step `n`. A `Message` is sent by its `source` event, and
-arrives or is lost in step number `end`. A `Caption` is a text that the layout has chosen for
-its `subjects`: a moment, an event, or equal messages. It becomes a `Label` here, with the spots
+A `NodeEvent` is what happens at one node in step `n`. A `Transfer` is sent by its `source` event,
+and arrives or is lost in step number `end`. A `Caption` is a text that the layout has chosen for
+its `subjects`: a moment, an event, or equal messages. It becomes a `Placeable` here, with the spots
 where it may stand. `traffic.py` defines routine and salient messages, outlines and attempts.
 """
 
@@ -37,7 +37,7 @@ from playground.teaching.slides.diagram.attempts import (
 from playground.teaching.slides.diagram.captions import Caption, Rank
 from playground.teaching.slides.diagram.clearance import Clearer, join_crashes
 from playground.teaching.slides.diagram.cuts import describe_cuts
-from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.teaching.slides.diagram.lifelines import (
     Window,
     draw_break,
@@ -48,7 +48,7 @@ from playground.teaching.slides.diagram.outputs import label_output
 from playground.teaching.slides.diagram.placement import (
     MARK_MARGIN,
     Box,
-    Label,
+    Placeable,
     Point,
     Surroundings,
     draw_label,
@@ -63,7 +63,7 @@ from playground.teaching.slides.diagram.spots import (
     list_spots_around,
 )
 from playground.teaching.slides.diagram.summary import Focus, count_kinds, list_ended, list_messages
-from playground.teaching.slides.diagram.traffic import Traffic
+from playground.teaching.slides.diagram.traffic import SlideTraffic
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, wrap_cuts
 from playground.teaching.slides.geometry import trace_box, trace_circle, trace_cross, trace_line
 from playground.teaching.slides.slide import Element, Figure, Shape
@@ -92,7 +92,7 @@ HIGHLIGHT_HEIGHT = 36
 """The band behind a highlighted lifeline."""
 
 
-class Scene(NamedTuple):
+class DiagramScene(NamedTuple):
     """What a figure shows.
 
     run      all steps of the run
@@ -105,13 +105,13 @@ class Scene(NamedTuple):
     has_band its own steps are new, and shaded if there is a past
     """
 
-    run: Sequence[Step]
-    steps: Sequence[Step]
+    run: Sequence[RunStep]
+    steps: Sequence[RunStep]
     before: State
-    past: Sequence[Step]
-    carried: Sequence[Message]
-    traffic: Traffic
-    rings: Mapping[Event, Ring]
+    past: Sequence[RunStep]
+    carried: Sequence[Transfer]
+    traffic: SlideTraffic
+    rings: Mapping[NodeEvent, Ring]
     focus: Focus
     has_band: bool
 
@@ -128,7 +128,7 @@ class SceneRenderer:
     _captioned  the subjects of all captions
     """
 
-    def __init__(self, scene: Scene, window: Window) -> None:
+    def __init__(self, scene: DiagramScene, window: Window) -> None:
         self._scene = scene
         self._window = window
         self._layout = layout = window.layout
@@ -156,15 +156,15 @@ class SceneRenderer:
         Clearer(self._events, self._rings, [*self._route_arrows().values()], self._window).clear()
 
     @cached_property
-    def _emphasised(self) -> list[Message]:
+    def _emphasised(self) -> list[Transfer]:
         return [message for message, arrow in self._arrows.items() if arrow.weight != "faint"]
 
     @cached_property
-    def _emphasised_senders(self) -> set[Event]:
+    def _emphasised_senders(self) -> set[NodeEvent]:
         return {message.source for message in self._emphasised}
 
     @cached_property
-    def _tampered(self) -> set[Event]:
+    def _tampered(self) -> set[NodeEvent]:
         """The events at which an arrow has a diamond, which replaces their dot."""
         return {message.source for message in self._arrows if message.is_tampered}
 
@@ -190,7 +190,7 @@ class SceneRenderer:
     def _list_remarks(self, dropped: int) -> Iterator[str]:
         """Yield what the figure leaves out, such as `dropped` labels, for the speaker notes."""
         captions = (each for each in self._layout.captions if each.place == "arrows")
-        kinds = {m.kind for each in captions for m in each.subjects if isinstance(m, Message)}
+        kinds = {m.kind for each in captions for m in each.subjects if isinstance(m, Transfer)}
         if unnamed := [m for m in list_messages(self._shown) if m.kind not in kinds]:
             yield f"without a label: {count_kinds(unnamed)}"
         if self._omitted:
@@ -234,7 +234,7 @@ class SceneRenderer:
 
     # ---- messages
 
-    def _route_arrows(self) -> dict[Message, Arrow]:
+    def _route_arrows(self) -> dict[Transfer, Arrow]:
         scene = self._scene
         now = scene.steps[-1].state
         return {
@@ -242,7 +242,7 @@ class SceneRenderer:
             for message, weight in self._weigh_messages().items()
         }
 
-    def _weigh_messages(self) -> dict[Message, Weight]:
+    def _weigh_messages(self) -> dict[Transfer, Weight]:
         """Return the messages to draw, in that order. Each rule overrides those before it."""
         scene = self._scene
         own = list_messages(self._shown)
@@ -251,7 +251,7 @@ class SceneRenderer:
         non_routine = [message for message in own if message not in routine]
         salient = scene.traffic.salient if scene.traffic.is_outline else non_routine
         drawn = [*list_ended(self._past), *scene.carried, *own]
-        weights: dict[Message, Weight] = dict.fromkeys(drawn, "faint")
+        weights: dict[Transfer, Weight] = dict.fromkeys(drawn, "faint")
         weights |= dict.fromkeys(non_routine, "thin")
         # If an explanation cites steps, only the special messages below are to stand out.
         if len(salient) <= MAX_THICK_ARROWS and not scene.focus.cited:
@@ -264,7 +264,7 @@ class SceneRenderer:
                 weights[message] = "thin"
         return weights
 
-    def _is_special(self, message: Message) -> bool:
+    def _is_special(self, message: Transfer) -> bool:
         """Check whether a message is forged, edited, copied or late, or ends in a cited step."""
         return bool(message.origin) or message.late or message.end in self._scene.focus.cited
 
@@ -282,9 +282,9 @@ class SceneRenderer:
             obstacles = around.marks if arrow.fate == "lost" else around.heads
             obstacles.append(Box.around(middle.real, middle.imag, HEAD_RADIUS))
 
-    def _label_losses(self) -> list[Label]:
+    def _label_losses(self) -> list[Placeable]:
         """Return one label "lost" for each group of equal lost messages, if there are few."""
-        labels: dict[object, Label] = {}
+        labels: dict[object, Placeable] = {}
         crosses: list[Point] = []
         for message in self._emphasised:
             arrow = self._arrows[message]
@@ -292,25 +292,25 @@ class SceneRenderer:
                 continue
             cross = arrow.points[-1]
             if not any(dist(cross, other) < MIN_LOSS_DISTANCE for other in crosses):
-                label = Label([line(("lost", "bad"))], list_loss_spots(cross))
+                label = Placeable([line(("lost", "bad"))], list_loss_spots(cross))
                 labels.setdefault((message.kind, message.parts), label)
             crosses.append(cross)
         return [*labels.values()] if len(labels) <= MAX_LOSS_LABELS else []
 
     # ---- events
 
-    def _list_events(self) -> list[Event]:
+    def _list_events(self) -> list[NodeEvent]:
         """Return the events that get a mark, including the senders of earlier messages."""
         steps = [*self._past, *self._shown]
         events = [event for step in steps for event in step.events.values()]
         events += (message.source for message in (*self._scene.carried, *list_ended(self._past)))
         return [e for e in dict.fromkeys(events) if e in self._rings or self._has_dot(e)]
 
-    def _has_dot(self, event: Event) -> bool:
+    def _has_dot(self, event: NodeEvent) -> bool:
         """Check whether a node does more than follow the time or the round, or has a caption."""
         return event.acts or event in self._captioned
 
-    def _draw_event(self, event: Event) -> Iterator[Shape]:
+    def _draw_event(self, event: NodeEvent) -> Iterator[Shape]:
         """Draw an event's dot, cross or ring, and note it as an obstacle for labels."""
         x = self._window.locate(event)
         y = self._window.ys[event.pid]
@@ -330,14 +330,14 @@ class SceneRenderer:
         elif not faded or event in self._emphasised_senders:
             self._around.dots.append(Box.around(x, y, radius))
 
-    def _draw_dot(self, event: Event, x: float, y: float, faded: bool) -> Shape:
+    def _draw_dot(self, event: NodeEvent, x: float, y: float, faded: bool) -> Shape:
         """Draw an event as a dot, which is hollow for a timer."""
         hue = event.hue or "ink"
         fill = "paper" if event.verb is StepVerb.FIRE else hue
         radius = DOT_RADIUS if self._layout.scale > SMALL_DOT_SCALE else SMALL_DOT_RADIUS
         return Shape("event", trace_circle(x, y, radius), hue, fill, faded=faded)
 
-    def _is_routine(self, event: Event) -> bool:
+    def _is_routine(self, event: NodeEvent) -> bool:
         """Check whether an event of an outline only sends and receives faint messages."""
         if not self._scene.traffic.is_outline or event in self._captioned or event.outputs:
             return False
@@ -345,7 +345,7 @@ class SceneRenderer:
         is_quiet = bool(arrows) and all(arrow.weight == "faint" for arrow in arrows)
         return is_quiet and event.verb in (None, StepVerb.FIRE)
 
-    def _measure_mark(self, event: Event) -> int:
+    def _measure_mark(self, event: NodeEvent) -> int:
         """Return the radius that labels keep clear around an event."""
         if event in self._rings:
             return RING_RADIUS + MARK_MARGIN
@@ -354,7 +354,7 @@ class SceneRenderer:
 
     # ---- labels
 
-    def _list_labels(self) -> list[Label]:
+    def _list_labels(self) -> list[Placeable]:
         """Return the labels in the order in which they get their choice of a spot."""
         captions = sorted(self._layout.captions, key=self._order_caption)
         return [
@@ -364,27 +364,27 @@ class SceneRenderer:
             *label_attempts(self._attempts, self._window.area),
         ]
 
-    def _make_label(self, caption: Caption) -> Label:
+    def _make_label(self, caption: Caption) -> Placeable:
         """Return a label with spots at a moment's line, around an event, or along arrows."""
         subject = caption.subjects[0]
-        if isinstance(subject, Step):
+        if isinstance(subject, RunStep):
             x = self._layout.moments[subject]
-            return Label(caption.rows, list_moment_spots(x, self._window.area))
-        if isinstance(subject, Event):
+            return Placeable(caption.rows, list_moment_spots(x, self._window.area))
+        if isinstance(subject, NodeEvent):
             return self._label_event(subject, caption)
         arrows = [arrow for message, arrow in self._arrows.items() if message in caption.subjects]
         contents = {arrow.message.content for arrow in arrows}
         spots = list_spots_along(arrows, caption)
-        return Label(caption.rows, spots, caption.least, contents, subject.colour)
+        return Placeable(caption.rows, spots, caption.least, contents, subject.colour)
 
-    def _label_breaks(self) -> Iterator[Label]:
+    def _label_breaks(self) -> Iterator[Placeable]:
         for x, omitted in self._layout.breaks:
             # A break without steps stands at the start, for the steps before the figure's own.
             count = len(omitted) or self._scene.before.step
             words = f"{format_count(count, 'event')} omitted"
-            yield Label([line((words, "dim"))], list_moment_spots(x, self._window.area))
+            yield Placeable([line((words, "dim"))], list_moment_spots(x, self._window.area))
 
-    def _label_cuts(self) -> Iterator[Label]:
+    def _label_cuts(self) -> Iterator[Placeable]:
         """State the cuts that no zigzag shows: at the start, and if omitted steps change them."""
         starts = [(self._layout.start, self._scene.before)]
         for x, omitted in self._layout.breaks:
@@ -393,9 +393,9 @@ class SceneRenderer:
         for x, state in starts:
             if cuts := describe_cuts(state.world, [*self._window.ys]):
                 spots = list_cut_spots(x, self._window.area, is_at_start=x == self._layout.start)
-                yield Label([wrap_cuts(cuts)], spots)
+                yield Placeable([wrap_cuts(cuts)], spots)
 
-    def _label_event(self, event: Event, caption: Caption) -> Label:
+    def _label_event(self, event: NodeEvent, caption: Caption) -> Placeable:
         window = self._window
         radius = self._measure_mark(event)
         if caption.place == "output":
@@ -404,7 +404,7 @@ class SceneRenderer:
         # A note on a crash in mid-step leaves the other side to the event that is interrupted.
         is_rightward = caption.place == "below" and event.interrupts is not None
         spots = list_spots_around(dot, radius, caption, window, is_rightward)
-        return Label(caption.rows, spots, caption.least)
+        return Placeable(caption.rows, spots, caption.least)
 
     def _order_caption(self, caption: Caption) -> tuple[bool, int, float]:
         """Sort needed captions before optional ones, and then those with few spots first.
@@ -415,6 +415,6 @@ class SceneRenderer:
         is_optional = caption.rank > Rank.STORY  # a lower rank is needed more
         subject = caption.subjects[0]
         order: float = caption.rank
-        if caption.place == "output" and isinstance(subject, Event):
+        if caption.place == "output" and isinstance(subject, NodeEvent):
             order = -self._window.locate(subject)
         return is_optional, fewest_spots_first.index(caption.place), order

@@ -24,10 +24,10 @@ from playground.protocol import Pid
 from playground.session.verbs import PARTITION_VERBS, StepVerb
 from playground.teaching.slides.diagram.captions import FLAT_GAP, Caption, Rank, list_moments
 from playground.teaching.slides.diagram.cards import NO_CARD, CardContents
-from playground.teaching.slides.diagram.events import Event, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep
 from playground.teaching.slides.diagram.rings import find_rings
 from playground.teaching.slides.diagram.summary import Beat, Focus
-from playground.teaching.slides.diagram.traffic import Traffic
+from playground.teaching.slides.diagram.traffic import SlideTraffic
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.label_text import repeats
 from playground.teaching.slides.prose import space_out
@@ -58,7 +58,7 @@ class _Outputs:
     are_stamps       they are many, and differ only in the parts of one kind, as timestamps do
     """
 
-    def __init__(self, events: Sequence[Event]) -> None:
+    def __init__(self, events: Sequence[NodeEvent]) -> None:
         self.events = events
         # By outputs, the first node that has them. In reverse, the first overwrites the others.
         first_nodes = {tuple(event.outputs): event.pid for event in reversed(events)}
@@ -69,7 +69,7 @@ class _Outputs:
         self.are_stamps = _are_stamps(events)
 
 
-def _are_stamps(events: Sequence[Event]) -> bool:
+def _are_stamps(events: Sequence[NodeEvent]) -> bool:
     if len(events) < MIN_STAMPS or any(len(event.outputs) != 1 for event in events):
         return False
     is_one_kind = len({type(event.emitted[0]).__name__ for event in events}) == 1
@@ -85,11 +85,11 @@ class EventCaptioner:
 
     def __init__(
         self,
-        steps: Sequence[Step],
+        steps: Sequence[RunStep],
         beat: Beat,
         focus: Focus,
         wording: Wording,
-        traffic: Traffic,
+        traffic: SlideTraffic,
         on_cards: Mapping[Pid, CardContents],
         gap: int,
     ) -> None:
@@ -132,7 +132,7 @@ class EventCaptioner:
                 rank = Rank.STORY
             yield Caption(rank, "moment", [step], [self._wording.name_moment(step)])
 
-    def _caption_cause(self, event: Event, is_repeat: bool) -> Iterator[Caption]:
+    def _caption_cause(self, event: NodeEvent, is_repeat: bool) -> Iterator[Caption]:
         """Yield the caption above an event, if it has a cause or a ring with words such as
         "violation".
 
@@ -151,14 +151,14 @@ class EventCaptioner:
                 rows = [space_out(rows, 2)]
             yield Caption(rank, "above", [event], rows, least=len(rows))
 
-    def _rank_timer(self, event: Event, is_repeat: bool) -> Rank:
+    def _rank_timer(self, event: NodeEvent, is_repeat: bool) -> Rank:
         """Rank a timer's caption. Repeats rank lowest, as do unnarrated timers without effect."""
         is_routine = self._traffic.routine.issuperset(event.sent) and not self._changes[event]
         if is_repeat or (is_routine and not self._beat.mentions(event.cause_kind)):
             return Rank.REPEAT
         return Rank.VALUE if self._traffic.is_outline else Rank.KIND
 
-    def _caption_outputs(self, event: Event) -> Caption:
+    def _caption_outputs(self, event: NodeEvent) -> Caption:
         """Caption an event's outputs. An echo of another node's is shortened, and may rank low."""
         outputs = self._outputs
         rows = self._wording.describe_outputs(event, self._max_rows)
@@ -177,7 +177,7 @@ class EventCaptioner:
         rank = Rank.REPEAT if outputs.has_many_echoes else Rank.STORY
         return Caption(rank, "output", [event], rows)
 
-    def _caption_changes(self, event: Event) -> Iterator[Caption]:
+    def _caption_changes(self, event: NodeEvent) -> Iterator[Caption]:
         """Caption a new leader or a mishap, such as an ignored message, or else changed fields.
 
         Fields need a reason: a cited step, a "row", or a narration outside an overview.
@@ -194,7 +194,7 @@ class EventCaptioner:
         elif notes and self._is_narrated(changes) and not self._is_overview:
             yield Caption(Rank.CHANGE, "below", [event], notes[: self._max_rows])
 
-    def _describe_status(self, event: Event) -> list[Line]:
+    def _describe_status(self, event: NodeEvent) -> list[Line]:
         """Return an event's new status or its mishap, unless the node's card shows that status."""
         is_on_card = self._on_cards.get(event.pid, NO_CARD).status == event.view.status
         return [] if is_on_card and not event.mishap else self._wording.describe_status(event)
@@ -203,7 +203,7 @@ class EventCaptioner:
         """Check whether the script has chosen the fields, or its words name one of them."""
         return bool(self._beat.fields) or any(self._beat.mentions(row.name) for row in changes)
 
-    def _list_unshown_changes(self, event: Event) -> list[VariableRow]:
+    def _list_unshown_changes(self, event: NodeEvent) -> list[VariableRow]:
         """Return an event's changes, except those that its node's card or its messages show."""
         if self._focus.view == "row":
             return self._changes[event]

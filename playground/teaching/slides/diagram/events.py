@@ -27,7 +27,7 @@ Mode = Literal["up", "down", "traitor", "leads", "waits"]
 
 
 @dataclass(eq=False)
-class Event:
+class NodeEvent:
     """What happens at one node in step `n`.
 
     view        the node afterwards, with its changes since it was last up
@@ -51,9 +51,9 @@ class Event:
     cause_kind: str = ""
     emitted: list[ProtocolEvent] = field(default_factory=list)
     outputs: list[str] = field(default_factory=list)
-    received: list[Message] = field(default_factory=list)
-    sent: list[Message] = field(default_factory=list)
-    interrupts: Event | None = None
+    received: list[Transfer] = field(default_factory=list)
+    sent: list[Transfer] = field(default_factory=list)
+    interrupts: NodeEvent | None = None
     hue: str = ""
 
     @property
@@ -88,7 +88,7 @@ class Event:
 
 
 @dataclass(eq=False)
-class Message:
+class Transfer:
     """One copy of a message, which is in flight from step `n` until step `end`.
 
     source  the event that sends it; `target` is the one that receives it
@@ -100,14 +100,14 @@ class Message:
     fields  all its parts, for a slide whose words name one
     """
 
-    source: Event
+    source: NodeEvent
     envelope: Envelope
     n: int
     origin: Made = ""
     fate: Fate = "in flight"
     end: int = sys.maxsize
-    target: Event | None = None
-    healed: Step | None = None
+    target: NodeEvent | None = None
+    healed: RunStep | None = None
     late: bool = False
     hue: str = ""  # the module `parts` sets this and the next two
     parts: tuple[str, ...] = ()
@@ -142,14 +142,14 @@ class Message:
 
 
 @dataclass(eq=False)
-class Step:
+class RunStep:
     """A step with the state after it. The first of a diagram has no `record`: it is the start."""
 
     state: State
     record: StepRecord | None = None
-    events: dict[Pid, Event] = field(default_factory=dict)
-    sent: list[Message] = field(default_factory=list)
-    ended: list[Message] = field(default_factory=list)
+    events: dict[Pid, NodeEvent] = field(default_factory=dict)
+    sent: list[Transfer] = field(default_factory=list)
+    ended: list[Transfer] = field(default_factory=list)
 
     @property
     def n(self) -> int:

@@ -15,7 +15,7 @@ from collections.abc import Collection, Sequence
 
 from playground.session.state import State
 from playground.session.verbs import StepVerb
-from playground.teaching.slides.diagram.events import Event, Step, find_operation
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, find_operation
 from playground.teaching.slides.label_text import is_zero_tally, repeats
 from playground.views.event_text import event_text
 from playground.views.hues import Hues
@@ -43,7 +43,7 @@ class FieldRanks:
 
     def __init__(
         self,
-        steps: Sequence[Step],
+        steps: Sequence[RunStep],
         views: Sequence[NodeView],
         hues: Hues,
         expected: Collection[str],
@@ -61,7 +61,7 @@ class FieldRanks:
     def is_telling(self, view: NodeView, row: VariableRow) -> bool:
         return self.rank(view, row) >= self._telling_ranks[view.role]
 
-    def list_changes(self, event: Event, chosen: Sequence[str] | None) -> list[VariableRow]:
+    def list_changes(self, event: NodeEvent, chosen: Sequence[str] | None) -> list[VariableRow]:
         """Return the `chosen` fields that an event changes, or else the telling ones by rank."""
         view = event.view
         if not view.up:
@@ -84,7 +84,9 @@ class FieldRanks:
         return [rows[name] for name in names if name in rows]
 
 
-def repeats_events(view: NodeView, row: VariableRow, events: Sequence[Event], now: State) -> bool:
+def repeats_events(
+    view: NodeView, row: VariableRow, events: Sequence[NodeEvent], now: State
+) -> bool:
     """Check whether a field only repeats the captions of its node's events, or its open request."""
     captions = [text for event in events for text in (event.cause, *event.outputs)]
     if (operation := find_operation(view.pid, now)) is not None:
@@ -97,7 +99,7 @@ def _keep_changed(rows: Sequence[VariableRow]) -> list[VariableRow]:
 
 
 def _rank_fields(
-    steps: Sequence[Step], hues: Hues, expected: Collection[str], narrated: Collection[str]
+    steps: Sequence[RunStep], hues: Hues, expected: Collection[str], narrated: Collection[str]
 ) -> dict[Field, int]:
     changes, with_values = _find_row_changes(steps, hues)
     variable_changes = _find_variable_changes(steps, expected)
@@ -116,16 +118,16 @@ def _rank_fields(
     return ranks
 
 
-def _is_proxy(of_row: set[Event], of_variable: set[Event]) -> bool:
+def _is_proxy(of_row: set[NodeEvent], of_variable: set[NodeEvent]) -> bool:
     """Check whether a row stands for a variable, given the events that change each."""
     return of_row <= of_variable and len(of_row) > MIN_PROXY_SHARE * len(of_variable)
 
 
 def _find_row_changes(
-    steps: Sequence[Step], hues: Hues
-) -> tuple[dict[Field, set[Event]], set[Field]]:
+    steps: Sequence[RunStep], hues: Hues
+) -> tuple[dict[Field, set[NodeEvent]], set[Field]]:
     """Return the events that change each row, and the rows that come to hold a proposed value."""
-    changes: dict[Field, set[Event]] = defaultdict(set)
+    changes: dict[Field, set[NodeEvent]] = defaultdict(set)
     with_values: set[Field] = set()
     for step in steps:
         for event in step.events.values():
@@ -138,10 +140,10 @@ def _find_row_changes(
 
 
 def _find_variable_changes(
-    steps: Sequence[Step], names: Collection[str]
-) -> dict[Field, set[Event]]:
+    steps: Sequence[RunStep], names: Collection[str]
+) -> dict[Field, set[NodeEvent]]:
     """Return the events that change each of some variables, unless a new status shows that."""
-    changes: dict[Field, set[Event]] = defaultdict(set)
+    changes: dict[Field, set[NodeEvent]] = defaultdict(set)
     for step in steps:
         for change in step.record.changes if step.record else ():
             event = step.events[change.pid]

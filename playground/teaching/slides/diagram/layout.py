@@ -29,7 +29,7 @@ from math import inf, sqrt
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.captions import Caption, Rank
-from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.teaching.slides.diagram.positions import EVENT_GAP, STUB, Break, Positions
 from playground.teaching.slides.diagram.summary import choose_shown
 
@@ -108,9 +108,9 @@ class Layout:
     scale: float = 1
     shows_past: bool = False
     captions: list[Caption] = field(default_factory=list)
-    events: dict[Event, float] = field(default_factory=dict)
-    moments: dict[Step, float] = field(default_factory=dict)
-    tips: dict[Message, float] = field(default_factory=dict)
+    events: dict[NodeEvent, float] = field(default_factory=dict)
+    moments: dict[RunStep, float] = field(default_factory=dict)
+    tips: dict[Transfer, float] = field(default_factory=dict)
     breaks: list[Break] = field(default_factory=list)
 
     def add(self, positions: Positions, origin: float, zoom: float) -> None:
@@ -120,7 +120,7 @@ class Layout:
         self.tips |= {message: origin + x * zoom for message, x in positions.tips.items()}
         self.breaks += [Break(origin + x * zoom, omitted) for x, omitted in positions.breaks]
 
-    def keep_order(self, flying: Sequence[Message]) -> None:
+    def keep_order(self, flying: Sequence[Transfer]) -> None:
         """Shorten messages in flight, so that none seems to overtake another on its link.
 
         From the newest back, each ends before the next one's tip, but keeps a visible length.
@@ -136,7 +136,7 @@ class Layout:
 
 
 @dataclass
-class Past:
+class Prelude:
     """What came before a figure's own steps.
 
     steps      those that are drawn if there is room
@@ -146,10 +146,10 @@ class Past:
     is_cut     an overview omits earlier steps, and so begins with a break
     """
 
-    steps: Sequence[Step] = ()
-    messages: Sequence[Message] = ()
+    steps: Sequence[RunStep] = ()
+    messages: Sequence[Transfer] = ()
     captions: Sequence[Caption] = ()
-    overtaken: Sequence[Message] = ()
+    overtaken: Sequence[Transfer] = ()
     is_cut: bool = False
 
     @property
@@ -160,7 +160,7 @@ class Past:
             return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in confined))
         return PAST_WIDTH if self.steps or self.messages or self.is_cut else 0
 
-    def drop_steps(self) -> Past:
+    def drop_steps(self) -> Prelude:
         """Return only what is drawn in any case."""
         kept = [each for each in self.captions if any(s in self.messages for s in each.subjects)]
         return replace(self, steps=(), captions=kept)
@@ -177,9 +177,9 @@ class Fitter:
 
     def fit(
         self,
-        steps: Sequence[Step],
-        shown: Sequence[Step],
-        past: Past,
+        steps: Sequence[RunStep],
+        shown: Sequence[RunStep],
+        past: Prelude,
         captions: Sequence[Caption],
         is_complete: bool,
     ) -> Layout:
@@ -226,15 +226,15 @@ class Fitter:
         layout.end = layout.start + positions.width * zoom
         layout.scale = positions.scale * zoom
 
-    def count_fitting(self, steps: Sequence[Step], captions: Sequence[Caption]) -> int:
+    def count_fitting(self, steps: Sequence[RunStep], captions: Sequence[Caption]) -> int:
         """Return how many of the steps fit with all their captions. At least one does."""
         extents = Positions(steps, self._lanes, self._gap, captions).extents
         fitting = [extent for extent in extents if extent <= self._room - PAST_WIDTH]
         return max(len(fitting), 1)
 
     def choose_steps(
-        self, steps: Sequence[Step], past: Past, needed: Collection[int]
-    ) -> list[Step]:
+        self, steps: Sequence[RunStep], past: Prelude, needed: Collection[int]
+    ) -> list[RunStep]:
         """Return all steps if their arrows fit, or else fewer. The `needed` ones always stay."""
         most = MAX_STEPS
         while True:
@@ -246,7 +246,7 @@ class Fitter:
                 return shown
             most = max(min(most, len(steps)) * 2 // 3, 1)  # try again with a third fewer
 
-    def _estimate_scale(self, steps: Sequence[Step], room: float) -> float:
+    def _estimate_scale(self, steps: Sequence[RunStep], room: float) -> float:
         """Return the scale at which steps without captions take their share of the room."""
         return BARE_SHARE * room / Positions(steps, self._lanes, self._gap).width
 
@@ -266,7 +266,7 @@ class Fitter:
         widest_own = max(MAX_ZOOM * own_width, MIN_OWN_WIDTH)
         return max(half, self._room - widest_own)
 
-    def _lay_out_past(self, past: Past, own_width: float) -> Layout:
+    def _lay_out_past(self, past: Prelude, own_width: float) -> Layout:
         """Return a layout of the past alone. Its `start` is where the figure's own steps begin.
 
         left             senders_end                        start
@@ -286,7 +286,9 @@ class Fitter:
         layout.captions += past.captions
         return layout
 
-    def _place_past_steps(self, layout: Layout, past: Past, own_width: float, left: float) -> None:
+    def _place_past_steps(
+        self, layout: Layout, past: Prelude, own_width: float, left: float
+    ) -> None:
         """Add the earlier steps from `left` on, unless they would have to be squeezed too much."""
         positions = Positions(past.steps, self._lanes, self._gap, past.captions)
         wanted = WANTED_PAST_ZOOM * positions.width + PAST_WIDTH
@@ -298,7 +300,7 @@ class Fitter:
             layout.shows_past = True
             layout.add(positions, left, min(zoom, MAX_ZOOM))
 
-    def _place_senders(self, layout: Layout, past: Past, right: float) -> None:
+    def _place_senders(self, layout: Layout, past: Prelude, right: float) -> None:
         """Spread the events that only start an arrow evenly up to `right`, in their order."""
         drawn = [*past.messages, *(message for step in past.steps for message in step.ended)]
         senders = dict.fromkeys(m.source for m in drawn if m.source not in layout.events)

@@ -11,7 +11,7 @@ from playground.protocol import Pid
 from playground.session.state import State
 from playground.session.verbs import PARTITION_VERBS
 from playground.teaching.slides.diagram.cuts import find_borders
-from playground.teaching.slides.diagram.events import Event, Mode, Step, find_mode
+from playground.teaching.slides.diagram.events import Mode, NodeEvent, RunStep, find_mode
 from playground.teaching.slides.diagram.layout import Layout
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.positions import BREAK_WIDTH
@@ -47,7 +47,7 @@ class Window(NamedTuple):
     gap: int
     layout: Layout
 
-    def locate(self, event: Event) -> float:
+    def locate(self, event: NodeEvent) -> float:
         return self.layout.events.get(event, self.area.left)
 
     def list_walls(self, world: World) -> list[float]:
@@ -65,7 +65,7 @@ def space_lifelines(lanes: Sequence[Pid], top: int, bottom: int) -> tuple[dict[P
     return {pid: first + gap * n for n, pid in enumerate(lanes)}, gap
 
 
-def draw_lifelines(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:
+def draw_lifelines(window: Window, start: State, steps: Sequence[RunStep]) -> Iterator[Shape]:
     """Draw the lifelines from the state `start` on, with a section for each mode of a node."""
     right = window.area.right
     for pid, y in window.ys.items():
@@ -76,7 +76,7 @@ def draw_lifelines(window: Window, start: State, steps: Sequence[Step]) -> Itera
 
 
 def _list_mode_changes(
-    pid: Pid, window: Window, start: State, steps: Sequence[Step]
+    pid: Pid, window: Window, start: State, steps: Sequence[RunStep]
 ) -> tuple[list[float], list[Mode]]:
     """Return where each section of a lifeline begins, and its mode."""
     has_joined = pid in start.world.nodes
@@ -111,7 +111,7 @@ def _draw_section(mode: Mode, left: float, right: float, y: int, is_over: bool) 
         yield Shape("lifeline", band, "wire")
 
 
-def draw_partitions(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:
+def draw_partitions(window: Window, start: State, steps: Sequence[RunStep]) -> Iterator[Shape]:
     """Draw a zigzag for each wall, from the step that raises it to the next cut or heal."""
     xs = {step: x for x, omitted in window.layout.breaks for step in omitted}
     xs |= window.layout.moments

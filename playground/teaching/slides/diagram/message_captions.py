@@ -33,8 +33,8 @@ from typing import NamedTuple
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.batches import find_round
 from playground.teaching.slides.diagram.captions import FLAT_GAP, Caption, Rank
-from playground.teaching.slides.diagram.events import Message
-from playground.teaching.slides.diagram.traffic import Traffic
+from playground.teaching.slides.diagram.events import Transfer
+from playground.teaching.slides.diagram.traffic import SlideTraffic
 from playground.teaching.slides.diagram.wording import Rows, Wording, list_named_fields
 from playground.teaching.slides.prose import space_out
 from playground.text.styled_text import line
@@ -68,7 +68,7 @@ class _Known(NamedTuple):
 class MessageCaptioner:
     """Captions the messages of a figure whose lifelines are `gap` apart."""
 
-    def __init__(self, traffic: Traffic, wording: Wording, gap: int) -> None:
+    def __init__(self, traffic: SlideTraffic, wording: Wording, gap: int) -> None:
         self._traffic = traffic
         self._wording = wording
         self._gap = gap
@@ -109,7 +109,7 @@ class MessageCaptioner:
         """Return the best score among the messages that may carry a caption."""
         return max(map(self._score_message, caption.favoured))
 
-    def _choose_label(self, batch: Sequence[Message], rank: Rank, known: _Known) -> Rows:
+    def _choose_label(self, batch: Sequence[Transfer], rank: Rank, known: _Known) -> Rows:
         """Return a batch's whole label, or its kind with only the parts that it needs here."""
         first = batch[0]
         whole = self._traffic.labels[first]
@@ -122,13 +122,13 @@ class MessageCaptioner:
             return self._wording.stack(first, ())
         return whole
 
-    def _is_distracting(self, batch: Sequence[Message]) -> bool:
+    def _is_distracting(self, batch: Sequence[Transfer]) -> bool:
         """Check whether a batch is routine, while others are not. A row labels even those."""
         routine = self._traffic.routine
         has_others = not all(map(routine.issuperset, self._traffic.batches))
         return routine.issuperset(batch) and has_others and self._focus.view != "row"
 
-    def _is_beside_the_point(self, batch: Sequence[Message], rank: Rank) -> bool:
+    def _is_beside_the_point(self, batch: Sequence[Transfer], rank: Rank) -> bool:
         """Check whether a batch arrives late and to no effect, in a step about other kinds."""
         traffic = self._traffic
         if rank <= Rank.STORY or self._beat.is_about_delay:
@@ -139,21 +139,21 @@ class MessageCaptioner:
         is_straggling = all(map(traffic.is_straggler, batch))
         return self._focus.view == "step" and is_other_kind and is_straggling
 
-    def _list_narrated_news(self, message: Message) -> list[str]:
+    def _list_narrated_news(self, message: Transfer) -> list[str]:
         """Return the new values in a reply, if an outline's narration mentions its kind."""
         is_named = self._traffic.is_outline and self._beat.mentions(message.kind)
         return self._traffic.list_news(message) if is_named and not message.is_refusal else []
 
-    def _list_needed_parts(self, message: Message) -> list[str]:
+    def _list_needed_parts(self, message: Transfer) -> list[str]:
         """Return the parts that even a short label needs: a refusal, and the narrated ones."""
         refusals = [part for part in message.fields if part in REFUSAL_WORDS]
         return [*refusals, *list_named_fields(message, self._beat)]
 
-    def _count_named_ends(self, message: Message) -> int:
+    def _count_named_ends(self, message: Transfer) -> int:
         """Count how many of a message's sender and receiver the narration names."""
         return len(self._beat.words.intersection(message.link))
 
-    def _score_message(self, message: Message) -> int:
+    def _score_message(self, message: Transfer) -> int:
         """Give a point each if the narration names the sender, receiver, kind, and any part."""
         beat = self._beat
         count = self._count_named_ends(message)
@@ -163,7 +163,7 @@ class MessageCaptioner:
             count += 1
         return count
 
-    def _is_narrated(self, batch: Sequence[Message]) -> bool:
+    def _is_narrated(self, batch: Sequence[Transfer]) -> bool:
         """Check whether the narration is about these messages, and not just about their kind."""
         first = batch[0]
         if self._list_narrated_news(first):
@@ -172,12 +172,12 @@ class MessageCaptioner:
             return self._beat.mentions(first.kind) and first.envelope.src in self._beat.words
         return max(map(self._score_message, batch)) >= NAMED_ENOUGH
 
-    def _find_favoured(self, batch: Sequence[Message]) -> list[Message]:
+    def _find_favoured(self, batch: Sequence[Transfer]) -> list[Transfer]:
         """Return the messages of a batch that best suit its label: those between narrated nodes."""
         most = max(map(self._count_named_ends, batch))
         return [message for message in batch if self._count_named_ends(message) == most]
 
-    def _is_kind_enough(self, message: Message, rank: Rank, is_passed_on: bool) -> bool:
+    def _is_kind_enough(self, message: Transfer, rank: Rank, is_passed_on: bool) -> bool:
         """Check whether a label can do without its values.
 
         An essential one can only as one of many forgeries. Any other can in an outline. It also can
@@ -195,7 +195,7 @@ class MessageCaptioner:
         )
         return self._traffic.is_outline or repeats_long_part
 
-    def _is_in_focus(self, message: Message) -> bool:
+    def _is_in_focus(self, message: Transfer) -> bool:
         """Check whether the slide draws attention to a message.
 
         It does if the message is sent in the decisive step of an explanation, or ends in a cited
@@ -210,7 +210,7 @@ class MessageCaptioner:
             return True
         return self._is_overview and message.fate == "delivered" and message.end in focus.violations
 
-    def _rank_batch(self, batch: Sequence[Message], known: _Known) -> Rank:
+    def _rank_batch(self, batch: Sequence[Transfer], known: _Known) -> Rank:
         """Rank a batch's label. The first case that applies decides."""
         first = batch[0]
         if first.is_tampered or first.late or any(map(self._is_in_focus, batch)):
@@ -227,11 +227,11 @@ class MessageCaptioner:
             return Rank.STORY if self._beat.mentions(first.kind) else Rank.KIND
         return self._rank_new_values(batch)
 
-    def _is_notable_loss(self, message: Message) -> bool:
+    def _is_notable_loss(self, message: Transfer) -> bool:
         is_lost = message.fate == "lost" and self._traffic.has_ended(message)
         return is_lost and message not in self._traffic.routine
 
-    def _rank_repetition(self, message: Message) -> Rank:
+    def _rank_repetition(self, message: Transfer) -> Rank:
         """Rank a label that an earlier batch has too."""
         if self._traffic.is_roomy:
             return Rank.FAN
@@ -239,7 +239,7 @@ class MessageCaptioner:
         is_resent = self._is_overview and message.source.verb is StepVerb.FIRE
         return Rank.VALUE if is_resent else Rank.REPEAT
 
-    def _rank_new_values(self, batch: Sequence[Message]) -> Rank:
+    def _rank_new_values(self, batch: Sequence[Transfer]) -> Rank:
         """Rank a label whose kind an earlier batch has, but with other values."""
         if self._is_narrated(batch):
             return Rank.KIND
@@ -249,7 +249,7 @@ class MessageCaptioner:
         return Rank.VALUE if batch[0].source.received else Rank.OPENING
 
 
-def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -> Caption:
+def caption_batch(batch: Sequence[Transfer], label: Rows, rank: Rank, gap: int) -> Caption:
     """Return the one caption of a batch, with a mark such as "late" or "forged" before its kind."""
     first = batch[0]
     marks = []

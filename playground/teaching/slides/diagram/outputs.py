@@ -16,9 +16,9 @@ from math import inf
 
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.captions import Caption
-from playground.teaching.slides.diagram.events import Event
+from playground.teaching.slides.diagram.events import NodeEvent
 from playground.teaching.slides.diagram.lifelines import Window
-from playground.teaching.slides.diagram.placement import Anchor, Box, Label
+from playground.teaching.slides.diagram.placement import Anchor, Box, Placeable
 from playground.teaching.slides.diagram.positions import TIGHT_GAP
 from playground.teaching.slides.diagram.spots import (
     EXTRA_SIDE_DISTANCE,
@@ -41,8 +41,8 @@ LEFTWARD_COST = 150
 
 
 def label_output(
-    event: Event, caption: Caption, radius: int, drawn: Sequence[Event], window: Window
-) -> Label:
+    event: NodeEvent, caption: Caption, radius: int, drawn: Sequence[NodeEvent], window: Window
+) -> Placeable:
     """Return the label of an event's outputs. `radius` is its mark's, among the `drawn` events."""
     x = window.locate(event)
     y = window.ys[event.pid]
@@ -66,11 +66,11 @@ def label_output(
             spots.append(Anchor(side_cost + cost, x, y + down * distance, across, down))
         if 2 * beside + caption.width <= free:
             spots.append(Anchor(side_cost + on_lifeline, x + across * beside, y, across))
-    return Label(caption.rows, spots, caption.least, foot=Box.around(x, y, radius))
+    return Placeable(caption.rows, spots, caption.least, foot=Box.around(x, y, radius))
 
 
 def _list_heights(
-    event: Event, caption: Caption, nearest: int, window: Window
+    event: NodeEvent, caption: Caption, nearest: int, window: Window
 ) -> Iterator[tuple[float, int, int]]:
     """Yield the cost, distance and `down` of each place that is short of the next lifeline."""
     y = window.ys[event.pid]

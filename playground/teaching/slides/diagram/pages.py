@@ -18,9 +18,9 @@ from playground.teaching.slides.diagram.captions import Caption, Rank
 from playground.teaching.slides.diagram.card_rows import RowChooser
 from playground.teaching.slides.diagram.cast import CAST_CARD_HEIGHT, draw_cast
 from playground.teaching.slides.diagram.cuts import number_sides
-from playground.teaching.slides.diagram.drawing import Scene, SceneRenderer
+from playground.teaching.slides.diagram.drawing import DiagramScene, SceneRenderer
 from playground.teaching.slides.diagram.event_captions import EventCaptioner
-from playground.teaching.slides.diagram.events import Message, Step
+from playground.teaching.slides.diagram.events import RunStep, Transfer
 from playground.teaching.slides.diagram.layout import Fitter, Layout
 from playground.teaching.slides.diagram.lifelines import ROOMY_GAP, Window, space_lifelines
 from playground.teaching.slides.diagram.message_captions import MessageCaptioner
@@ -36,7 +36,7 @@ from playground.teaching.slides.diagram.summary import (
     count_kinds,
     list_messages,
 )
-from playground.teaching.slides.diagram.traffic import Traffic
+from playground.teaching.slides.diagram.traffic import SlideTraffic
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, WIDTH, Figure
 from playground.text.english import format_count
@@ -70,7 +70,7 @@ class Diagram:
     """
 
     def __init__(
-        self, steps: list[Step], beats: Sequence[Beat], hues: Hues, expected: Collection[str]
+        self, steps: list[RunStep], beats: Sequence[Beat], hues: Hues, expected: Collection[str]
     ) -> None:
         self.steps = steps
         self.lanes = order_lanes(steps)
@@ -79,7 +79,7 @@ class Diagram:
         self.wording = Wording(steps, self.lanes, hues, expected, narrated)
         self.pages = [*list_pages(steps, beats)]
 
-    def list_steps(self, page: DiagramPage) -> list[Step]:
+    def list_steps(self, page: DiagramPage) -> list[RunStep]:
         return self.steps[page.steps.start : page.steps.stop]
 
     def narrow(self, page: DiagramPage) -> Diagram:
@@ -176,7 +176,7 @@ class Diagram:
         gap: int,
         left: float,
         right: float,
-    ) -> tuple[Scene, Layout]:
+    ) -> tuple[DiagramScene, Layout]:
         """Choose the past, the steps and the captions that fit between `left` and `right`."""
         steps = self.list_steps(page)
         past = recall_past(self.steps, page, focus, self.wording, gap)
@@ -186,7 +186,7 @@ class Diagram:
         traffic, captions = self._caption(shown, page.beat, focus, on_cards, gap)
         is_complete = focus.view == "row"
         layout = fitter.fit(steps, shown, past, captions, is_complete)
-        scene = Scene(
+        scene = DiagramScene(
             run=self.steps,
             steps=steps,
             before=self._get_state_before(page),
@@ -201,14 +201,14 @@ class Diagram:
 
     def _caption(
         self,
-        steps: Sequence[Step],
+        steps: Sequence[RunStep],
         beat: Beat,
         focus: Focus,
         on_cards: Mapping[Pid, cards.CardContents],
         gap: int,
-    ) -> tuple[Traffic, list[Caption]]:
+    ) -> tuple[SlideTraffic, list[Caption]]:
         """Return the messages of some steps, and all their captions, the most needed first."""
-        traffic = Traffic(steps, focus.reword(beat), focus, self.wording)
+        traffic = SlideTraffic(steps, focus.reword(beat), focus, self.wording)
         events = EventCaptioner(steps, beat, focus, self.wording, traffic, on_cards, gap)
         captions = [*events.caption_moments()]
         captions += MessageCaptioner(traffic, self.wording, gap).list_captions()
@@ -217,7 +217,7 @@ class Diagram:
             captions = [caption for caption in captions if caption.rank <= Rank.KIND]
         return traffic, sorted(captions, key=lambda caption: caption.rank)
 
-    def _describe_unseen(self, page: DiagramPage, carried: Sequence[Message]) -> Iterator[str]:
+    def _describe_unseen(self, page: DiagramPage, carried: Sequence[Transfer]) -> Iterator[str]:
         """Yield remarks on the nodes and the messages in flight that a figure does not draw."""
         state = self.steps[page.steps.stop - 1].state
         if unused := len(state.world.nodes.keys() - {*self.lanes}):
@@ -227,7 +227,7 @@ class Diagram:
             yield f"also in flight: {count_kinds(unseen)}"
 
 
-def order_lanes(steps: Sequence[Step]) -> list[Pid]:
+def order_lanes(steps: Sequence[RunStep]) -> list[Pid]:
     """Return the nodes, by the sides of the first partition. A large run omits unused ones."""
     pids: Sequence[Pid] = steps[-1].state.world.rules.pids
     if len(pids) > MAX_LANES_WITH_IDLE:
@@ -238,7 +238,7 @@ def order_lanes(steps: Sequence[Step]) -> list[Pid]:
     return sorted(pids, key=lambda pid: sides.get(pid, 0))
 
 
-def _find_first_sides(steps: Sequence[Step]) -> dict[Pid, int]:
+def _find_first_sides(steps: Sequence[RunStep]) -> dict[Pid, int]:
     """Return the number of each node's side in the run's first partition, or {}."""
     for step in steps:
         if step.verb is StepVerb.CUT and partition_of(step.state.world).split:

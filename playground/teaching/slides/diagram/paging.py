@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from playground.session.verbs import StepVerb
-from playground.teaching.slides.diagram.events import Message, Step
+from playground.teaching.slides.diagram.events import RunStep, Transfer
 from playground.teaching.slides.diagram.summary import Beat, DiagramPage
 
 MAX_PAST_PAGES = 3
@@ -19,9 +19,9 @@ MAX_PAST_STEPS = 9
 """The most earlier pages and steps that a page shows faintly. It has whole pages or nothing."""
 
 
-def list_pages(steps: Sequence[Step], beats: Sequence[Beat]) -> Iterator[DiagramPage]:
+def list_pages(steps: Sequence[RunStep], beats: Sequence[Beat]) -> Iterator[DiagramPage]:
     starts: list[int] = []  # the first index of each usual page
-    flying: list[Message] = []
+    flying: list[Transfer] = []
     page = None
     first = 0  # the index of the first step that no beat has covered yet
     for beat in beats:
@@ -39,7 +39,7 @@ def list_pages(steps: Sequence[Step], beats: Sequence[Beat]) -> Iterator[Diagram
         first = stop
 
 
-def _resume(steps: Sequence[Step], earlier: DiagramPage, own: range, beat: Beat) -> DiagramPage:
+def _resume(steps: Sequence[RunStep], earlier: DiagramPage, own: range, beat: Beat) -> DiagramPage:
     """Return a page that begins with an earlier page's last step, which a crash interrupts."""
     flying = list_flying_after(earlier.carried, steps[earlier.steps.start : own.start])
     return DiagramPage(own, beat, _find_past([earlier.steps.start], own.start), flying)
@@ -51,7 +51,7 @@ def _find_past(starts: Sequence[int], first: int) -> int:
     return min(recent, default=first)
 
 
-def list_flying_after(before: Sequence[Message], steps: Sequence[Step]) -> list[Message]:
+def list_flying_after(before: Sequence[Transfer], steps: Sequence[RunStep]) -> list[Transfer]:
     """Return the messages in flight after some steps, in the order of their sending."""
     flying = dict.fromkeys(before)
     for step in steps:
@@ -61,7 +61,7 @@ def list_flying_after(before: Sequence[Message], steps: Sequence[Step]) -> list[
     return [*flying]
 
 
-def find_row_end(steps: Sequence[Step]) -> int:
+def find_row_end(steps: Sequence[RunStep]) -> int:
     """Return the index of the step that best begins the next row, in the last third of `steps`."""
 
     def rate(index: int) -> tuple[bool, bool, bool, int]:

@@ -18,7 +18,7 @@ from enum import IntEnum
 from playground.protocol import Pid
 from playground.protocol.execution import one_of_many
 from playground.session.verbs import StepVerb
-from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.teaching.slides.label_text import NO_VALUE, has_initial_value
 from playground.views.event_text import split_label
 from playground.views.hues import Hues
@@ -40,7 +40,7 @@ class Worth(IntEnum):
     EDITED = 4
 
 
-def label_run(steps: Sequence[Step], hues: Hues, narrated: Collection[str]) -> None:
+def label_run(steps: Sequence[RunStep], hues: Hues, narrated: Collection[str]) -> None:
     """Set the colours and parts of a run. `narrated` are the words of all its narration."""
     messages = [message for step in steps for message in step.sent]
     for message in messages:
@@ -52,7 +52,7 @@ def label_run(steps: Sequence[Step], hues: Hues, narrated: Collection[str]) -> N
             message.parts = ranker.choose_parts(message, step)
 
 
-def _split_message(message: Message) -> tuple[str, ...]:
+def _split_message(message: Transfer) -> tuple[str, ...]:
     """Return the parts of a message's label.
 
     If its sender runs many instances of a sub-protocol, a last part names one, as in "slots.3".
@@ -64,7 +64,7 @@ def _split_message(message: Message) -> tuple[str, ...]:
     return tuple(filter(None, parts))
 
 
-def _colour(steps: Sequence[Step], hues: Hues) -> None:
+def _colour(steps: Sequence[RunStep], hues: Hues) -> None:
     """Give events and messages the colour of their value, or else that of their cause."""
     proposed = _find_first_hues(steps, hues)  # then updated to each node's latest value
     for step in steps:
@@ -77,7 +77,7 @@ def _colour(steps: Sequence[Step], hues: Hues) -> None:
             message.hue = hues.find(" ".join(message.fields)) or inherited
 
 
-def _find_first_hues(steps: Sequence[Step], hues: Hues) -> dict[Pid, str]:
+def _find_first_hues(steps: Sequence[RunStep], hues: Hues) -> dict[Pid, str]:
     """Return the colour of the first value that each node gets as an input."""
     first_hues: dict[Pid, str] = {}
     for step in steps:
@@ -87,7 +87,7 @@ def _find_first_hues(steps: Sequence[Step], hues: Hues) -> dict[Pid, str]:
     return first_hues
 
 
-def _inherit_hue(event: Event, proposed: Mapping[Pid, str]) -> str:
+def _inherit_hue(event: NodeEvent, proposed: Mapping[Pid, str]) -> str:
     """Return the colour of the first message that an event receives untampered.
 
     Failing that, as for a timer or a fault, it is that of its node's latest value. An input has no
@@ -102,7 +102,7 @@ def _inherit_hue(event: Event, proposed: Mapping[Pid, str]) -> str:
 class _PartRanker:
     """Chooses the parts of each message, given all `messages` of the run."""
 
-    def __init__(self, messages: Sequence[Message], hues: Hues, narrated: Collection[str]) -> None:
+    def __init__(self, messages: Sequence[Transfer], hues: Hues, narrated: Collection[str]) -> None:
         self._hues = hues
         self._narrated = narrated
         self._constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
@@ -110,7 +110,7 @@ class _PartRanker:
             shared = self._constant.setdefault(message.kind, {*message.fields})
             shared.intersection_update(message.fields)
 
-    def choose_parts(self, message: Message, step: Step) -> tuple[str, ...]:
+    def choose_parts(self, message: Transfer, step: RunStep) -> tuple[str, ...]:
         """Return the parts that are worth showing, the best first. `step` sends the message."""
         worth = self._weigh_parts(message, step)
         if telling := [part for part in worth if worth[part] > Worth.EXPECTED]:
@@ -120,7 +120,7 @@ class _PartRanker:
         echoes = [part for part in worth if worth[part] is Worth.EXPECTED and part not in constant]
         return tuple(echoes[:1])
 
-    def _weigh_parts(self, message: Message, step: Step) -> dict[str, Worth]:
+    def _weigh_parts(self, message: Transfer, step: RunStep) -> dict[str, Worth]:
         """Return the worth of each part, which an edit or a forgery raises."""
         echoed = {part for request in message.source.received for part in request.fields}
         expected = echoed | self._constant[message.kind]
@@ -134,7 +134,7 @@ class _PartRanker:
             return {part: max(own, Worth.LITTLE) for part, own in worth.items()}
         return worth
 
-    def _weigh(self, part: str, message: Message, expected: Collection[str]) -> Worth:
+    def _weigh(self, part: str, message: Transfer, expected: Collection[str]) -> Worth:
         """Return a part's worth. `expected` are the parts that the reader could have guessed."""
         if self._hues.find(part):
             return Worth.VALUE

@@ -132,7 +132,7 @@ class Anchor(NamedTuple):
     down: float = 0
 
 
-class Stroke(NamedTuple):
+class ArrowPiece(NamedTuple):
     """A straight piece of an arrow, with the `content` of its message."""
 
     segment: Segment
@@ -141,7 +141,7 @@ class Stroke(NamedTuple):
     is_faint: bool
 
 
-class Label(NamedTuple):
+class Placeable(NamedTuple):
     """Rows of text, of which the first `least` are needed, and the spots where they may stand.
 
     Only the label of messages has a `border`, in their colour. It may lie on any arrow with one of
@@ -175,11 +175,11 @@ class Surroundings(NamedTuple):
     marks: list[Box]
     dots: list[Box]
     heads: list[Box]
-    strokes: list[Stroke]
+    strokes: list[ArrowPiece]
     lifelines: Sequence[float]
 
 
-def place_labels(labels: Sequence[Label], scene: Surroundings) -> list[tuple[Label, Box]]:
+def place_labels(labels: Sequence[Placeable], scene: Surroundings) -> list[tuple[Placeable, Box]]:
     """Return the labels that found room, each with its box."""
     placed = []
     taken = [*scene.marks]
@@ -192,7 +192,7 @@ def place_labels(labels: Sequence[Label], scene: Surroundings) -> list[tuple[Lab
     return placed
 
 
-def _list_tie(label: Label, box: Box) -> list[Box]:
+def _list_tie(label: Placeable, box: Box) -> list[Box]:
     """Return the line between an output's label and its mark, unless these two touch."""
     if label.foot is None:
         return []
@@ -202,13 +202,13 @@ def _list_tie(label: Label, box: Box) -> list[Box]:
     return [Box(x, top, x, bottom)] if top < bottom else []
 
 
-def _narrow(scene: Surroundings, label: Label) -> Surroundings:
+def _narrow(scene: Surroundings, label: Placeable) -> Surroundings:
     """Leave out the label's own arrows, and for speed whatever it cannot reach."""
     reach = REACH * measure_label(label.rows)
     left = min(spot.x for spot in label.spots) - reach
     right = max(spot.x for spot in label.spots) + reach
 
-    def is_in_the_way(stroke: Stroke) -> bool:
+    def is_in_the_way(stroke: ArrowPiece) -> bool:
         (start, _), (end, _) = stroke.segment
         return start < right and end > left and _weigh_stroke(stroke, label) > 0
 
@@ -220,7 +220,7 @@ def _narrow(scene: Surroundings, label: Label) -> Surroundings:
     )
 
 
-def _weigh_stroke(stroke: Stroke, label: Label) -> float:
+def _weigh_stroke(stroke: ArrowPiece, label: Placeable) -> float:
     """Return what it costs a label to lie on an arrow."""
     if not label.border:
         return 0 if stroke.is_faint else CROSSING_COST
@@ -230,7 +230,7 @@ def _weigh_stroke(stroke: Stroke, label: Label) -> float:
     return FAINT_SHARE * cost if stroke.is_faint else cost
 
 
-def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | None:
+def _find_box(label: Placeable, scene: Surroundings, taken: Sequence[Box]) -> Box | None:
     """Return the cheapest free box for a label, trying it with fewer and fewer rows."""
     best = None
     lowest = inf
@@ -254,7 +254,7 @@ def _find_box(label: Label, scene: Surroundings, taken: Sequence[Box]) -> Box | 
     return best
 
 
-def _weigh_covered(box: Box, label: Label, scene: Surroundings, limit: float) -> float:
+def _weigh_covered(box: Box, label: Placeable, scene: Surroundings, limit: float) -> float:
     """Return the cost of what a box covers. Once that is over `limit`, it need not be exact."""
     top = box.top - LIFELINE_MARGIN
     bottom = box.bottom + LIFELINE_MARGIN
@@ -270,7 +270,7 @@ def _weigh_covered(box: Box, label: Label, scene: Surroundings, limit: float) ->
     return cost + worst + further
 
 
-def draw_label(label: Label, box: Box) -> Iterator[Element]:
+def draw_label(label: Placeable, box: Box) -> Iterator[Element]:
     height = box.bottom - box.top
     if label.border:
         plate = trace_box(box.left, box.top, box.right - box.left, height)
@@ -288,7 +288,7 @@ def draw_label(label: Label, box: Box) -> Iterator[Element]:
         yield _draw_tie(box, label.foot)
 
 
-def _find_row_start(label: Label, box: Box, length: float) -> float:
+def _find_row_start(label: Placeable, box: Box, length: float) -> float:
     """Return where a row begins. It is centred, except that an output's is flush with its tie."""
     middle, _ = box.centre
     if label.foot is None:

@@ -34,7 +34,7 @@ from typing import Literal, NamedTuple
 from playground.protocol import Pid
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.captions import Caption, Place, Subject, list_moments
-from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT
 
 SLANT = 110
@@ -104,7 +104,7 @@ class Break(NamedTuple):
     """A stretch of omitted steps, all of whose events lie at `x`."""
 
     x: float
-    steps: list[Step]
+    steps: list[RunStep]
 
 
 class Positions:
@@ -121,7 +121,7 @@ class Positions:
 
     def __init__(
         self,
-        steps: Sequence[Step],
+        steps: Sequence[RunStep],
         lanes: Mapping[Pid, int],
         gap: int,
         captions: Iterable[Caption] = (),
@@ -129,9 +129,9 @@ class Positions:
         shown: Collection[int] | None = None,
         zoom: float = 1,
     ) -> None:
-        self.events: dict[Event, float] = {}
-        self.moments: dict[Step, float] = {}
-        self.tips: dict[Message, float] = {}
+        self.events: dict[NodeEvent, float] = {}
+        self.moments: dict[RunStep, float] = {}
+        self.tips: dict[Transfer, float] = {}
         self.breaks: list[Break] = []
         self.extents: list[float] = []
         self._lanes = lanes
@@ -170,7 +170,7 @@ class Positions:
         zooms = ((room - width) / x for x, width in widths if 0 < width < room)
         return min([room / self.width, *zooms])
 
-    def _place_steps(self, steps: Sequence[Step], shown: Collection[int] | None) -> None:
+    def _place_steps(self, steps: Sequence[RunStep], shown: Collection[int] | None) -> None:
         moments = {*list_moments(steps)}
         previous = None
         for step in steps:
@@ -181,7 +181,7 @@ class Positions:
             self.extents.append(max(self._extent, self._rightmost_event))
             previous = step
 
-    def _omit(self, step: Step, is_first: bool) -> None:
+    def _omit(self, step: RunStep, is_first: bool) -> None:
         """Put a step that is not shown at a break. Omitted steps in a row share one."""
         if is_first:
             self.breaks.append(Break(max(self._rightmost_event, self._extent) + BREAK_WIDTH, []))
@@ -194,7 +194,7 @@ class Positions:
         self._floor = after_break
         self._arrows_end = after_break
 
-    def _place_step(self, step: Step, previous: Step | None, is_moment: bool) -> None:
+    def _place_step(self, step: RunStep, previous: RunStep | None, is_moment: bool) -> None:
         self._raise_floor(step, previous)
         for event in step.events.values():
             self.events[event] = self._find_position(event)
@@ -209,7 +209,7 @@ class Positions:
             if message.end > self._last:
                 self._place_flight(message)
 
-    def _raise_floor(self, step: Step, previous: Step | None) -> None:
+    def _raise_floor(self, step: RunStep, previous: RunStep | None) -> None:
         """Set the least position for a step's events.
 
         A step may lie a little left of earlier, concurrent ones. A late message and a new exchange
@@ -220,13 +220,13 @@ class Positions:
         offset = EVENT_GAP if is_late or is_new_exchange else -LAG
         self._floor = max(self._floor, self._rightmost_event + offset * self.scale)
 
-    def _place_flight(self, message: Message) -> None:
+    def _place_flight(self, message: Transfer) -> None:
         """Place the tip of a message that is still in flight after the last step."""
         stub = self._find_start(message) + STUB * self.scale
         self.tips[message] = max(self._allot_arrow(message), stub)
         self._extent = max(self._extent, self.tips[message])
 
-    def _place_moment(self, step: Step) -> None:
+    def _place_moment(self, step: RunStep) -> None:
         """Place a step that concerns all nodes, such as the end of a round, at one position."""
         half_caption = self._measure_caption("moment", step) / 2
         # Before a heal, the messages in flight need room to wait at the partition.
@@ -249,11 +249,11 @@ class Positions:
         caption = self._captions.get((place, subject))
         return caption.width if caption else 0
 
-    def _get_lane(self, event: Event) -> int:
+    def _get_lane(self, event: NodeEvent) -> int:
         """Return the index of an event's lifeline, or -1 if the figure leaves its node out."""
         return self._lanes.get(event.pid, -1)
 
-    def _list_claims(self, event: Event) -> Iterator[_Claim]:
+    def _list_claims(self, event: NodeEvent) -> Iterator[_Claim]:
         """Yield the room that each of an event's captions takes.
 
         Lifelines       The caption "above"            The caption "below"
@@ -281,7 +281,7 @@ class Positions:
         if output:
             yield _Claim(("below", lane), left=CAPTION_MARGIN, right=output + CAPTION_MARGIN)
 
-    def _find_position(self, event: Event) -> float:
+    def _find_position(self, event: NodeEvent) -> float:
         """Return the leftmost position that satisfies all limits on an event."""
         lifeline_end = self._strip_ends["on", self._get_lane(event)]
         limits = [self._floor, lifeline_end, *map(self._allot_arrow, event.received)]
@@ -301,21 +301,21 @@ class Positions:
             return x
         return max((self._dodge_siblings(message, x) for message in event.received), default=x)
 
-    def _list_output_limits(self, event: Event, lifeline_end: float) -> Iterator[float]:
+    def _list_output_limits(self, event: NodeEvent, lifeline_end: float) -> Iterator[float]:
         """Yield the limits that leave the labels of outputs the room which `outputs` requires."""
         if event.ends_output_label:
             yield self._output_ends[event.pid]
         if event in self._fatal and (width := self._measure_caption("output", event)):
             yield lifeline_end + (width + EVENT_GAP) / self._zoom
 
-    def _list_sibling_arrivals(self, event: Event) -> Iterator[float]:
+    def _list_sibling_arrivals(self, event: NodeEvent) -> Iterator[float]:
         """Yield where siblings of an event's messages arrived earlier, to keep that order."""
         for message in event.received:
             for sibling in message.source.sent:
                 if sibling.target and sibling.target.n < event.n:
                     yield self.events.get(sibling.target, 0)
 
-    def _list_real_time_limits(self, event: Event) -> Iterator[float]:
+    def _list_real_time_limits(self, event: NodeEvent) -> Iterator[float]:
         """Yield the limits that show an event's order in real time.
 
         A turning point follows all events. An input or a fault follows the last output. An input
@@ -332,12 +332,12 @@ class Positions:
             yield self._last_input + order_gap
             yield self._last_output
 
-    def _find_start(self, message: Message) -> float:
+    def _find_start(self, message: Transfer) -> float:
         """Return where an arrow begins to slant: at its sender, or at the heal that frees it."""
         sent = self.events.get(message.source, EARLIER_X)
         return max(sent, self.moments.get(message.healed, sent)) if message.healed else sent
 
-    def _allot_arrow(self, message: Message) -> float:
+    def _allot_arrow(self, message: Transfer) -> float:
         """Take room for one more arrow, and return the leftmost position at which it can end.
 
         It must slant, keep its distance from the arrows before it, and be long enough for its
@@ -353,7 +353,7 @@ class Positions:
             limits.append(sent + (ARROW_SHARE - self._overhang) * caption.width)
         return max(limits)
 
-    def _allot_arrow_caption(self, message: Message, sent: float, caption: Caption) -> float:
+    def _allot_arrow_caption(self, message: Transfer, sent: float, caption: Caption) -> float:
         """Take room for a caption in the emptiest gap that its message crosses.
 
         Return the earliest position at which the arrow can end. Say that it is sent at 100, the
@@ -372,7 +372,7 @@ class Positions:
         self._strip_ends[strip] = left + RESERVED_SHARE * caption.width + EVENT_GAP
         return self._strip_ends[strip] - overhang
 
-    def _place_loss(self, message: Message, step: Step) -> None:
+    def _place_loss(self, message: Transfer, step: RunStep) -> None:
         """Place the cross of a lost message. One that expires at a vertical line ends there."""
         has_expired = message.n < step.n and step in self.moments
         if has_expired:
@@ -388,7 +388,7 @@ class Positions:
         self._rightmost_event = max(self._rightmost_event, x)
         self._extent = max(self._extent, x + LOSS_LABEL_WIDTH)
 
-    def _dodge_siblings(self, message: Message, x: float, shortfall: float = 0) -> float:
+    def _dodge_siblings(self, message: Transfer, x: float, shortfall: float = 0) -> float:
         """Move an arrow's end right from `x`, if it would seem to pass through a sibling's arrival.
 
         It ends `shortfall` gaps before its receiver. An arrow from p1 at 0 to p3 at 200 crosses
@@ -409,7 +409,7 @@ class Positions:
                 x = sent + (arrival + clearance - sent) / share
         return x
 
-    def _record_limits(self, event: Event) -> None:
+    def _record_limits(self, event: NodeEvent) -> None:
         """Note the limits that a placed event sets for later ones."""
         x = self.events[event]
         self._extend_strip(("on", self._get_lane(event)), x)
@@ -432,7 +432,7 @@ class Positions:
         self._strip_ends[strip] = max(self._strip_ends[strip], end)
 
 
-def _find_fatal_events(steps: Sequence[Step]) -> set[Event]:
+def _find_fatal_events(steps: Sequence[RunStep]) -> set[NodeEvent]:
     """Return the events in the middle of which a node crashes. Their outputs stand to the left."""
     crashes = (event for step in steps for event in step.events.values() if event.mode == "down")
     return {crash.interrupts or crash for crash in crashes}
@@ -443,7 +443,7 @@ def _claim_centred(strip: Strip, width: float) -> _Claim:
     return _Claim(strip, half, half)
 
 
-def _begins_exchange(step: Step, previous: Step) -> bool:
+def _begins_exchange(step: RunStep, previous: RunStep) -> bool:
     """Check whether a step ends a series of deliveries.
 
     It does if it is no delivery, or delivers an older message of another kind, as when a delayed

@@ -15,8 +15,8 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from playground.teaching.slides.diagram.batches import list_batches
 from playground.teaching.slides.diagram.captions import Caption, Rank
-from playground.teaching.slides.diagram.events import Message, Step
-from playground.teaching.slides.diagram.layout import Past
+from playground.teaching.slides.diagram.events import RunStep, Transfer
+from playground.teaching.slides.diagram.layout import Prelude
 from playground.teaching.slides.diagram.message_captions import caption_batch
 from playground.teaching.slides.diagram.rings import find_rings
 from playground.teaching.slides.diagram.summary import (
@@ -46,8 +46,8 @@ MAX_OWN_ARROWS = 12
 
 
 def recall_past(
-    run: Sequence[Step], page: DiagramPage, focus: Focus, wording: Wording, gap: int
-) -> Past:
+    run: Sequence[RunStep], page: DiagramPage, focus: Focus, wording: Wording, gap: int
+) -> Prelude:
     """Return a page's earlier steps, messages and captions. Its lifelines are `gap` apart."""
     own_steps = run[page.steps.start : page.steps.stop]
     own = list_messages(own_steps)
@@ -56,7 +56,7 @@ def recall_past(
     # An overview, or a row of a larger figure, shows no earlier steps.
     if focus.view != "step":
         has_earlier_steps = run[max(page.steps.start - 1, 0)].n > 0
-        return Past(messages=arriving, is_cut=focus.view == "overview" and has_earlier_steps)
+        return Prelude(messages=arriving, is_cut=focus.view == "overview" and has_earlier_steps)
 
     recall = _Recall(own, focus.reword(page.beat), wording)
     flying = [message for message in page.carried if message.end > own_steps[-1].n]
@@ -74,23 +74,23 @@ def recall_past(
     messages = [*dict.fromkeys([*arriving, *mentioned, *_list_bystanders(flying)])]
     # These are drawn across the whole figure, so that the page's own messages overtake them.
     overtaken = mentioned if len(mentioned) <= MAX_OVERTAKEN else []
-    return Past(steps, messages, captions, overtaken)
+    return Prelude(steps, messages, captions, overtaken)
 
 
-def _list_past_steps(run: Sequence[Step], page: DiagramPage) -> Sequence[Step]:
+def _list_past_steps(run: Sequence[RunStep], page: DiagramPage) -> Sequence[RunStep]:
     """Return the earlier steps that a page may show, or [] if nothing happens in them."""
     steps = run[page.past : page.steps.start]
     return steps if any(step.is_visible for step in steps) else []
 
 
-def _list_bystanders(flying: Sequence[Message]) -> Sequence[Message]:
+def _list_bystanders(flying: Sequence[Transfer]) -> Sequence[Transfer]:
     """Return the flying messages to draw in any case: all if they are few, else only forgeries."""
     if len(flying) <= MAX_BYSTANDERS:
         return flying
     return [message for message in flying if message.is_tampered]
 
 
-def _label_forgeries(messages: Sequence[Message], wording: Wording) -> dict[Message, Rows]:
+def _label_forgeries(messages: Sequence[Transfer], wording: Wording) -> dict[Transfer, Rows]:
     """Label each forgery briefly: with its kind, and its best part if that is one word."""
     labels = {}
     for message in messages:
@@ -100,13 +100,13 @@ def _label_forgeries(messages: Sequence[Message], wording: Wording) -> dict[Mess
     return labels
 
 
-def _caption_last_batches(labels: Mapping[Message, Rows], gap: int) -> list[Caption]:
+def _caption_last_batches(labels: Mapping[Transfer, Rows], gap: int) -> list[Caption]:
     """Caption the most recent groups of equal messages."""
     batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
     return [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
 
 
-def _caption_rings(steps: Sequence[Step], focus: Focus) -> Iterator[Caption]:
+def _caption_rings(steps: Sequence[RunStep], focus: Focus) -> Iterator[Caption]:
     """Caption the earlier events that are ringed, with a word such as "violation"."""
     for event, ring in find_rings(steps, focus).items():
         if ring.caption:
@@ -120,7 +120,7 @@ class _Recall:
     one.
     """
 
-    def __init__(self, own: Sequence[Message], beat: Beat, wording: Wording) -> None:
+    def __init__(self, own: Sequence[Transfer], beat: Beat, wording: Wording) -> None:
         self._own = own
         self._beat = beat
         self._wording = wording
@@ -128,15 +128,15 @@ class _Recall:
         own_parts = (part for message in own for part in message.parts)
         self._own_values = wording.find_named_values(own_parts, beat)
 
-    def find_flying(self, flying: Sequence[Message]) -> list[Message]:
+    def find_flying(self, flying: Sequence[Transfer]) -> list[Transfer]:
         """Return the messages in flight that the narration names by a value."""
         return self._find_by_value(list_at_named_nodes(flying, self._own, self._beat))
 
-    def _find_by_value(self, messages: Sequence[Message]) -> list[Message]:
+    def _find_by_value(self, messages: Sequence[Transfer]) -> list[Transfer]:
         """Return those with a named value that none of the step's own messages has."""
         return self._keep_if_few([*filter(self._has_other_value, messages)])
 
-    def find_arrived(self, ended: Sequence[Message], flying: Sequence[Message]) -> list[Message]:
+    def find_arrived(self, ended: Sequence[Transfer], flying: Sequence[Transfer]) -> list[Transfer]:
         """Return those of the `ended` messages that the narration names, by kind or else by value.
 
         One is left out if an equal message among the `flying` ones is labelled already.
@@ -146,7 +146,7 @@ class _Recall:
         by_kind = [*filter(self._is_named_by_kind, others)]
         return self._keep_if_few(by_kind) or self._find_by_value(others)
 
-    def caption_outputs(self, past: Sequence[Step], own: Sequence[Step]) -> list[Caption]:
+    def caption_outputs(self, past: Sequence[RunStep], own: Sequence[RunStep]) -> list[Caption]:
         """Caption the past outputs with a named value that the step does not show itself."""
         wording = self._wording
         outputs = (o for step in own for event in step.events.values() for o in event.outputs)
@@ -157,15 +157,15 @@ class _Recall:
             return []
         return [Caption(Rank.STORY, "output", [e], wording.describe_outputs(e, 1)) for e in named]
 
-    def _is_named_by_kind(self, message: Message) -> bool:
+    def _is_named_by_kind(self, message: Transfer) -> bool:
         """Check for a narrated kind. If own messages have that kind, only equal ones are meant."""
         contents = {each.content for each in self._own if each.kind == message.kind}
         return message.kind in self._beat.words and (not contents or message.content in contents)
 
-    def _has_other_value(self, message: Message) -> bool:
+    def _has_other_value(self, message: Transfer) -> bool:
         return bool(self._wording.find_named_values(message.parts, self._beat) - self._own_values)
 
-    def _keep_if_few(self, messages: list[Message]) -> list[Message]:
+    def _keep_if_few(self, messages: list[Transfer]) -> list[Transfer]:
         """Return the messages, or [] if they differ too much or the figure has no room for them."""
         is_few = len({message.content for message in messages}) <= MAX_RECALLED
         return messages if is_few and not self._is_crowded else []

@@ -48,7 +48,7 @@ from playground.session.transitions import (
 )
 from playground.session.verbs import StepVerb, inflect
 from playground.teaching.compare.overview.track import Move
-from playground.teaching.slides.diagram.events import Event, Message, Step, find_mode
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer, find_mode
 from playground.teaching.slides.diagram.step_looks import Fate, find_look
 from playground.text.node_names import name_text
 from playground.values import text
@@ -60,7 +60,7 @@ from playground.views.partitions import node_list
 MID_STEP_CRASH = "crash in mid-event"
 
 
-def record_run(start: State, moves: Iterable[Move]) -> list[Step]:
+def record_run(start: State, moves: Iterable[Move]) -> list[RunStep]:
     """Return the start, which sends the messages that are in flight in it, and then each step."""
     recorder = _Recorder(start)
     return [recorder.step, *(recorder.add(*move) for move in moves)]
@@ -75,17 +75,17 @@ class _Recorder:
     """
 
     def __init__(self, start: State) -> None:
-        self.step = Step(start)
+        self.step = RunStep(start)
         self._before = start
         self._ignoring: set[Pid] = set()  # the nodes that have ignored a message
         self._last_up: dict[Pid, State] = {}
         self._flying = {f.key: self._send(f.envelope) for f in start.in_flight()}
 
-    def add(self, action: SessionAction, result: Transition) -> Step:
+    def add(self, action: SessionAction, result: Transition) -> RunStep:
         previous = self.step
         self._before = previous.state
         record = step_record(self._before, action, result)
-        self.step = Step(result.state, record)
+        self.step = RunStep(result.state, record)
         self._note_causes(record, result)
         if isinstance(action, CrashInStep):
             self._withdraw_unsent(previous, result)
@@ -160,7 +160,7 @@ class _Recorder:
         event.mishap = mishap
         event.status = words
 
-    def _get_event(self, pid: Pid) -> Event:
+    def _get_event(self, pid: Pid) -> NodeEvent:
         """Return a node's event in the current step, which is created on first use."""
         step = self.step
         if pid not in step.events:
@@ -168,7 +168,7 @@ class _Recorder:
             before = self._last_up.get(pid, self._before)
             view = node_view(pid, before, step.state)
             status = _find_new_status(view, before, step.state)
-            step.events[pid] = Event(pid, step.n, view, find_mode(view, step.state), status)
+            step.events[pid] = NodeEvent(pid, step.n, view, find_mode(view, step.state), status)
         return step.events[pid]
 
     # ---- messages
@@ -184,7 +184,7 @@ class _Recorder:
         for envelope in lost_on_sending:
             self._end(self._send(envelope), "lost")
 
-    def _apply_to_message(self, record: StepRecord) -> Message | None:
+    def _apply_to_message(self, record: StepRecord) -> Transfer | None:
         """Deliver or end the message in flight that a step names, if any, and return it."""
         if not isinstance(record.done, MessageAction | EditInFlight):
             return None
@@ -214,22 +214,24 @@ class _Recorder:
                 if message.link in healed_links:
                     message.healed = self.step
 
-    def _send(self, envelope: Envelope, source: Event | None = None, origin: Made = "") -> Message:
+    def _send(
+        self, envelope: Envelope, source: NodeEvent | None = None, origin: Made = ""
+    ) -> Transfer:
         """Add a message. Without a `source`, its sender's event in this step sends it."""
-        message = Message(source or self._get_event(envelope.src), envelope, self.step.n, origin)
+        message = Transfer(source or self._get_event(envelope.src), envelope, self.step.n, origin)
         if source is None:
             message.source.sent.append(message)
         self.step.sent.append(message)
         return message
 
-    def _end(self, message: Message, fate: Fate) -> None:
+    def _end(self, message: Transfer, fate: Fate) -> None:
         message.end = self.step.n
         message.fate = fate
         self.step.ended.append(message)
 
     # ---- a crash in mid-step
 
-    def _withdraw_unsent(self, previous: Step, result: Transition) -> None:
+    def _withdraw_unsent(self, previous: RunStep, result: Transition) -> None:
         """Take back the messages that the crash has kept the previous step from sending."""
         unsent = self._renumber_flying(result.state)
         for message in unsent:
@@ -242,14 +244,14 @@ class _Recorder:
             if message.fate == "lost" and message.envelope not in result.step.lost:
                 message.fate = "withdrawn"
 
-    def _renumber_flying(self, state: State) -> list[Message]:
+    def _renumber_flying(self, state: State) -> list[Transfer]:
         """Give the messages their keys in a state whose last step was redone. Return the rest."""
         copies = group_by(lambda message: message.envelope, self._flying.values())
         flights = sorted(state.flights.items())
         self._flying = {key: copies[flight.envelope].pop(0) for key, flight in flights}
         return [*chain(*copies.values())]
 
-    def _interrupt_events(self, previous: Step, result: Transition) -> None:
+    def _interrupt_events(self, previous: RunStep, result: Transition) -> None:
         """Link the crash to the event that it interrupts, which keeps only its earlier outputs."""
         for pid, event in previous.events.items():
             if crash := self.step.events.get(pid):
@@ -300,7 +302,7 @@ def _describe_clock(action: SetClock) -> str:
     return " ".join(words)
 
 
-def _describe_unsent(unsent: Sequence[Message], interrupted: Step) -> str:
+def _describe_unsent(unsent: Sequence[Transfer], interrupted: RunStep) -> str:
     if len(unsent) == len(interrupted.sent) == 1:
         return f"{unsent[0].kind} never sent"
     receivers = dict.fromkeys(message.envelope.dst for message in unsent)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from playground.teaching.slides.diagram.events import Event, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep
 from playground.teaching.slides.diagram.summary import Focus
 from playground.text.english import list_words
 from playground.text.styled_text import Line, line
@@ -16,9 +16,9 @@ class Ring(NamedTuple):
     caption: Sequence[Line] = ()
 
 
-def find_rings(steps: Sequence[Step], focus: Focus) -> dict[Event, Ring]:
+def find_rings(steps: Sequence[RunStep], focus: Focus) -> dict[NodeEvent, Ring]:
     """Return the events to ring. Of several in one step, only the last has the caption."""
-    rings: dict[Event, Ring] = {}
+    rings: dict[NodeEvent, Ring] = {}
     for step in steps:
         is_decisive = step.n == focus.decisive
         caption = [line(("decisive", "now"))] if is_decisive else []
@@ -31,7 +31,7 @@ def find_rings(steps: Sequence[Step], focus: Focus) -> dict[Event, Ring]:
     return rings
 
 
-def _list_blamed(step: Step) -> list[Event]:
+def _list_blamed(step: RunStep) -> list[NodeEvent]:
     """Prefer loyal nodes with an output, and among them those that the verdict names.
 
     A property gives its reason as a sentence of its own, so the nodes are sought among its words.

@@ -13,7 +13,7 @@ from functools import lru_cache
 from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
-from playground.teaching.slides.diagram.events import Message, Step
+from playground.teaching.slides.diagram.events import RunStep, Transfer
 
 UNDER_WAY_WORDS = frozenset(["flight", "way", "delayed", "slow", "held", "late"])
 """Narration with one of these may be about messages that an earlier step sent."""
@@ -56,7 +56,7 @@ class DiagramPage(NamedTuple):
     steps: range
     beat: Beat
     past: int = 0
-    carried: Sequence[Message] = ()
+    carried: Sequence[Transfer] = ()
     is_still: bool = False
 
 
@@ -100,20 +100,20 @@ def _list_stems(words: frozenset[str]) -> frozenset[str]:
     return frozenset(_stem(part) for word in words for part in word.split("_"))
 
 
-def list_messages(steps: Sequence[Step]) -> list[Message]:
+def list_messages(steps: Sequence[RunStep]) -> list[Transfer]:
     """Return the messages that these steps send or end, except those that they withdraw."""
     messages = dict.fromkeys(m for step in steps for m in (*step.ended, *step.sent))
     return [m for m in messages if m.fate != "withdrawn" or m.end > steps[-1].n]
 
 
-def list_ended(steps: Iterable[Step]) -> list[Message]:
+def list_ended(steps: Iterable[RunStep]) -> list[Transfer]:
     """Return the messages that these steps deliver or lose."""
     return [message for step in steps for message in step.ended if message.fate != "withdrawn"]
 
 
 def find_mentioned(
-    flying: Sequence[Message], own: Sequence[Message], beat: Beat, is_question: bool
-) -> list[Message]:
+    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat, is_question: bool
+) -> list[Transfer]:
     """Return those of some earlier messages in flight that the narration talks about.
 
     `own` are the messages of the figure's steps. If the narration names nodes, only the messages
@@ -134,8 +134,8 @@ def find_mentioned(
 
 
 def _find_named_by_kind(
-    flying: Sequence[Message], own: Sequence[Message], beat: Beat, is_question: bool
-) -> list[Message]:
+    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat, is_question: bool
+) -> list[Transfer]:
     """Return the messages in flight whose kind the narration names.
 
     A kind that the figure's `own` messages have too is taken to mean those, unless the narration is
@@ -150,22 +150,22 @@ def _find_named_by_kind(
 
 
 def list_at_named_nodes(
-    flying: Sequence[Message], own: Sequence[Message], beat: Beat
-) -> list[Message]:
+    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat
+) -> list[Transfer]:
     """Return the messages in flight from or to a narrated node, or all if none is named."""
     named = beat.words.intersection(pid for m in (*flying, *own) for pid in m.link)
     return [m for m in flying if not named or not named.isdisjoint(m.link)]
 
 
 def _find_named_by_sender(
-    flying: Sequence[Message], own: Sequence[Message], beat: Beat
-) -> list[Message]:
+    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat
+) -> list[Transfer]:
     """Return messages such as "c1's write", if the figure's `own` are all from other nodes."""
     senders = beat.words - {message.envelope.src for message in own}
     return [m for m in flying if m.envelope.src in senders and beat.mentions(m.kind)]
 
 
-def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> set[int]:
+def choose_shown(steps: Sequence[RunStep], most: int, needed: Collection[int]) -> set[int]:
     """Return the numbers of about `most` steps to draw.
 
     They form equally long runs, which may overlap: one from the first step, one up to each `needed`
@@ -184,7 +184,7 @@ def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> s
     return shown
 
 
-def count_kinds(messages: Iterable[Message]) -> str:
+def count_kinds(messages: Iterable[Transfer]) -> str:
     """Return a summary such as "3 Prepare, 1 Promise"."""
     counts = Counter(message.kind for message in messages)
     if len(counts) > MAX_COUNTED_KINDS:

@@ -28,7 +28,7 @@ from collections.abc import Collection, Sequence
 from playground.protocol import Pid
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.batches import list_batches, split_into_fans
-from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.teaching.slides.diagram.summary import Beat, Focus, list_messages
 from playground.teaching.slides.diagram.wording import Wording
 
@@ -49,7 +49,7 @@ ATTEMPTS = range(3, 9)
 """An outline marks its attempts only if their number is in this range."""
 
 
-class Traffic:
+class SlideTraffic:
     """The messages of some steps, as a slide with the words of `beat` shows them.
 
     labels    the rows of each message's label
@@ -60,7 +60,9 @@ class Traffic:
     routine   those that are faint
     """
 
-    def __init__(self, steps: Sequence[Step], beat: Beat, focus: Focus, wording: Wording) -> None:
+    def __init__(
+        self, steps: Sequence[RunStep], beat: Beat, focus: Focus, wording: Wording
+    ) -> None:
         self.beat = beat
         self.focus = focus
         self._steps = steps
@@ -76,12 +78,12 @@ class Traffic:
         if self.is_roomy:
             self.batches = fans
         self.routine = self._find_routine()
-        self.attempts: list[Message] = []
-        self.salient: set[Message] = set()
+        self.attempts: list[Transfer] = []
+        self.salient: set[Transfer] = set()
         if self.is_outline:
             self._make_outline()
 
-    def _find_routine(self) -> set[Message]:
+    def _find_routine(self) -> set[Transfer]:
         """Return the messages that are routine in any figure: the idle and the undeliverable."""
         messages = self._messages
         if self.focus.view == "step" and len(messages) <= MAX_SPARSE_STEP_ARROWS:
@@ -92,7 +94,7 @@ class Traffic:
             return undeliverable
         return undeliverable | _find_idle(messages, self.beat, self._find_changing_events())
 
-    def is_straggler(self, message: Message) -> bool:
+    def is_straggler(self, message: Transfer) -> bool:
         """Check whether a message from before the figure arrives in it, to no effect."""
         event = message.target
         if message.n >= self._steps[0].n or event is None or not self.has_ended(message):
@@ -100,7 +102,7 @@ class Traffic:
         fields = self._wording.fields
         return not (event.sent or event.outputs or fields.list_changes(event, chosen=None))
 
-    def list_news(self, message: Message) -> list[str]:
+    def list_news(self, message: Transfer) -> list[str]:
         """Return the parts of a reply that hold a proposed value, and that its request lacks."""
         requests = _list_requests(message)
         if not requests:
@@ -123,22 +125,22 @@ class Traffic:
         if self.focus.cited:
             self.routine |= self._find_uncited()
 
-    def has_ended(self, message: Message) -> bool:
+    def has_ended(self, message: Transfer) -> bool:
         """Check whether a message is no longer in flight after the figure's last step."""
         return message.end <= self._steps[-1].n
 
-    def _find_changing_events(self) -> set[Event]:
+    def _find_changing_events(self) -> set[NodeEvent]:
         """Return the events that change something of interest. In a step, a refusal does too."""
         changing = {*filter(self._changes_node, self._events)}
         if self.focus.view == "step":
             changing |= {message.source for message in self._messages if message.is_refusal}
         return changing
 
-    def _changes_node(self, event: Event) -> bool:
+    def _changes_node(self, event: NodeEvent) -> bool:
         fields = self._wording.fields
         return bool(event.outputs or event.status or fields.list_changes(event, self.beat.fields))
 
-    def _find_attempts(self) -> list[Message]:
+    def _find_attempts(self) -> list[Transfer]:
         """Return the first message of each attempt, or [] if the run is no series of attempts.
 
         In duelling Paxos, these are the first Prepare of each ballot. A run is such a series if one
@@ -153,7 +155,7 @@ class Traffic:
                 return openings
         return []
 
-    def _list_openings_by_kind(self) -> list[list[Message]]:
+    def _list_openings_by_kind(self) -> list[list[Transfer]]:
         """Return, for each kind of message, its *openings*: the first one of each ballot or term.
 
         A message's first part is taken to be its ballot or term. A reply opens nothing, and nor
@@ -161,7 +163,7 @@ class Traffic:
         """
         refusals = (message for message in self._messages if message.is_refusal)
         refused = {request for refusal in refusals for request in refusal.source.received}
-        by_kind: dict[str, dict[str, Message]] = defaultdict(dict)
+        by_kind: dict[str, dict[str, Transfer]] = defaultdict(dict)
         for first, *_ in self.batches:
             is_spontaneous = first.source.verb is not None  # an input, timer or fault has caused it
             is_attempt = first not in self.routine or first in refused
@@ -169,7 +171,7 @@ class Traffic:
                 by_kind[first.kind].setdefault(first.parts[0], first)
         return [[*by_part.values()] for by_part in by_kind.values()]
 
-    def _is_faulty(self, message: Message) -> bool:
+    def _is_faulty(self, message: Transfer) -> bool:
         """Check whether a message is forged, edited, copied, late, lost or held up by a cut."""
         is_lost = message.fate == "lost" and self.has_ended(message)
         is_held_up = (
@@ -177,39 +179,39 @@ class Traffic:
         )
         return bool(message.origin or message.late or is_lost or is_held_up)
 
-    def _begins_attempt(self, message: Message) -> bool:
+    def _begins_attempt(self, message: Transfer) -> bool:
         """Check whether a message has the kind and the ballot of one of the `attempts`."""
         openings = {(first.kind, first.parts[:1]) for first in self.attempts}
         return (message.kind, message.parts[:1]) in openings
 
-    def _deserves_emphasis(self, message: Message) -> bool:
+    def _deserves_emphasis(self, message: Transfer) -> bool:
         ends_in_violation = message.end in self.focus.violations
         return (
             self._begins_attempt(message) or ends_in_violation or self.beat.mentions(message.kind)
         )
 
-    def _must_stay_visible(self, message: Message) -> bool:
+    def _must_stay_visible(self, message: Transfer) -> bool:
         """Check whether an outline draws a message fully even if it is minor or a repeat."""
         return self._is_faulty(message) or message.is_refusal or message.end in self.focus.cited
 
-    def _is_minor(self, message: Message) -> bool:
+    def _is_minor(self, message: Transfer) -> bool:
         """Check for an acknowledgement, or a message in flight if the words ignore delay."""
         if not self.has_ended(message):
             return not self.beat.is_about_delay
         return self._is_acknowledgement(message)
 
-    def _find_repeats(self) -> list[Message]:
+    def _find_repeats(self) -> list[Transfer]:
         """Return the messages of all attempts but the first, if they lead to no outcome."""
         has_outcome = self.focus.violations or any(event.outputs for event in self._events)
         if not self.attempts or has_outcome:
             return []
         return [message for message in self._messages if message.n >= self.attempts[1].n]
 
-    def _is_acknowledgement(self, message: Message) -> bool:
+    def _is_acknowledgement(self, message: Transfer) -> bool:
         """Check whether a message is a reply that tells no value which its request lacks."""
         return bool(_list_requests(message)) and not self.list_news(message)
 
-    def _find_uncited(self) -> set[Message]:
+    def _find_uncited(self) -> set[Transfer]:
         """Return the fault-free messages that neither lead to a cited step or to the last one, nor
         come from a cited step.
         """
@@ -218,7 +220,7 @@ class Traffic:
         needed = {m for m in self._messages if m.n in self.focus.cited and not m.source.outputs}
         # Walk back through the causal past of the cited events.
         reached: set[Pid] = set()  # the nodes whose earlier events lead to a cited one
-        senders: set[Event] = set()  # the events that sent what those nodes have received
+        senders: set[NodeEvent] = set()  # the events that sent what those nodes have received
         for event in reversed(self._events):
             if event.n in cited or event in senders or event.pid in reached:
                 reached.add(event.pid)
@@ -227,21 +229,21 @@ class Traffic:
         return {m for m in self._messages if m not in needed and not self._is_faulty(m)}
 
 
-def _list_requests(reply: Message) -> list[Message]:
+def _list_requests(reply: Transfer) -> list[Transfer]:
     """Return the messages from a reply's receiver that its sender was handling."""
     return [message for message in reply.source.received if message.link == reply.link[::-1]]
 
 
 def _find_idle(
-    messages: Sequence[Message], beat: Beat, changing: Collection[Event]
-) -> set[Message]:
+    messages: Sequence[Transfer], beat: Beat, changing: Collection[NodeEvent]
+) -> set[Transfer]:
     """Return the idle messages: those of a timer that leads to no change, and their replies.
 
     `changing` has the events that change something of interest.
     """
     in_order = sorted(messages, key=lambda message: message.n)
     leading_to_change = _find_leading_to_change(in_order, beat, changing)
-    idle: set[Message] = set()
+    idle: set[Transfer] = set()
     for message in in_order:
         source = message.source
         if source.verb is StepVerb.FIRE and source not in changing:
@@ -256,10 +258,10 @@ def _find_idle(
 
 
 def _find_leading_to_change(
-    in_order: Sequence[Message], beat: Beat, changing: Collection[Event]
-) -> set[Message]:
+    in_order: Sequence[Transfer], beat: Beat, changing: Collection[NodeEvent]
+) -> set[Transfer]:
     """Return the messages that lead to a `changing` event, directly or through later ones."""
-    leading_to_change: set[Message] = set()
+    leading_to_change: set[Transfer] = set()
     for message in reversed(in_order):
         arrival = message.target if message.end <= beat.last else None
         if arrival and (arrival in changing or not leading_to_change.isdisjoint(arrival.sent)):
@@ -267,7 +269,7 @@ def _find_leading_to_change(
     return leading_to_change
 
 
-def _is_idle_timer(event: Event, beat: Beat, leading_to_change: set[Message]) -> bool:
+def _is_idle_timer(event: NodeEvent, beat: Beat, leading_to_change: set[Transfer]) -> bool:
     """Check whether none of a timer's messages leads to a change, and the narration ignores it.
 
     That is known only once one of them has arrived or been lost.
@@ -277,7 +279,7 @@ def _is_idle_timer(event: Event, beat: Beat, leading_to_change: set[Message]) ->
     return has_ended and leading_to_change.isdisjoint(event.sent) and not is_named
 
 
-def _find_undeliverable(steps: Sequence[Step]) -> set[Message]:
+def _find_undeliverable(steps: Sequence[RunStep]) -> set[Transfer]:
     """Return the messages that are lost at the end of a round, because their receivers are down."""
     ends = (step for step in steps if step.verb is StepVerb.TICK)
     lost = ((m, step) for step in ends for m in step.ended if m.fate == "lost")

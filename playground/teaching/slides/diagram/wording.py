@@ -19,7 +19,7 @@ from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.cuts import describe_cuts
-from playground.teaching.slides.diagram.events import Event, Message, Step
+from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.teaching.slides.diagram.fields import FieldRanks
 from playground.teaching.slides.diagram.step_looks import find_look
 from playground.teaching.slides.diagram.summary import Beat
@@ -81,7 +81,7 @@ class Wording:
 
     def __init__(
         self,
-        steps: Sequence[Step],
+        steps: Sequence[RunStep],
         lanes: Sequence[Pid],
         hues: Hues,
         expected: Collection[str],
@@ -98,7 +98,7 @@ class Wording:
         # Each node's first role. A traitor that runs other code still plays it for the others.
         self.roles = {view.pid: view.role for view in reversed(views)}
 
-    def name_moment(self, step: Step) -> Line:
+    def name_moment(self, step: RunStep) -> Line:
         """Return the label of a step that concerns all nodes."""
         world = step.state.world
         verb = step.moment
@@ -118,7 +118,7 @@ class Wording:
             case _:
                 assert_never(verb)
 
-    def _name_round(self, tick: Step) -> str:
+    def _name_round(self, tick: RunStep) -> str:
         """Name the round that a tick begins, as "round 3".
 
         A later tick that sends nothing is "end of round 2" if it is the last, or causes outputs.
@@ -131,7 +131,7 @@ class Wording:
 
     # ---- messages
 
-    def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
+    def label_messages(self, messages: Sequence[Transfer], beat: Beat) -> dict[Transfer, Rows]:
         """Label the messages of one figure with their kinds, and with one or two parts.
 
         The first part is a message's best. A second is shown only for a reason, and `candidates`
@@ -162,7 +162,7 @@ class Wording:
         words = (word for each in texts for word in re.findall(r"\w+", each))
         return {word for word in words if word in beat.words and self.hues.find(word)}
 
-    def stack(self, message: Message, parts: Sequence[str]) -> Rows:
+    def stack(self, message: Transfer, parts: Sequence[str]) -> Rows:
         """Return the rows of a message's label: its kind, and then these parts.
 
         A part joins the row before it if both are short. A sole part may wrap into two rows, and
@@ -191,14 +191,14 @@ class Wording:
 
     # ---- events and fields
 
-    def describe_cause(self, event: Event, most: int) -> list[Line]:
+    def describe_cause(self, event: NodeEvent, most: int) -> list[Line]:
         """Return an event's input, timer or fault, below its clock's reading if that matters."""
         rows = self._wrap(event.cause, find_look(event.verb).tag, most) if event.verb else []
         if self._shows_clock(event):
             rows.insert(0, line((event.view.clock, "dim")))
         return rows
 
-    def _shows_clock(self, event: Event) -> bool:
+    def _shows_clock(self, event: NodeEvent) -> bool:
         """Check whether an event's caption has its node's clock.
 
         A clock that differs from real time is shown wherever time may matter. At a violation, the
@@ -210,7 +210,7 @@ class Wording:
         has_timed_cause = event.verb in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CLOCK)
         return has_timed_cause or bool(event.outputs or event.status)
 
-    def describe_outputs(self, event: Event, most: int) -> list[Line]:
+    def describe_outputs(self, event: NodeEvent, most: int) -> list[Line]:
         """Return the caption of an event's outputs. Of many, it has the last and a count."""
         outputs = [_omit_evident_sender(output, event) for output in event.outputs]
         if len(outputs) > MAX_LISTED_OUTPUTS:
@@ -234,7 +234,7 @@ class Wording:
         words = first.split()
         return self.describe_output(first if len(words) <= MAX_ABBREVIATION_WORDS else words[0], 1)
 
-    def describe_status(self, event: Event) -> list[Line]:
+    def describe_status(self, event: NodeEvent) -> list[Line]:
         return self._wrap(event.status, "dim" if event.mishap == "ignored" else "now", 1)
 
     def _wrap(self, text: str, tag: str, most: int) -> list[Line]:
@@ -264,14 +264,14 @@ class Wording:
         return shorten(cells, SIZE, room)
 
 
-def _list_views(steps: Sequence[Step]) -> list[NodeView]:
+def _list_views(steps: Sequence[RunStep]) -> list[NodeView]:
     """Return each node at the start, and then after each of its events."""
     start = steps[0].state
     views = [node_view(pid, None, start) for pid in start.world.nodes]
     return views + [event.view for step in steps for event in step.events.values()]
 
 
-def _find_skewed_nodes(steps: Sequence[Step]) -> set[Pid]:
+def _find_skewed_nodes(steps: Sequence[RunStep]) -> set[Pid]:
     """Return the nodes whose clocks ever differ from real time."""
     skewed: set[Pid] = set()
     for step in steps:
@@ -280,11 +280,11 @@ def _find_skewed_nodes(steps: Sequence[Step]) -> set[Pid]:
     return skewed
 
 
-def _count_different(messages: Iterable[Message]) -> int:
+def _count_different(messages: Iterable[Transfer]) -> int:
     return len({(message.kind, message.parts) for message in messages})
 
 
-def _find_distinctive_parts(messages: Sequence[Message]) -> dict[Message, list[str]]:
+def _find_distinctive_parts(messages: Sequence[Transfer]) -> dict[Transfer, list[str]]:
     """Return the later parts that tell each message from one on its link that begins alike."""
     lookalikes = group_by(lambda m: (m.kind, m.parts[:1], m.link), messages)
     distinctive = {}
@@ -295,14 +295,14 @@ def _find_distinctive_parts(messages: Sequence[Message]) -> dict[Message, list[s
     return distinctive
 
 
-def _omit_evident_sender(output: str, event: Event) -> str:
+def _omit_evident_sender(output: str, event: NodeEvent) -> str:
     """Leave out "from p1" of an event's only output, if p1 is its node or sent it a message."""
     senders = [event.pid, *(message.envelope.src for message in event.received)]
     evident = {f"from {pid}" for pid in senders} if len(event.outputs) == 1 else set()
     return SEPARATOR.join(part for part in output.split(SEPARATOR) if part not in evident)
 
 
-def list_named_fields(message: Message, beat: Beat) -> list[str]:
+def list_named_fields(message: Transfer, beat: Beat) -> list[str]:
     """Return the parts of a message whose names are narrated, if its kind is too."""
     if not beat.mentions(message.kind):
         return []
@@ -311,7 +311,7 @@ def list_named_fields(message: Message, beat: Beat) -> list[str]:
     return [part for part in telling if find_part_name(part) not in FILLERS]
 
 
-def _find_grounds(messages: Sequence[Message], beat: Beat) -> set[tuple[str, str]]:
+def _find_grounds(messages: Sequence[Transfer], beat: Beat) -> set[tuple[str, str]]:
     """Return each kind that is refused, with the name of the part that the refusal objects to.
 
     That is the refusal's own best part: "Nack term 3" objects to the term of its request.
@@ -324,7 +324,7 @@ def _find_grounds(messages: Sequence[Message], beat: Beat) -> set[tuple[str, str
     return grounds
 
 
-def _list_refused_fields(message: Message, grounds: Collection[tuple[str, str]]) -> list[str]:
+def _list_refused_fields(message: Transfer, grounds: Collection[tuple[str, str]]) -> list[str]:
     return [part for part in message.fields if (message.kind, find_part_name(part)) in grounds]
 
 

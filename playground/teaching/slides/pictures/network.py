@@ -47,7 +47,7 @@ COLOURS = {"bad": "bad", "good": "good", "warn": "warn", "dim": "wire"}
 FILLS = {"bad": "alarm", "good": "leader"}
 
 
-class Label(NamedTuple):
+class CentredText(NamedTuple):
     """Rows of text around a centre."""
 
     rows: Sequence[Line]
@@ -115,7 +115,7 @@ def _list_links(arrows: Mapping[Link, Arrow]) -> list[Link]:
     return [(src, dst) for src, dst in arrows if src < dst or (dst, src) not in arrows]
 
 
-def _measure_node(labels: Collection[Label], size: int) -> complex:
+def _measure_node(labels: Collection[CentredText], size: int) -> complex:
     widest = max(label.extent.real for label in labels)
     tallest = max(label.extent.imag for label in labels)
     text_width = max(widest, 1.5 * size)  # so that a short name gets no narrow box
@@ -135,13 +135,13 @@ def tabulate_network(network: Network) -> Table:
     return Table(["node", "state", "arrows to"], rows, network.note)
 
 
-def _label_node(name: str, state: object, hues: Hues, size: int) -> Label:
+def _label_node(name: str, state: object, hues: Hues, size: int) -> CentredText:
     rows = (line((name, "title")), paint_value(state, hues))
-    return Label([shorten(cells, size, MAX_LABEL_WIDTH) for cells in rows if cells], size)
+    return CentredText([shorten(cells, size, MAX_LABEL_WIDTH) for cells in rows if cells], size)
 
 
 def _draw_nodes(
-    now: Network, then: Network, labels: Mapping[str, Label], graph: Graph
+    now: Network, then: Network, labels: Mapping[str, CentredText], graph: Graph
 ) -> Iterator[Element]:
     for name, label in labels.items():
         centre = graph.places[name]
@@ -191,7 +191,7 @@ def _draw_head(tail: complex, tip: complex, colour: str) -> Shape:
     return Shape("arrowhead", head, fill=colour)
 
 
-def _label_arrows(graph: Graph, hues: Hues, size: int) -> list[Label] | None:
+def _label_arrows(graph: Graph, hues: Hues, size: int) -> list[CentredText] | None:
     """Place each label on its arrow, clear of nodes and other labels, or else return None."""
     with_heads = graph.node + complex(HEAD_LENGTH, HEAD_LENGTH)
     taken = [(centre, with_heads) for centre in graph.places.values()]
@@ -204,7 +204,7 @@ def _label_arrows(graph: Graph, hues: Hues, size: int) -> list[Label] | None:
         if not arrow.text or is_duplicate:
             continue
         cells = paint_value(Cell(add_symbol(arrow.text, arrow.mark), arrow.mark), hues)
-        label = Label([shorten(cells, size, MAX_LABEL_WIDTH)], size)
+        label = CentredText([shorten(cells, size, MAX_LABEL_WIDTH)], size)
         centres = _list_centres(graph, link, has_two_labels=opposite_text not in ("", arrow.text))
         centre = next((each for each in centres if _is_free(each, label.extent, taken)), None)
         if centre is None:
@@ -221,7 +221,7 @@ def _list_centres(graph: Graph, link: Link, has_two_labels: bool) -> list[comple
     return [start + (end - start) * share for share in shares]
 
 
-def _draw_arrow_labels(labels: Sequence[Label]) -> Iterator[Element]:
+def _draw_arrow_labels(labels: Sequence[CentredText]) -> Iterator[Element]:
     for label in labels:
         backing = _trace_around(label.centre, label.extent + LABEL_PADDING)
         yield Shape("label", backing, fill="paper")

@@ -37,7 +37,7 @@ MAX_CELL_WIDTHS = (TEXT_WIDTH * 2 // 3, 600, 400)
 MAX_CELL_ROWS = 3
 
 
-class Entry(NamedTuple):
+class TableCell(NamedTuple):
     """A cell of the table: its styled text, whether the step changed it, and its "bad" mark."""
 
     cells: Line
@@ -45,10 +45,10 @@ class Entry(NamedTuple):
     is_bad: bool = False
 
 
-Entries = list[list[Entry]]
+Entries = list[list[TableCell]]
 """The heading and the rows of a table."""
 
-GAP = Entry(ELLIPSIS)
+GAP = TableCell(ELLIPSIS)
 
 
 class TableLayout(NamedTuple):
@@ -83,14 +83,14 @@ def draw_table_picture(
 
 def _read_entries(now: Table, then: Table, hues: Hues) -> Entries:
     earlier = {name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
-    entries = [[Entry(line((make_visible(name), "dim"))) for name in now.head]]
+    entries = [[TableCell(line((make_visible(name), "dim"))) for name in now.head]]
     for row in now.rows:
         old = earlier.get(name_row(row), {})
         name = tuple((text, tag or "title") for text, tag in paint_value(row[0], hues))
-        entries.append([Entry(name)])
+        entries.append([TableCell(name)])
         for heading, value in zip(now.head[1:], row[1:], strict=True):
             is_new = text_of(old.get(heading, "")) != text_of(value)
-            entries[-1].append(Entry(paint_value(value, hues), is_new, mark_of(value) == "bad"))
+            entries[-1].append(TableCell(paint_value(value, hues), is_new, mark_of(value) == "bad"))
     return entries
 
 
@@ -116,7 +116,7 @@ def _list_needed_columns(head: Sequence[str], body: Entries, pids: Collection[st
     return sorted({0, *needed, *earlier_slots})
 
 
-def _is_needed(name: str, entries: Iterable[Entry], pids: Collection[str]) -> bool:
+def _is_needed(name: str, entries: Iterable[TableCell], pids: Collection[str]) -> bool:
     is_of_node = name.rpartition(" ")[2] in pids  # its last word is a node's name
     return is_of_node or any(entry.cells or entry.is_new for entry in entries)
 
@@ -213,14 +213,14 @@ def _wrap_cell(cells: Line, size: int, max_width: int) -> list[Line]:
     return [row.cells for row in abridge(cells, size, MAX_CELL_ROWS, max_width)]
 
 
-def _index_body(entries: Entries) -> dict[CellPlace, Entry]:
+def _index_body(entries: Entries) -> dict[CellPlace, TableCell]:
     """Return the entries other than the headings and the rows' names."""
     return {
         (y, x): entry for y, row in enumerate(entries[1:], 1) for x, entry in enumerate(row[1:], 1)
     }
 
 
-def _list_changed(body: Mapping[CellPlace, Entry]) -> set[CellPlace]:
+def _list_changed(body: Mapping[CellPlace, TableCell]) -> set[CellPlace]:
     """Return the cells to frame. If everything is new, frames would single out nothing."""
     if all(entry.is_new for entry in body.values() if entry.cells and entry is not GAP):
         return set()

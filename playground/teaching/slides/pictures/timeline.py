@@ -70,7 +70,7 @@ Place = tuple[int, int]
 """A lane, and the index of a bar in it."""
 
 
-class Span(NamedTuple):
+class LabelledBar(NamedTuple):
     """A bar with its label, or without a `bar` an ellipsis for some."""
 
     start: float
@@ -80,15 +80,15 @@ class Span(NamedTuple):
     is_new: bool = False
 
 
-class Lane(NamedTuple):
+class BarLane(NamedTuple):
     name: Line
-    spans: list[Span]
+    spans: list[LabelledBar]
 
 
 class TimelineLayout(NamedTuple):
     """Rows of spans that do not overlap, and the position of each of their ends."""
 
-    rows: list[Lane]
+    rows: list[BarLane]
     xs: dict[float, float]  # by time
     row_height: float
 
@@ -117,7 +117,7 @@ def draw_timeline(now: Timeline, then: Timeline, hues: Hues, top: int, bottom: i
     return Figure([*_draw(layout, top, bottom)], [f"without {format_count(left_out, 'bar')}"])
 
 
-def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[Lane]:
+def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[BarLane]:
     earlier = dict(then.lanes)
     lanes = []
     for name, bars in now.lanes:
@@ -127,13 +127,13 @@ def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[La
             cells = paint_value(Cell(add_symbol(bar.text, bar.mark), bar.mark), hues)
             label = [row.cells for row in abridge(cells, MIN_SIZE, MAX_LABEL_ROWS, room)]
             end = inf if bar.end is None else max(bar.end, bar.start + MIN_DURATION)
-            spans.append(Span(bar.start, end, label, bar, bar not in known))
+            spans.append(LabelledBar(bar.start, end, label, bar, bar not in known))
         if spans:
-            lanes.append(Lane(shorten(line((name, "title")), MIN_SIZE, MAX_NAME_WIDTH), spans))
+            lanes.append(BarLane(shorten(line((name, "title")), MIN_SIZE, MAX_NAME_WIDTH), spans))
     return lanes
 
 
-def _select(lanes: Sequence[Lane], height: int) -> set[Place]:
+def _select(lanes: Sequence[BarLane], height: int) -> set[Place]:
     """Take the marked, the new and the latest bars, in that order, until one does not fit. The
     first is always taken.
     """
@@ -155,7 +155,7 @@ def _select(lanes: Sequence[Lane], height: int) -> set[Place]:
     return kept
 
 
-def _mark_gaps(lanes: Sequence[Lane], kept: Collection[Place]) -> list[Lane]:
+def _mark_gaps(lanes: Sequence[BarLane], kept: Collection[Place]) -> list[BarLane]:
     """Replace each run of bars that are not `kept` by an ellipsis. Lanes that keep no bar give way
     to a single last lane, whose name is an ellipsis.
     """
@@ -168,13 +168,15 @@ def _mark_gaps(lanes: Sequence[Lane], kept: Collection[Place]) -> list[Lane]:
         for is_kept, pairs in groupby(flagged, lambda pair: pair[0]):
             run = [span for _, span in pairs]
             spans += (
-                run if is_kept else [Span(run[0].start, run[0].start + MIN_DURATION, [ELLIPSIS])]
+                run
+                if is_kept
+                else [LabelledBar(run[0].start, run[0].start + MIN_DURATION, [ELLIPSIS])]
             )
-        shown.append(Lane(lanes[lane_index].name, spans))
-    return shown if len(shown) == len(lanes) else [*shown, Lane(ELLIPSIS, [])]
+        shown.append(BarLane(lanes[lane_index].name, spans))
+    return shown if len(shown) == len(lanes) else [*shown, BarLane(ELLIPSIS, [])]
 
 
-def _lay_out(lanes: Sequence[Lane]) -> TimelineLayout:
+def _lay_out(lanes: Sequence[BarLane]) -> TimelineLayout:
     """Place each end of a bar right of the one before, and far enough for the bar's label.
 
     Say that the names end at x = 2, a bar from time 0 to 5 needs the width 4, and one from 1 to 3
@@ -185,7 +187,7 @@ def _lay_out(lanes: Sequence[Lane]) -> TimelineLayout:
     """
     spans = [span for lane in lanes for span in lane.spans]
     # Each time at which a span starts or ends, with the spans that end then.
-    ending: dict[float, list[Span]] = {span.start: [] for span in spans}
+    ending: dict[float, list[LabelledBar]] = {span.start: [] for span in spans}
     for span in spans:
         ending.setdefault(span.end, []).append(span)
     xs: dict[float, float] = {}
@@ -198,20 +200,20 @@ def _lay_out(lanes: Sequence[Lane]) -> TimelineLayout:
     return TimelineLayout([row for lane in lanes for row in _stack(lane)], xs, row_height)
 
 
-def _measure_label(span: Span) -> float:
+def _measure_label(span: LabelledBar) -> float:
     return max(measure(cells, 1) for cells in span.label) + 2 * PADDING
 
 
-def _stack(lane: Lane) -> list[Lane]:
+def _stack(lane: BarLane) -> list[BarLane]:
     """Give overlapping bars rows of their own."""
-    rows: list[list[Span]] = [[]]
+    rows: list[list[LabelledBar]] = [[]]
     for span in lane.spans:
         free = next((row for row in rows if not row or row[-1].end <= span.start), None)
         if free is None:
             rows.append([span])
         else:
             free.append(span)
-    return [Lane(lane.name, row) for row in rows]
+    return [BarLane(lane.name, row) for row in rows]
 
 
 def _draw(layout: TimelineLayout, top: int, bottom: int) -> Iterator[Element]:
@@ -241,7 +243,7 @@ def _draw(layout: TimelineLayout, top: int, bottom: int) -> Iterator[Element]:
     yield from _draw_axis(axis_start, axis_end, y - height / 2 + size / 4)
 
 
-def _draw_bar(span: Span, box: tuple[float, float, float, float], is_framed: bool) -> Shape:
+def _draw_bar(span: LabelledBar, box: tuple[float, float, float, float], is_framed: bool) -> Shape:
     left, top, right, bottom = box
     if span.bar is None:
         return Shape("gap", trace_box(left, top, right - left, bottom - top), fill="paper")

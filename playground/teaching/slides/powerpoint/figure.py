@@ -15,7 +15,7 @@ from playground.teaching.slides.powerpoint.markup import (
 )
 from playground.teaching.slides.powerpoint.paragraphs import render_body, render_figure_runs
 from playground.teaching.slides.powerpoint.pieces import (
-    Arrow,
+    HeadedLine,
     Piece,
     TextBox,
     find_anchor,
@@ -75,7 +75,7 @@ def _find_piece_area(piece: Piece) -> Area:
             return find_area(piece.plate.outline)
         case Shape():
             return find_area(piece.outline)
-        case Arrow():
+        case HeadedLine():
             return find_area(piece.line.outline)
         case Text():
             height = ROW_HEIGHT * piece.size
@@ -90,7 +90,7 @@ def _render_piece(piece: Piece) -> str:
             radius = plate.outline.radius if isinstance(plate.outline, Rectangle) else 0
             body = _render_rows(rows, area, radius) if rows else ""
             return render_box(plate, border, body)
-        case Arrow(line, is_hollow):
+        case HeadedLine(line, is_hollow):
             return render_shape(line, "arrow" if is_hollow else "triangle")
         case Shape():
             return render_shape(piece)

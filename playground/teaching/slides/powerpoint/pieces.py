@@ -47,14 +47,14 @@ class TextBox:
 
 
 @dataclass
-class Arrow:
+class HeadedLine:
     """A line that runs on to the tip of its head."""
 
     line: Shape
     is_hollow: bool
 
 
-Piece = TextBox | Arrow | Shape | Text
+Piece = TextBox | HeadedLine | Shape | Text
 
 
 def join_pieces(elements: Iterable[Shape | Text]) -> list[Piece]:
@@ -98,7 +98,7 @@ def _continues(rows: list[Text], text: Text) -> bool:
     return is_alike and is_aligned and is_even and 0 < distance <= MAX_ROW_DISTANCE * text.size
 
 
-def _join_head(line: Piece, head: Shape) -> Arrow | None:
+def _join_head(line: Piece, head: Shape) -> HeadedLine | None:
     """Return an arrow, if `head` is a triangle on whose base the line ends."""
     if not isinstance(line, Shape) or line.stroke not in (head.stroke, head.fill):
         return None
@@ -107,5 +107,5 @@ def _join_head(line: Piece, head: Shape) -> Arrow | None:
             base = (one[0] + other[0]) / 2, (one[1] + other[1]) / 2
             if dist(end, base) <= TOLERANCE:
                 longer = line._replace(outline=Polyline((*start, tip)))
-                return Arrow(longer, is_hollow=head.fill != line.stroke)
+                return HeadedLine(longer, is_hollow=head.fill != line.stroke)
     return None

@@ -28,7 +28,7 @@ Table = dict[str, tuple[Outline, ...]]
 """For each field, the outline of its value at each node."""
 
 
-class State(NamedTuple):
+class GuideState(NamedTuple):
     """The nodes' variables, what was observed of them, and the colours that follow."""
 
     variables: Table
@@ -63,7 +63,7 @@ class Fields:
         self.important: set[str] = set()
         self.whole: set[str] = set()
         self._last_key: Hashable = None
-        self._last_state: State | None = None
+        self._last_state: GuideState | None = None
         self._behaviour = behaviour
         self._read = read
         self._rows: list[dict[int, _Row]] = [{} for _ in behaviour.pids]
@@ -73,7 +73,7 @@ class Fields:
         self._colourings: dict[Hashable, Colouring] = {}
         self._steps: dict[Change, int] = {}
 
-    def read_state(self, run: Run) -> State:
+    def read_state(self, run: Run) -> GuideState:
         """Return the tables of the run's state. Several projections ask for the same in a row."""
         key = (*run.bodies, run.ghosts, run.corrupt)
         if self._last_state is None or key != self._last_key:
@@ -81,7 +81,7 @@ class Fields:
             self._last_key = key
         return self._last_state
 
-    def _read_state(self, run: Run) -> State:
+    def _read_state(self, run: Run) -> GuideState:
         known = self._rows  # for each node, the rows of its states by their numbers
         rows = [known[i].get(n) or self._read_row(i, n) for i, n in enumerate(run.bodies)]
         # `ghosts` has what each observation has recorded. Each becomes a field of its own.
@@ -100,7 +100,7 @@ class Fields:
         if key not in self._colourings:
             self._colourings[key] = Colouring(observed, colours)
         seen_table = {name: each.outlines for name, each in seen.items()}
-        return State(self._transpose(rows), seen_table, self._colourings[key])
+        return GuideState(self._transpose(rows), seen_table, self._colourings[key])
 
     def classify(self, change: Change) -> int:
         """Return a hash of the kind of a step."""

@@ -28,7 +28,7 @@ from playground.checking.fuzz.runs.guidance.conflicts import Conflicts
 from playground.checking.fuzz.runs.guidance.declared import project_state
 from playground.checking.fuzz.runs.guidance.fields import Fields
 from playground.checking.fuzz.runs.guidance.shapes import Shapes
-from playground.checking.fuzz.runs.plan import Plan
+from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.model_checker.random_runs.runner import Run, Runner
 from playground.checking.model_checker.random_runs.safety import Checker
 from playground.protocol.function_parts import find_names
@@ -45,7 +45,7 @@ class Guide:
     conflicts  the projection of conflicts for the run that is being followed
     """
 
-    def __init__(self, plan: Plan, runner: Runner, random: Random) -> None:
+    def __init__(self, plan: FuzzPlan, runner: Runner, random: Random) -> None:
         self.read = find_names(p.check for p in plan.properties if p.kind != "eventually")
         self._plan = plan
         self._random = random
