@@ -55,13 +55,13 @@ class RulesSection(NamedTuple):
 
 
 def read_rules(doc: str) -> StatedRules | None:
-    """Return the rules of a docstring, or None if no section `StatedRules` has a numbered list."""
+    """Return the rules of a docstring, or None if no section `Rules` has a numbered list."""
     section = find_rules_section(doc)
     return section.rules if section else None
 
 
 def find_rules_section(doc: str) -> RulesSection | None:
-    """Split a docstring around the first heading `StatedRules` that has a numbered list."""
+    """Split a docstring around the first heading `Rules` that has a numbered list."""
     lines = doc.expandtabs().replace("\N{NO-BREAK SPACE}", " ").splitlines()
     for start, line in enumerate(lines):
         heading = _HEADING.match(line.lstrip())

@@ -12,7 +12,7 @@ is one that differs from the current one.
 
 A *storm* is traffic that goes on without any timeout or request. It ends the run as a violation.
 
-`settling.Cluster` documents the clusters' methods, such as `ask` and `pass_time`. A `span` is in
+`CalmCluster` documents the clusters' methods, such as `ask` and `pass_time`. A `span` is in
 microseconds. `Alarm` runs a node's clock to its next deadline, and `Wake` until the node sends.
 """
 

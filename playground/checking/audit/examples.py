@@ -49,7 +49,7 @@ class Examples:
         return True
 
 
-class Entry(tuple[Any, ...]):
+class KeyedPair(tuple[Any, ...]):
     """A pair in a collection, such as a key and its value, or a node and its fact. Its parts have
     different places even if both are texts.
     """
@@ -75,14 +75,14 @@ def place_items(place: Place) -> Place:
 
 def list_items(collection: Any) -> list[Any]:
     items = collection.items() if isinstance(collection, Map) else fixed(collection)
-    return [Entry(item) if type(item) is tuple and len(item) == 2 else item for item in items]
+    return [KeyedPair(item) if type(item) is tuple and len(item) == 2 else item for item in items]
 
 
 def with_items(collection: Any, items: list[Any]) -> Any:
     """Return a collection of the same type with other items."""
     if isinstance(collection, Map):
         return Map(items)
-    plain = [tuple(item) if type(item) is Entry else item for item in items]
+    plain = [tuple(item) if type(item) is KeyedPair else item for item in items]
     return fixed(frozenset(plain) if isinstance(collection, frozenset) else tuple(plain))
 
 

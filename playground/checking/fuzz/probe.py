@@ -128,7 +128,7 @@ def _list_acting_nodes(run: Run, action: Action) -> list[Pid]:
 
 
 class _Attempt:
-    """A replay that ends when it reaches a target. It is a `replay.Attempt`."""
+    """A replay that ends when it reaches a target. It is a `replay.ShrinkAttempt`."""
 
     def __init__(self, probe: Probe, run: Run, target: Target) -> None:
         self.model = run.model

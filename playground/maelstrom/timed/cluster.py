@@ -73,7 +73,7 @@ class SlowMachine(Abandoned):
 
 
 class TimedCluster:
-    """A `settling.Cluster`, which documents methods such as `ask` and `pass_time`.
+    """A `CalmCluster`, which documents methods such as `ask` and `pass_time`.
 
     Any method that lets time pass raises NodeMisbehaved, Abandoned, and what `poll` raises.
 

@@ -1,7 +1,7 @@
 """Shrinks a failing trace: first its traitors, forgeries and other faults, then its steps.
 
 Shrinking is greedy. It edits the best trace so far, replays the candidate (`replay`), and keeps the
-result if it still fails and has a lower `simplify.Cost`. The edits are repeated until none helps.
+result if it still fails and has a lower `Complexity`. The edits are repeated until none helps.
 
 The invariant is that the best trace has been replayed and fails, so shrinking may be stopped at any
 time. It ends because the cost falls with every trace that is kept.
@@ -56,7 +56,7 @@ Edits = Callable[[Actions], Iterable[Actions]]
 
 
 def shrink_run(begin: Callable[[], ShrinkAttempt], run: Actions) -> Iterator[Actions]:
-    """Yield ever simpler traces that fail like `run`, in the order of `simplify.Cost`. A trace with
+    """Yield ever simpler traces that fail like `run`, in the order of `Complexity`. A trace with
     fewer faults may be longer. `begin` starts an attempt.
 
     From the last one no step can be removed, not counting the deliveries of a complete round.
