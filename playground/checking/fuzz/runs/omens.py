@@ -5,9 +5,10 @@ original promises. Its violation is an *omen*: no bug, since the change may have
 often a few events away from one. Further faults mostly waste that chance. So the run is cut where
 the omen appears, and gets several short *sequels*, which recover all nodes and deliver messages.
 
-For example, Paxos acceptors that forget their promise in a crash let two values be chosen. Nobody
-has decided yet, so no client could tell. The sequel `deliver_rest` brings both leaders their votes,
-and they decide differently. If one has already given up, `ask_again` starts another ballot.
+For example, Paxos acceptors that forget their promise in a crash let two values be chosen. That
+counts majorities, which a change may replace, so it is only a lemma. The sequel `deliver_rest`
+brings both leaders their votes, and they decide differently, which is a bug. If one has already
+given up, `ask_again` starts another ballot.
 
 `fuzzer.py` takes these steps after a run with an omen. It may also begin with a *lead*, which is a
 run to an omen that an exhaustive search has found.

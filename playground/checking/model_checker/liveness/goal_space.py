@@ -7,8 +7,8 @@ without, since a goal must not depend on a lucky crash.
 
 For example, p1 holds a lock and p2 waits for it. With no message in flight, this looks like a dead
 end. But p1's user owes a `Release`, so this space adds that input. And if p1 crashes instead, it
-adds the failure detector's report to p2. The crash is in `table` alone, whereas the input and the
-report are in `fault_free_table` too.
+adds the failure detector's report to p2. The crash is only in the inherited `table`, whereas the
+input and the report are in `fault_free_table` too.
 
 A world is one integer (`packed.layout`). `i` is the index of a node, a *body* is its state, and
 `bits` are the bits on which its moves depend. A budget's `at` is the position of its lowest bit.
