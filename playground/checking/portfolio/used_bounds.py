@@ -20,13 +20,12 @@ from playground.core import (
     SetClock,
     World,
 )
-from playground.protocol import Map, Pid
-from playground.session.transitions import is_choice
+from playground.protocol import Choice, Map, Pid
 
 
 def count_used(start: World, run: Sequence[Action], is_goal: bool = False) -> dict[str, Any]:
     """Return the least bounds that allow a run, by their names in `SearchOptions`."""
-    used = Counter(type(action) for action in run if not is_choice(action))
+    used = Counter(type(action) for action in run if not _is_choice(action))
     duration = sum(action.by for action in run if isinstance(action, Elapse))
     timing = {"timers": used[Fire]} if start.time is None else {"horizon": duration}
     return timing | {
@@ -38,6 +37,11 @@ def count_used(start: World, run: Sequence[Action], is_goal: bool = False) -> di
         "drifts": used[SetClock],
         "corrupt": tuple(dict.fromkeys(a.pid for a in run if isinstance(a, Corrupt))),
     }
+
+
+def _is_choice(action: Action) -> bool:
+    """Check for a node's choice, which fires like a timer but is no timeout."""
+    return isinstance(action, Fire) and isinstance(action.timer.bare, Choice)
 
 
 def list_crashed(run: Sequence[Action]) -> list[Pid]:
