@@ -75,5 +75,5 @@ def test_the_picture_does_not_call_a_traitor_faithful() -> None:
 
 @pytest.mark.parametrize("plan", PLANS)
 def test_dissemination_is_promised_only_among_faithful_actors(plan: str) -> None:
-    result = fuzz(NAME, 500, setup={"p1": plan}).check()
+    result = fuzz(NAME, 2_000, setup={"p1": plan}).check()
     assert ("spread" in result.checked) == (plan == "faithful")

@@ -165,7 +165,12 @@ def test_a_traitor_repeats_only_what_a_command_can_write(
 ) -> None:
     file = write_protocol(tmp_path, kind, value, failure="buyer.offers > 1")
     verb, *options = command.split()
-    assert run_and_replay(cli, verb, file, *options, "--ask", "s Go") == status
+    found = run_and_replay(cli, verb, file, *options, "--ask", "s Go")
+    if verb == "fuzz" and found > status:  # to duplicate a message, nobody has to write it
+        saved = file.with_suffix(".toml").read_text(encoding="utf-8")
+        assert '"duplicate ' in saved and '"forge ' not in saved
+    else:
+        assert found == status
 
 
 def test_a_listed_forgery_is_never_dropped(cli: Cli, tmp_path: Path) -> None:
