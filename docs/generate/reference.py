@@ -59,7 +59,7 @@ once, so no command names them.
 """
 
 SEARCH_OPTIONS = """\
-To look for a bug, [`--auto`](choosing.md) is enough. The other options ask narrower questions.
+To look for a bug, [`--auto`](search.md#choosing-a-command) is enough. The other options ask narrower questions.
 
 Where the command line and the screen name an option differently, both accept both names. The screen
 allows a crash only while the model does, and limits timers only in a `search`.
@@ -70,7 +70,7 @@ In Python, options are arguments of [`search()`](search.md#in-your-own-tests) or
 
 OLDER_OPTIONS = """\
 These options of `search` keep working, but
-[a new script does not need them](choosing.md#options-for-older-scripts).
+[a new script does not need them](search.md#options-for-older-scripts).
 """
 
 VERDICT_LINK = "A [verdict](verdicts.md#the-words)."

@@ -18,10 +18,14 @@ exclude_patterns = [".*", "build"]  # only spares the walk through them
 
 # Released pages that were merged into others. A target has no anchor, since the link's is added.
 redirects = {
+    "docs/choosing": "search.html",
+    "docs/compatibility": "upgrading.html",
+    "docs/counterexamples": "why.html",
     "docs/formats": "slides.html",
     "docs/fuzz_engine": "fuzzing.html",
     "docs/maelstrom": "program_reference.html",
     "docs/progress": "screen.html",
+    "docs/schedules": "verdicts.html",
 }
 
 # A page reads as it does on a code host: CommonMark with tables, and nothing of MyST's own.

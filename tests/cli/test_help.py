@@ -97,7 +97,7 @@ def test_the_older_options_keep_working(cli):
     assert (ran.status, ran.json["walks"], ran.json["odds_of_a_miss"]) == (0, 3, 0)
 
 
-@pytest.mark.parametrize("page", ["choosing.md", "protocol_guide.md"])
+@pytest.mark.parametrize("page", ["search.md", "protocol_guide.md"])
 def test_a_page_for_authors_begins_with_auto_and_ends_with_the_older_options(page):
     text = (ROOT / "docs" / page).read_text("utf-8")
     current, older = text.split(f"\n## {OLDER_HEADING}\n")
