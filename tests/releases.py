@@ -1,7 +1,7 @@
-"""Records the members of the included roles, and the names in their files, at each release.
+"""Records the members of the included roles, and their files' names and labels, at each release.
 
 `python -m tests.releases NAME FOLDER` adds the release that is checked out in FOLDER. The roles'
-record tells which names a user's subclass may have by coincidence; tests compare both records with
+record tells which names a user's subclass may have by coincidence; tests compare all records with
 today's protocols.
 """
 
@@ -16,11 +16,12 @@ from pathlib import Path
 
 import protocols
 from playground import protocol
-from playground.protocol import Role
+from playground.protocol import Property, Role
 
 ROOT = Path(__file__).parents[1]
 MEMBERS = ROOT / "playground/protocol/aliases/members.toml"
 NAMES = ROOT / "tests/protocol/released_names.toml"
+LABELS = ROOT / "tests/protocol/released_labels.txt"
 HEAD = "# Written by `python -m tests.releases`. docs/releasing.md lists the releases.\n"
 
 
@@ -51,9 +52,19 @@ def list_members(role):
     return {name for name in names if not name.startswith("__")} | methods
 
 
+def list_labels():
+    """Return "MODULE VARIABLE LABEL" for each property of the vocabulary and the protocols."""
+    return [
+        f"{module} {name} {value.label}"
+        for module in (*list_modules(protocol), *list_modules())
+        for name, value in vars(import_module(module)).items()
+        if isinstance(value, Property) and value.label
+    ]
+
+
 def describe():
     roles = {name: sorted(list_members(role)) for name, role in list_roles().items()}
-    return roles, {module: sorted(list_names(module)) for module in list_modules()}
+    return roles, {module: sorted(list_names(module)) for module in list_modules()}, list_labels()
 
 
 def format_key(release):
@@ -66,7 +77,7 @@ def add_roles(release, released):
     record = tomllib.loads(MEMBERS.read_text("utf-8"))
     releases = record.pop("releases")
     if release in releases:
-        sys.exit(f"{release} is recorded already; to record it again, restore both records first")
+        sys.exit(f"{release} is recorded already; to record it again, restore the records first")
     releases.append(release)
     today = list_roles()
     members = {today.get(name): set(names) for name, names in released.items()}
@@ -93,13 +104,23 @@ def add_names(released):
     NAMES.write_text(HEAD + "".join(lines), "utf-8")
 
 
+def read_labels():
+    return LABELS.read_text("utf-8").removeprefix(HEAD).splitlines()
+
+
+def add_labels(released):
+    lines = sorted({*read_labels(), *released})
+    LABELS.write_text(HEAD + "\n".join(lines) + "\n", "utf-8")
+
+
 def main(release, folder):
     environment = os.environ | {"PYTHONPATH": str(Path(folder).resolve())}
     command = [sys.executable, "-B", "-P", __file__]
     output = subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=True).stdout
-    roles, names = json.loads(output)
+    roles, names, labels = json.loads(output)
     add_roles(release, roles)
     add_names(names)
+    add_labels(labels)
 
 
 if __name__ == "__main__":

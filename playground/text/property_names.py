@@ -18,6 +18,9 @@ from playground.text.errors import BadInput
 CODE_PATTERN = re.compile(r"\b[A-Z0-9]{2,3}\.[SL]\d+[a-z]?\b")
 """Matches an id such as PX.S4, which no paper uses, unlike IC1 or P2c."""
 
+FORMER_LABELS = {"causalconsistency": "Weak Causal Consistency"}
+"""Released labels, normalized, and today's. Users' files may still have the former."""
+
 
 def find_property(properties: Collection[Property], typed: str) -> Property | None:
     """Return the property with this name or id, or else with this label, ignoring case.
@@ -30,6 +33,8 @@ def find_property(properties: Collection[Property], typed: str) -> Property | No
             return p
     key = _normalize_label(typed)
     found = [p for p in properties if key and key == _normalize_label(p.label)]
+    if not found and key in FORMER_LABELS:
+        return find_property(properties, FORMER_LABELS[key])
     if len(found) > 1:
         names = ", ".join(p.name for p in found)
         raise BadInput(f"several properties have the label {typed!r}; choose from {names}")

@@ -8,6 +8,7 @@ import pytest
 
 from playground.protocol.aliases import history
 from playground.protocol.aliases.linking import _Alias
+from playground.text.property_names import find_property
 from tests import releases
 
 
@@ -59,3 +60,10 @@ def test_every_name_of_a_released_protocol_file_can_still_be_imported():
 def test_a_released_name_outside_the_vocabulary_still_imports(name):
     module, _, member = name.rpartition(".")
     assert hasattr(import_module(f"playground.protocol.{module}"), member)
+
+
+def test_every_released_label_still_selects_its_property():
+    for line in releases.read_labels():
+        module, variable, label = line.split(maxsplit=2)
+        today = getattr(import_module(module), variable)
+        assert find_property([today], label), f"add to FORMER_LABELS: {line}"
