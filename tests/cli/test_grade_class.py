@@ -113,7 +113,17 @@ def test_nobody_is_missing_from_a_nested_download(names):
 
 
 @pytest.mark.parametrize(
-    "course", ["cs_451_2026_fall", "2026-27 - Systems - Lab 1", "15-440 - Systems - Fall 2026"]
+    "course",
+    [
+        "cs_451_2026_fall",
+        "2026-27 - Systems - Lab 1",
+        "15-440 - Systems - Fall 2026",
+        "15-440 - Systems - Fall 2026-Lab 1-4711",
+        "15-440 - Systems - Fall 2026 - Lab 1",
+        "15-440 - Lab 1 - Mar 1, 2026",
+        "15-440 - Lab 1 - 2026-03-01",
+        "15-440 - Systems - Lab 1 Download Mar 12, 2026 1000 AM",
+    ],
 )
 def test_a_course_folder_is_not_a_student(course):
     assert find_student(Path(course, "student1_111_222_s.toml")).name == "student1"

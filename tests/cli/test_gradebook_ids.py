@@ -44,6 +44,8 @@ def read_csv(*rows):
         ("LATE_anon_x7Kq2_67890_111_222_s.toml", "anon_x7Kq2", ""),
         ("anon_x7Kq2_text.html", "anon_x7Kq2", ""),
         ("Lab_1_2_sdoe_attempt_2026-03-01-10-00-00_s.toml", "sdoe", ""),
+        ("1234-5678 - Sam Doe- 17 February 2026 1523/s.toml", "Sam Doe", ""),
+        ("1234-5678 - Sam Doe - 2026-02-17 15_23/s.toml", "Sam Doe", ""),
         ("1234-5678 - Sam Doe - 1 March - s.toml", "Sam Doe", ""),
         ("1234-5678 - Sam Doe - Mar 1, 2026 1000 AM/s.toml", "Sam Doe", ""),
         # What a student calls a file does not change whose it is.

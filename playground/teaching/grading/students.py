@@ -22,11 +22,13 @@ _BLACKBOARD_PATTERN = re.compile(rf"(?P<account>.*?_(?P<name>[^_]+)){BLACKBOARD_
 all that precedes the attempt tells students apart.
 """
 
+_DATE = r"(?:\w+\.? )?\d\d?\W\D*(?:\d\d\W)?20\d\d|20\d\d-\d\d-\d\d"
 _BRIGHTSPACE_PATTERN = re.compile(
-    r"(?!20\d\d-(?:20)?\d\d )(?P<account>\d+-\d+) - (?P<name>.+?) ?- (?=.+ - |\D*\d+\D+\d)"
+    r"(?!20\d\d-(?:20)?\d\d )(?P<account>\d+-\d+) - (?P<name>.+?) ?- "
+    rf"(?=(?:{_DATE}),? \d\d?\D?\d\d|(?:{_DATE}|\d\d? \w+) - .+\.[a-z]+$)"
 )
-"""Matches "123-456 - Sam Doe - Jan 31, 2026". The date, or a file's name after it, tells the label
-from a course's folder, such as "15-440 - Systems - Lab 1". An academic year begins no label.
+"""Matches "123-456 - Sam Doe - Jan 31, 2026 930 AM". The time or a file's name after the date tells
+it from a course's folder, such as "15-440 - Systems - Lab 1". An academic year begins no label.
 """
 
 _CANVAS_FILE = r"_(?:(?P<file>\d+)_|(?:text|link)\.html$)"
