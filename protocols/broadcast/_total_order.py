@@ -4,7 +4,7 @@ Every message is assigned a position (`Place`), and all processes deliver in the
 The protocols differ in which process assigns positions, and in how a process knows that no other
 message can precede the next one.
 
-When a process crashes, the others block. A membership service then asks the first surviving process
+A crash may block the other processes. A membership service then asks the first surviving process
 to lead a view change (`NewView`). The members stop, report their messages (FLUSH, FLUSHED), and
 receive the same final log of the old view (INSTALL). Once all have it, they deliver it and continue
 (INSTALLED, RESUME). Here you act as that service, and must exclude only crashed processes.

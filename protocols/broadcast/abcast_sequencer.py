@@ -1,11 +1,11 @@
 """Sequencer (ABCAST): total order broadcast in which one process numbers all messages.
 
 Promise  Without crashes, every process delivers every message exactly once, and all deliver in the
-         same order (atomic broadcast). After a crash the others block until a new view excludes the
-         crashed process, and then continue in a common order. The sequencer delivers immediately:
-         if it crashes right afterwards, the others may never deliver that message, or deliver it at
+         same order (atomic broadcast). If the sequencer crashes, the others block until a new view
+         excludes it, and then continue in a common order. The sequencer delivers immediately: if it
+         crashes right afterwards, the others may never deliver that message, or deliver it at
          another position. With `uniform`, no process delivers a message before all have it, so the
-         order also holds for processes that crash.
+         order also holds for processes that crash, but any crash blocks the others.
 Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. All
          processes but one may crash, without recovery. A new view excludes only crashed processes.
          No Byzantine faults.
@@ -16,8 +16,9 @@ Rules    1. The view is the current list of members. Its first process is the se
          4. Every process delivers by number, and holds back whatever follows a gap.
          5. After a crash, the survivors form a new view. Its first process collects their messages,
             and sends one final order, which they deliver once all have it.
-Options  With `direct`, Data goes to all, and the sequencer sends only a Number. With `uniform`,
-         delivery waits until all members have acknowledged the Order.
+Options  With `direct`, Data goes to all, and the sequencer sends only a Number. A sender that
+         crashes midway can then block the others too. With `uniform`, delivery waits until all
+         members have acknowledged the Order.
 Why      No agreement on the order is needed if one process determines it. The price is a bottleneck
          through which every message passes, and which must be replaced when it crashes.
 Roles    p1, p2, .. are identical. `direct` takes more messages, but large payloads do not all pass

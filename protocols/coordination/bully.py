@@ -20,9 +20,10 @@ Why      With bounded delays, no reply within two delays implies a crash, so by 
          crash, so rule 6 repeats the election unless its sender has also replied.
 Roles    p1, p2, .. know each other; the highest number wins. `Elect` tells a process that the
          leader is gone.
-Limits   This is the textbooks' form, with rule 6 added. In the paper, the winner first halts the
-         lower processes, and crashed processes recover. Here nobody monitors the leader, and two
-         processes may follow different leaders for a while after a crash.
+Limits   This departs from the textbooks' form twice. In rule 3, a leader replies Coordinator to the
+         sender alone, where theirs holds a new election. Rule 6 is added. In the paper, the winner
+         first halts the lower processes, and crashed processes recover. Here nobody monitors the
+         leader, and two processes may follow different leaders for a while after a crash.
 Cost     n-1 messages if the highest process starts the election, and about n² if the lowest does.
 Source   Garcia-Molina, "Elections in a Distributed Computing System" (1982).
 Aliases  bully election, bully leader election, Garcia-Molina

@@ -21,8 +21,9 @@ Why      Retransmission masks loss, and the numbers mask duplication and reorder
 Window   A sliding window of 1 is stop-and-wait. A larger one is go-back-n, unless `selective` is
          set.
 Numbers  With numbers=S, sequence numbers wrap around to 0 after S-1. With S=2 and a window of 1
-         this is the alternating-bit protocol. An old duplicate then looks like a new message, so
-         links must neither duplicate nor reorder.
+         this is the alternating-bit protocol. It tolerates loss, and duplicates that keep their
+         order, but an overtaken message may look like a new one. The model's links are then FIFO.
+         They do not duplicate, because a duplicate here may arrive behind later messages.
 Crashes  A node that recovers starts a new incarnation, and rule 6 keeps the messages of an old
          connection out of the new one. Messages in flight during the crash may or may not have
          arrived, so they are not resent. The sender is notified of this (rule 7), and no protocol
@@ -208,7 +209,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Sequence numbers that wrap around need links that neither duplicate nor reorder."""
+    """Sequence numbers that wrap around need links that keep the order, also of duplicates."""
     again = any(node.numbers for node in nodes if isinstance(node, Endpoint))
     return Model(
         links=("lossy", "fifo") if again else ("lossy", "duplicating", "reordering"),
