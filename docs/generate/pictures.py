@@ -76,6 +76,13 @@ PICTURES = (
          "safe so far"),
     ),
     Picture(
+        "lecture",
+        "synchronous/om1_n4_commander",
+        (100, 30),
+        ("L", *("space",) * 5),
+        ("c ☠ TRAITOR", "Order RETREAT", "if all three retreated?"),
+    ),
+    Picture(
         "broken",
         "consensus/px_duel",
         SIZE,

@@ -59,7 +59,7 @@ once, so no command names them.
 """
 
 SEARCH_OPTIONS = """\
-To look for a bug, [`--auto`](search.md#choosing-a-command) is enough. The other options ask narrower questions.
+To look for a bug, [`--auto`](search.md) is enough. The other options ask narrower questions.
 
 Where the command line and the screen name an option differently, both accept both names. The screen
 allows a crash only while the model does, and limits timers only in a `search`.

@@ -18,7 +18,7 @@ from playground.cli.styled_out import StyledPrinter
 from playground.session.events import StepRecord
 from playground.text.styled_text import make_visible, width
 from playground.views.event_text import event_text
-from tests.cli.running import ROOT
+from tests.helpers import blocks
 from tests.sweeps import sweep
 
 COLUMNS = 80
@@ -98,10 +98,13 @@ def test_a_lesson_is_drawn_with_every_output_label_and_fault(
             check_event(event, drawing, printed)
 
 
-def test_the_readme_shows_what_is_printed(play: Play) -> None:
-    readme = (ROOT / "README.md").read_text(encoding="utf-8")
-    [sample] = re.findall(r"```text\n(Step .*?)```", readme, re.DOTALL)
-    assert sample in play("px_duel", until=5)
+def test_the_readme_shows_what_is_printed(play: Play, tmp_path: Path) -> None:
+    script, sample = (b.text for b in blocks("README.md") if b.language in ("toml", "text"))
+    path = tmp_path / "blocked.toml"
+    path.write_text(script, encoding="utf-8")
+    printed = play(path)
+    for excerpt in sample.split("...\n"):
+        assert excerpt in printed
 
 
 def test_the_table_and_then_the_verdict_close_the_run(play: Play) -> None:

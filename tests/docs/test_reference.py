@@ -134,3 +134,12 @@ def test_each_key_that_a_page_names_is_one(page: str) -> None:
     text = (ROOT / page).read_text(encoding="utf-8")
     named = set(re.findall(r"`([^`\s\w]|\w|space|enter|tab|esc|pg\w\w|ctrl\+\w)`", text))
     assert len(named) > 3 and named <= known
+
+
+def test_the_readmes_keys_do_what_it_says() -> None:
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    verbs = re.findall(r"\| `(\w+)` \| (\w+)", readme)
+    assert len(verbs) > 5
+    for key, verb in verbs:
+        [action] = [a for a in PLAY_ACTIONS if key in a.keys.split(",")]
+        assert verb in f"{action.name} {action.label}"
