@@ -13,7 +13,15 @@ extensions = [
 ]
 
 root_doc = "README"
-include_patterns = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs/*.md", "benchmarks/*.md"]
+include_patterns = [
+    "README.md",
+    "CONTRIBUTING.md",
+    "CHANGELOG*.md",
+    "docs/*.md",
+    "benchmarks/README.md",
+    "protocols/README.md",
+    "tests/README.md",
+]
 exclude_patterns = [".*", "build"]  # only spares the walk through them
 
 # Released pages that were merged into others. A target has no anchor, since the link's is added.

@@ -15,11 +15,11 @@ from tests.web.conftest import chromium  # noqa: F401
 
 RELEASED_PAGES = """
     README architecture browser bugs catalog changes checks choosing cluster command_line
-    compatibility counterexamples exam_questions first_session forgeries formats fuzz_engine
-    fuzzing grading installing json maelstrom performance program_reference programs progress
-    protocol_guide protocol_of_your_own protocol_reference questions reference releasing
+    compatibility conditions counterexamples exam_questions first_session forgeries formats
+    fuzz_engine fuzzing grading installing json maelstrom performance program_reference programs
+    progress protocol_guide protocol_of_your_own protocol_reference questions reference releasing
     scenarios schedules screen search search_engine slide_indexes slides stage syllabus
-    tampering teaching testing timelines upgrading vocabulary why
+    tampering teaching testing timelines upgrading verdicts vocabulary why
 """.split()  # noqa: SIM905
 
 BUILD = """\

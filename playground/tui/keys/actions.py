@@ -1,7 +1,7 @@
 """The registry of user actions, from which key bindings, footers, palette and help are built.
 
 An action's id is a Textual action: `crash` calls the method `action_crash` of its screen, and an id
-may also have arguments or the prefix `app.`.
+may also have arguments or the prefix `app.`. See "Adding a key" in docs/architecture.md.
 """
 
 from __future__ import annotations
