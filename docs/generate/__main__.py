@@ -4,7 +4,6 @@ from docs.generate import (
     forgeries,
     moving,
     pictures,
-    python_files,
     reference,
     slide_indexes,
     syllabus,
@@ -13,7 +12,6 @@ from docs.generate import (
 
 syllabus.main()
 reference.main()
-python_files.main()
 slide_indexes.main()
 vocabulary.main()
 pictures.main()
