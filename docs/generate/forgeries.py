@@ -29,8 +29,10 @@ STATES = 2_000
 HEAD = f"""\
 # What a forger can break
 
-The table lists the smallest forgeries that searches found to violate a safety property. Each column
-is a kind of authentication, as `--auth` sets it in [searches](checks.md#traitors):
+The table lists the smallest forgeries that searches found to violate a safety property. It begins
+with an external attacker's messages, and a lesson in which such an attacker breaks the protocol,
+perhaps with another attack. Each of the next four columns is a kind of authentication,
+as `--auth` sets it in [searches](checks.md#traitors):
 
 | Column | Authentication | Attacker |
 |---|---|---|
@@ -52,16 +54,15 @@ The traitor is one node, usually the one that the external attacker impersonates
 nothing about other traitors. `mac` and `sig` are searched where the protocol assumes them, and
 otherwise repeat the column to their left.
 
-The last columns show the external attacker's messages, a lesson in which such an attacker breaks
-the protocol, and the options of the search. The lesson may show another attack. With `--save FILE`,
-a search that finds a violation writes a scenario. The searches for a traitor use the same bounds,
+The last column has the options of the search. With `--save FILE`, a search that finds a violation
+writes a scenario. The searches for a traitor use the same bounds,
 [with some exceptions](#other-options-for-traitors).
 
 `python -m docs.generate.forgeries` runs these searches and writes this page.
 """
 
 TABLE = """
-| protocol | `none` | `channel` | `mac` | `sig` | external attack | lesson | `search` options |
+| protocol | external attack | lesson | `none` | `channel` | `mac` | `sig` | `search` options |
 |---|---|---|---|---|---|---|---|
 """
 
@@ -187,7 +188,7 @@ class Row(NamedTuple):
         options = f"`{self.stranger.options}`"
         results = (self.breaks[auth] for auth in AUTHS)
         broken = (each if each in ("–", "…") else label_of(self.protocol, each) for each in results)
-        cells = [self.protocol, *broken, forged, lesson, options]
+        cells = [self.protocol, forged, lesson, *broken, options]
         return f"| {' | '.join(cells)} |"
 
 
