@@ -32,7 +32,11 @@ from tests.compatibility.stored import (
 # For each run: what it opens, up to which step of the script, and what the user then types.
 SESSIONS = {
     "free_play": ("raft", None, ["run live 30", "crash p1", "cut {p2} | {p3}", "run fifo 4"]),
-    "included_lesson": ("px_duel", 4, ["drop m7", "duplicate m8", "run fifo 6", "undo 2"]),
+    "included_lesson": (
+        "px_duel",
+        4,
+        ["drop m7", "duplicate m8", "edit m9 value=X", "run fifo 6", "undo 2"],
+    ),
     "own_lesson": ("lesson.toml", "1a", ["forge Vote p1>c vote=no", "run fifo 2"]),
 }
 
