@@ -73,3 +73,9 @@ def test_it_assumes_only_what_was_held_fixed(cli: Cli, command: str, assumed: st
 def test_play_names_what_has_failed_and_counts_what_holds(terminal: Cli) -> None:
     closing = "Termination (decided) not reached.\n  Holds: 6 safety properties.\n"
     assert closing in terminal("play", "tpc_block", "--until", "4").out
+
+
+def test_an_incomplete_search_names_the_inputs_that_its_later_traitors_allowed(cli):
+    ran = cli("search", "pbft", "--corrupt", "1", "--states", "50")
+    assert "incomplete search" in ran.out
+    assert "with one Call input" in ran.out

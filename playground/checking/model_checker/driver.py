@@ -300,10 +300,12 @@ class Driver:
         """Add what the searches left out, and what they assumed, to a result without violation."""
         start = next(self._prepare_starts())
         faults = start.faults
-        if start.world.corrupt and result.complete:
+        if start.world.corrupt:
             # A traitor gets no inputs, but it got them in the searches with other traitors.
-            most_inputs = max((each.faults.extra for each in self.starts()), key=len)
-            faults = replace(faults, extra=most_inputs)
+            for each in self.starts():
+                faults = replace(faults, extra=max(faults.extra, each.faults.extra, key=len))
+                if not result.complete and each.world.corrupt == result.start.corrupt:
+                    break  # the search ended here
         if plan.only_goals:  # the search for a goal does not bound timeouts
             faults = replace(faults, timers=None)
         bounds = describe_untried(start.world, faults, self.copies, result, plan.checks_liveness)
