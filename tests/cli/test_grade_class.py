@@ -13,7 +13,7 @@ from playground.catalog import scenarios
 from playground.catalog.scenario import load
 from playground.teaching.grading.grader import warnings
 from playground.teaching.grading.rows import GradeRow, as_csv
-from playground.teaching.grading.students import find_student
+from playground.teaching.grading.students import find_student, find_students
 from playground.teaching.grading.submissions import collect
 from playground.teaching.grading.worker import JobLimits, Worker
 from playground.text.errors import BadInput
@@ -128,6 +128,26 @@ def test_nobody_is_missing_from_a_nested_download(names):
 def test_a_course_folder_is_not_a_student(course):
     assert find_student(Path(course, "student1_111_222_s.toml")).name == "student1"
     assert find_student(Path(course, "task.toml")) is None
+
+
+def test_a_course_folder_with_a_deadline_is_not_a_student():
+    course = Path("15-440 - Lab 1 - Mar 1, 2026 1159 PM")
+    files = [course / "A_1_assignsubmission_file/s.toml", course / "b_111_222_s.toml"]
+    assert [student.name for student in find_students(files)] == ["A", "b"]
+
+
+@pytest.mark.parametrize("file", ["/s.toml", " - s.toml"])
+@pytest.mark.parametrize(
+    "date",
+    [
+        "1 mars 2026 10 h 00",
+        "1.3.2026 1000",
+        "Sunday, March 1, 2026 at 930 AM",
+        "2026年3月1日 1000",
+    ],
+)
+def test_brightspace_may_write_the_date_in_other_ways(date, file):
+    assert find_student(Path(f"12-34 - Sam Doe - {date}{file}")).name == "Sam Doe"
 
 
 def test_the_time_limit_must_be_a_number(cli):

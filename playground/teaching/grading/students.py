@@ -22,10 +22,10 @@ _BLACKBOARD_PATTERN = re.compile(rf"(?P<account>.*?_(?P<name>[^_]+)){BLACKBOARD_
 all that precedes the attempt tells students apart.
 """
 
-_DATE = r"(?:\w+\.? )?\d\d?\W\D*(?:\d\d\W)?20\d\d|20\d\d-\d\d-\d\d"
+_DATE = r"(?:\w+[.,]? ){0,2}\d\d?\W\D*(?:\d\d?[./-])?20\d\d|20\d\d\D\d\d?\D\d\d?"
 _BRIGHTSPACE_PATTERN = re.compile(
     r"(?!20\d\d-(?:20)?\d\d )(?P<account>\d+-\d+) - (?P<name>.+?) ?- "
-    rf"(?=(?:{_DATE}),? \d\d?\D?\d\d|(?:{_DATE}|\d\d? \w+) - .+\.[a-z]+$)"
+    rf"(?=(?:{_DATE})\D{{1,4}}\d\d?\D{{0,3}}\d\d\b|.*\d.* - .+\.[A-Za-z]+$)"
 )
 """Matches "123-456 - Sam Doe - Jan 31, 2026 930 AM". The time or a file's name after the date tells
 it from a course's folder, such as "15-440 - Systems - Lab 1". An academic year begins no label.
@@ -86,6 +86,7 @@ def find_students(files: Sequence[Path]) -> list[Student | None]:
     by different students. So a label is doubtful if the class is unlike a download from Canvas,
     which has an ID for each upload, and more than one name.
     """
+    files = _strip_course_folder(files)
     repeated = _find_repeated_names(files)
     doubtful = repeated | _find_only_name(files)
 
@@ -98,6 +99,15 @@ def find_students(files: Sequence[Path]) -> list[Student | None]:
         return student._replace(is_doubtful=True)
 
     return [judge(file) for file in files]
+
+
+def _strip_course_folder(files: Sequence[Path]) -> Sequence[Path]:
+    """Remove a folder that looks like Brightspace's label, if it holds the whole class."""
+    shared = set.intersection(*({*file.parent.parts} for file in files)) if files else set()
+    courses = set(filter(_BRIGHTSPACE_PATTERN.match, shared))
+    inner = [Path(*(part for part in file.parts if part not in courses)) for file in files]
+    students = set(map(find_student, inner)) - {None}
+    return inner if len(students) > 1 else files
 
 
 def _find_repeated_names(files: Sequence[Path]) -> set[str]:
