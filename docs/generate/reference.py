@@ -64,7 +64,7 @@ To look for a bug, [`--auto`](search.md) is enough. The other options ask narrow
 Where the command line and the screen name an option differently, both accept both names. The screen
 allows a crash only while the model does, and limits timers only in a `search`.
 
-In Python, options are arguments of [`search()`](search.md#in-your-own-tests) or fields of its
+In Python, options are arguments of [`search()`](testing.md) or fields of its
 `Faults` and `Bounds`, which have [defaults of their own](testing.md#faults-and-bounds).
 """
 
