@@ -89,6 +89,7 @@ def test_so_does_python_m_playground_with_its_workers(tmp_path, options):
     early = subprocess.run([sys.executable, "-c", probe], capture_output=True, text=True).stdout
     scatter(tmp_path, NAMES if "-P" in options else NAMES - {"playground", *early.split()})
     command = [sys.executable, *options, "playground", "search", "paxos", "--cluster", "local"]
+    command += ["--timers", "1", "--time", "300"]  # a cluster's default limit is in wall time
     done = subprocess.run(command, cwd=tmp_path, env=environment(), capture_output=True, text=True)
     assert "Complete" in done.stdout and not list(tmp_path.glob("*.ran"))
 
