@@ -26,6 +26,7 @@ Limits   Linearizability is checked only while all clients are correct. Liveness
          last request, so it does not notice a request that only an endless stream of others delays.
          That can happen while the log is full: the primary numbers waiting requests in the order of
          their digests, not of their arrival.
+Inputs   By default the service is a register: `ask c1 Call f=write value=A`, `ask c1 Call f=read`.
 Views    The proof in a VIEW-CHANGE is a prepared certificate for each request. A gap below the last
          certified number gets the null request. The timer runs for the oldest waiting request, so a
          primary gains no time by serving other clients.
