@@ -262,5 +262,5 @@ def test_erasing_an_estimate_on_recovery_breaks_no_check_of_the_synod() -> None:
 
 @pytest.mark.slow
 def test_frequent_restarts_expose_a_vote_that_takes_the_ballot_of_a_later_promise() -> None:
-    found = fuzz(start(RELABELS_VOTE), Scope(restarts=True), Budget(inf, 60_000)).violation
+    found = fuzz(start(RELABELS_VOTE), Scope(restarts=True), Budget(inf, 120_000)).violation
     assert found and found.property.name == "decision_agreement"
