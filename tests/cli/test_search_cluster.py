@@ -155,13 +155,9 @@ def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(clust
 def test_a_local_cluster_needs_no_dask(cli, monkeypatch):
     monkeypatch.setitem(sys.modules, "distributed", None)
     search = ["search", "sm", "--set", "n=3", "--corrupt", "1", "--forgeries", "1", "--json"]
-    groups = [
-        ["--property=agreement", "--property=irrevocable", "--property=round_bound"],
-        ["--property=validity"],  # it also observes the commander's inputs
-    ]
-    alone = [cli(*search, *group).json["states"] for group in groups]
+    alone = cli(*search).json
     shared = cli(*search, "--cluster", "local").json
-    assert shared["complete"] and shared["states"] == sum(alone)
+    assert shared["complete"] and shared["states"] == alone["states"]
 
 
 def test_local_workers_do_not_repeat_a_warning(tmp_path: Path) -> None:
