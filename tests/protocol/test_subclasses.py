@@ -23,6 +23,7 @@ from protocols.consensus import paxos
 from protocols.coordination import bully
 from protocols.leases import fencing, lease_service
 from protocols.replication import raft
+from protocols.substrate import chord
 from tests import releases
 from tests.helpers import with_workload
 from tests.sweeps import is_core, slow_unless
@@ -383,6 +384,8 @@ def test_every_gained_or_former_name_is_free_for_a_handler_and_can_be_overridden
         )
         current = names[name].twin if names[name].is_former else name
         assert call_as_included(own, current) is getattr(role, current)
+        if isinstance(getattr(role, name), str):  # no method can override a constant
+            continue
 
         def method(*_):
             pass
@@ -394,6 +397,13 @@ def test_every_gained_or_former_name_is_free_for_a_handler_and_can_be_overridden
         own = type("Own", (role,), {name: (handler := upon(Ping)(lambda self, src: None))})
         assert getattr(own, name) is handler and name not in own.names()
         assert getattr_static(own, name) is not handler and f"_inherited_{name}" in own.names()
+
+
+@pytest.mark.parametrize("member", ["own text", lambda self: "own method"])
+def test_a_member_may_have_the_name_of_a_gained_constant(member):
+    own = type("Own", (chord.Node,), {"_why_named": member})
+    assert own._why_named is member
+    assert call_as_included(own, "_why_named") == chord.Node._why_named
 
 
 CROWDED = """

@@ -83,7 +83,10 @@ def _make_descriptor(base: Any, name: str) -> Any:
     is_field = name in get_annotations(base) and hasattr(base, "names") and name in base.names()
     if is_field:  # `getattr` would come back to the homonym
         return property(lambda node: object.__getattribute__(node, "__dict__")[name])
-    member = vars(base).get(name)
+    return _wrap_constant(vars(base).get(name))
+
+
+def _wrap_constant(member: Any) -> Any:
     if member is None or hasattr(member, "__get__"):
         return member
     return staticmethod(member)  # a descriptor that returns the constant as it is
@@ -222,5 +225,5 @@ def _look_up(classes: Iterable[type], name: str, wants_inherited: bool) -> Any:
         if isinstance(member, _Homonym):
             member = member.inherited if wants_inherited else member.member
         if member is not None:
-            return member
+            return _wrap_constant(member)
     raise AttributeError(name)
