@@ -73,4 +73,4 @@ def test_only_oplog_commitment_keeps_every_election_safe_while_a_member_is_repla
 @pytest.mark.slow
 def test_the_fuzzer_finds_the_bug_of_the_course():
     with pytest.raises(AssertionError, match="leader_completeness"):
-        fuzz(load(NAME), setup={"bug": "no_oplog_commitment"}, steps=50_000, seed=2).check()
+        fuzz(load(NAME), setup={"bug": "no_oplog_commitment"}, steps=150_000, seed=2).check()
