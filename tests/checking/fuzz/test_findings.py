@@ -149,3 +149,28 @@ def test_runs_that_end_before_any_check_of_a_goal_do_not_read_as_a_pass():
     assert result.effort.liveness_checks == 0 and "committed" in result.unchecked
     with pytest.warns(UserWarning, match="^Unknown: no run completed a check of .*committed"):
         result.check()
+
+
+def test_the_limit_on_steps_lets_the_last_run_finish_its_check_of_a_goal(tmp_path):
+    path = tmp_path / "countdown.py"
+    path.write_text(
+        '''"""Countdown: two nodes work on a request for long, and never answer."""
+from playground.protocol import *
+class Go(Input): pass
+class Work(Message): left: int
+class Node(Role):
+    @upon(Go)
+    def go(self): self.send(Work(300), to="b")
+    @upon(Work)
+    def work(self, src, left):
+        if left: self.send(Work(left - 1), to=src)
+def setup(): return [Node("a"), Node("b")]
+def model(nodes): return Model()
+def workload(nodes): return [("a", Go())]
+@eventually()
+def answered(s): return False
+'''
+    )
+    protocol = load(str(path))
+    needed = fuzz(protocol, 10_000).effort.steps
+    assert fuzz(protocol, needed - 200).violation.property.name == "answered"

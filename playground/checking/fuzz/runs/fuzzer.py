@@ -102,20 +102,18 @@ class Fuzzer:
         self._hangs.forget_states()
 
     def run_batch(self, seed: int, number: int, tally: Tally, poll: Callable[[], None]) -> None:
-        """Run a batch up to its first safety violation.  `poll` may raise an exception to stop it;
-        `tally` is up to date whenever it is called."""
+        """Run a batch up to its first safety violation.  `poll` may raise an exception to stop it.
+
+        A run's steps enter `tally` when it ends. A limit on steps therefore lets the last run
+        finish, and does not discard a goal that this run is about to miss.
+        """
         effort = tally.effort
         random = Random(f"{seed} {number}")
         is_first_batch = number == 0
-
-        def count_and_poll() -> None:
-            effort.steps = self.runner.steps
-            poll()
-
         self._has_missed_goal = False
         self._omen_steps.clear()
         self._hangs = HangFilter(self.plan)
-        self._empty_caches(0, count_and_poll)
+        self._empty_caches(0, poll)
         emptied_at = 0
         guide = Guide(self.plan, self.runner, random)
         mix = RunMix(
@@ -127,10 +125,10 @@ class Fuzzer:
         self._step_limit = count_batch_steps(number)
         # The size is at least the number of runs, so runs without a step also use up the batch.
         while effort.size < self._step_limit and not tally.has_found("safety"):
-            count_and_poll()
+            poll()
             if effort.steps >= emptied_at + CACHE_STEPS:
                 emptied_at = effort.steps
-                self._empty_caches(emptied_at, count_and_poll)
+                self._empty_caches(emptied_at, poll)
                 guide.move_to(self.runner, self._checker)
                 gc.collect()  # campaigns pause the collector
             kind = mix.choose_kind(len(guide.stages))
@@ -244,7 +242,7 @@ class Fuzzer:
         run.check()
         if not self._has_missed_goal:  # a batch reports only its first, as confirming is slow
             self._judge_goals(found, actions, tally)
-        if found.is_checked:  # only now, since the budget may end in the middle of a check
+        if found.is_checked:  # only now, since time may run out in the middle of a check
             tally.effort.liveness_checks += 1
 
     def _inject_last_faults(self, adversary: Adversary) -> None:
