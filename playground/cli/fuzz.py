@@ -76,7 +76,7 @@ Asks = Annotated[
         "Use exactly these inputs, once each, instead of the varied workload. Repeatable.",
     ),
 ]
-Steps = Annotated[int | None, option("--steps N", "Stop after about N events.", min=1)]
+Steps = Annotated[int | None, option("--steps N", "Start no run after N events.", min=1)]
 Seed = Annotated[int, option("--seed N", "Random seed. The same seed gives the same runs.", min=0)]
 Jobs = Annotated[
     int | None,

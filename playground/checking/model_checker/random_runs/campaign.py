@@ -86,7 +86,7 @@ class Sampler(Protocol[R_co]):
         """Return the size of a batch. An infinite batch is the last one."""
 
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
-        """Run a batch up to its first safety violation. At a poll, `tally` has all ended runs."""
+        """Run a batch up to its first safety violation. `tally` includes every finished run."""
 
     def reduce(self, failure: Failure) -> Reduction[R_co]:
         """Prepare to shrink and confirm a failure."""
