@@ -146,7 +146,8 @@ class LectureView(Presenter):
         if self.has_class("-small"):  # the screen shows only that the terminal is too small
             return
         stage = self.stage_panes.stage
-        stage.show_selection(stage.look._replace(selecting=self.shows_selection))
+        steered = self.unnarrated or self.narrator.passed
+        stage.show_selection(stage.look._replace(selecting=self.shows_selection, steered=steered))
         foot, still = self._divide_screen()
         verdict_rows = self.query_one(PropertyBar).count()
         rest -= verdict_rows

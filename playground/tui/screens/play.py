@@ -334,8 +334,10 @@ class Play(QuizScreen, CommandScreen):
         self.stage_panes.set_detailed(panes.details and panes.alone != "stage")
         if panes.alone == "stage" and self.selection.is_filtered:  # it draws every message
             self.view_actions.clear_filter()
-        self.stage_panes.stage.show_selection()  # it may have changed without a step
         is_free_play = not self.narrator.has_script or bool(self.gestures.auto.running)
+        stage = self.stage_panes.stage
+        look = stage.look._replace(steered=is_free_play or self.narrator.passed)
+        stage.show_selection(look)  # the selection may have changed without a step
         # `opened.left` is the step at which the run diverged from the script, if it has.
         lists_requests = is_free_play or self.opened.left is not None
         story_rows, prompt_rows = self._fill_story_panes()

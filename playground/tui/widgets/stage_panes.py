@@ -158,7 +158,7 @@ class StagePanes:
 
     def measure_stage(self, columns: int, limit: int, screen_rows: int) -> None:
         """Choose the layout of a stage that has `limit` rows to itself."""
-        self.set_history(self._has_room_for_history(columns, limit, screen_rows))
+        self.set_history(self._has_room_for_history(columns, limit, screen_rows), screen_rows)
         self.stage.measure_rows(columns, limit)
 
     def _has_room_for_history(self, columns: int, limit: int, screen_rows: int) -> bool:
@@ -170,9 +170,11 @@ class StagePanes:
         """A question about a given state is about its picture, so none of that may be missing."""
         return bool(self._session.given) and self._has_picture
 
-    def set_history(self, history: bool) -> None:
-        if history != self.stage.look.history:
-            self.stage.show_selection(self.stage.look._replace(history=history))
+    def set_history(self, history: bool, screen_rows: int) -> None:
+        recalling = screen_rows < HISTORY_SCREEN_ROWS
+        look = self.stage.look._replace(history=history, recalling=recalling)
+        if look != self.stage.look:
+            self.stage.show_selection(look)
 
     def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
         """Divide an area among the panes. It has `limit` rows unless a violation or a question
@@ -180,7 +182,8 @@ class StagePanes:
         """
         stage = self.stage
         band = self._count_band_rows(area.width, limit, screen_rows)
-        self.set_history(self._has_room_for_history(area.width, limit - band, screen_rows))
+        has_history = self._has_room_for_history(area.width, limit - band, screen_rows)
+        self.set_history(has_history, screen_rows)
         if not stage.look.history:
             band = self._count_low_band_rows(area.width, limit)
         # On a low screen, nodes that are too many for a row of cards come before the band.

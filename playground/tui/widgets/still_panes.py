@@ -38,6 +38,7 @@ class StillPanes:
         """Divide the `room` above the narration. Without `states`, the picture may grow freely."""
         self._panes = panes
         self.room = room
+        self._screen_rows = screen_rows
         nodes = max(len(state.world.rules.pids) for state in (panes.selection.state, *states))
         self._has_cards = arrange_cards(nodes, room.width, 1) is not None
         picture_rows = self._reserve(states)
@@ -68,7 +69,7 @@ class StillPanes:
     def _measure_stage(self) -> int:
         """Choose the stage's layout, and return the rows that it asks for."""
         stage = self._panes.stage
-        self._panes.set_history(self._has_history)
+        self._panes.set_history(self._has_history, self._screen_rows)
         limit = self._stage_rows
         if self._has_history and self._has_cards:
             limit -= CAPTION_ROWS  # so that a selection finds room without shortening the cards

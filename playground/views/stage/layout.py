@@ -21,6 +21,9 @@ own, because each is one line or several share a card, the past is drawn below t
                  the now line             the past
                  messages
 
+A low screen reserves no rows for a history. There, arrangement 1 *recalls* the newest events in the
+rows that the messages leave empty.
+
 A *deck* is the nodes that share a card, and a *wall* the line between two sides of a partition. The
 nodes are a *crowd* in arrangements 2 and 3. A `detailed` look has neither wires nor a history.
 
@@ -198,10 +201,39 @@ class StageLayout:
         cards = CardRow(scene, self._decks, places, drawing)
         cards.draw(rows)
         if below := range(cards.top, rows):
-            if len(below) > 2 * len(scene.traffic.sends):  # a wire may take two rows
-                below = below[GAP_ROW:] or below
-            Wires(scene, cards, drawing).draw(below, roomy=True)
+            self._draw_below_cards(scene, cards, drawing, below)
         return drawing
+
+    def _draw_below_cards(
+        self, scene: Scene, cards: CardRow, drawing: StageDrawing, rows: range
+    ) -> None:
+        """Draw the messages, and above them the newest events as far as they leave room."""
+        wires = Wires(scene, cards, drawing)
+        has_gap = len(rows) > 2 * len(scene.traffic.sends)  # a wire may take two rows
+        gap = GAP_ROW if has_gap else 0
+        if scene.look.steered and scene.state.flights:
+            spare = min(gap, len(rows) - 1)
+        else:
+            spare = wires.count_spare_rows(len(rows))
+        recalled = self._recall(cards, drawing, rows[:spare])
+        wires.draw(rows[recalled or gap :] or rows, roomy=True)
+
+    def _recall(self, cards: CardRow, drawing: StageDrawing, rows: range) -> int:
+        """Draw the newest events into these rows, and return how many of them that has taken."""
+        scene = self._scene
+        has_lifelines = len(self._decks) == len(scene.views) and not scene.look.detailed
+        if not (scene.look.recalling and has_lifelines and rows and scene.state.step):
+            return 0
+        # Of very few rows, each is worth more as an event than as the now line.
+        has_now_line = bool(scene.state.flights) and len(rows) > MIN_PAST_ROWS
+        past_rows = rows[:-NAMES_ROW] if has_now_line else rows
+        past = scene.list_past(len(past_rows))
+        lifelines = place_lifelines(scene, cards.x, cards.walls, self._columns)
+        end = _draw_past(scene.with_past(past), past, lifelines, drawing, past_rows)
+        if has_now_line:
+            drawing.surface.put(0, end, draw_names(scene, lifelines, is_now=True))
+            end += NAMES_ROW
+        return end - rows.start
 
     def _draw_cards_above_past(self, places: CardPlaces, surface: Surface) -> StageDrawing:
         """Draw the cards, and on their lifelines the past, the now line and the messages."""
@@ -243,8 +275,8 @@ def _draw_past(
     A `StrokeRow` of the past may take several lines. A short past begins at the top. One that
     overflows ends at the bottom, so that the now line below it stays in place.
     """
-    # If the user has scrolled back, the last line counts the later steps.
-    later = scene.state.step - past[-1].stroke.steps[-1] if past else 0
+    # If the user has scrolled back, the last line counts the later steps, unless it is the only one.
+    later = scene.state.step - past[-1].stroke.steps[-1] if past and len(ys) > 1 else 0
     room = len(ys) - 1 if later else len(ys)
     lines: list[tuple[StrokeRow, Line]] = []
     for row in past[::-1]:

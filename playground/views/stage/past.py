@@ -34,6 +34,9 @@ MAX_SCANNED_STEPS = 200
 MAX_CACHED_STROKES = 2_000
 """Ten times the steps in view, so that scrolling back and forth finds them again."""
 
+MIN_PROOF_ROWS = 3
+"""The rows for an older event that proves an answer, the next one, and the count of the rest."""
+
 
 class Pattern(NamedTuple):
     """What the steps of a row have in common.
@@ -122,7 +125,8 @@ class StagePast:
     def list_rows(self, state: State, most: int) -> list[StrokeRow]:
         """Return at most `most` rows, oldest first. They include the proof, unless scrolled."""
         rows = self._list_until(state, min(self.until or state.step, state.step), most)
-        if rows and self.until is None and self.proof and self.proof < rows[0].stroke.steps.start:
+        may_move = self.until is None and len(rows) >= MIN_PROOF_ROWS
+        if may_move and self.proof and self.proof < rows[0].stroke.steps.start:
             # The proof is older than the rows in view. End half a view after it instead.
             return self._list_until(state, self.proof + most // 2, most)
         return rows

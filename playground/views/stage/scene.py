@@ -52,6 +52,8 @@ class Look(NamedTuple):
     numbered   the sides of a partition are named by number, as in a comparison's table
     asking     a question is open, which the sentence about the selection might answer
     history    the past is drawn, and the now line
+    recalling  without a history, the newest events take the rows that the messages leave
+    steered    the user chooses the messages, so those events must not move them
     pinned     the fields that a lesson is about, which keep their rows while others change
     """
 
@@ -61,6 +63,8 @@ class Look(NamedTuple):
     numbered: bool = False
     asking: bool = False
     history: bool = False
+    recalling: bool = False
+    steered: bool = False
     pinned: frozenset[str] = frozenset()
 
 

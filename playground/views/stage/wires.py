@@ -123,6 +123,20 @@ class Wires:
             return most
         return min(sum(self._heights) + self._counting_rows, most)
 
+    def count_spare_rows(self, rows: int) -> int:
+        """Return how many of `rows` the messages can give up without losing any text."""
+        room = rows - self._counting_rows
+        if len(self._sends) >= room:
+            return 0
+        return max(room - sum(self._choose_heights(room)), 0)
+
+    def _choose_heights(self, rows: int) -> list[int]:
+        """Give every wire a second line if all fit into `rows`, and any content is shortened."""
+        wires = self._wires
+        is_shortened = self._maker.is_shortened
+        losses = (is_shortened(flight, wire.columns) for wire in wires for flight in wire.send)
+        return [2] * len(wires) if 2 * len(wires) <= rows and any(losses) else self._heights
+
     def draw(self, rows: range, roomy: bool) -> None:
         """Draw the messages into these rows. If `roomy`, the wires spread over spare ones."""
         room = rows[: len(rows) - self._counting_rows]
@@ -155,11 +169,7 @@ class Wires:
         3. if `roomy`, on a gap between each two wires, if all fit
         """
         wires = self._wires
-        heights = self._heights
-        if 2 * len(wires) <= len(rows):
-            is_shortened = self._maker.is_shortened
-            if any(is_shortened(flight, wire.columns) for wire in wires for flight in wire.send):
-                heights = [2] * len(wires)
+        heights = self._choose_heights(len(rows))
         spare = len(rows) - len(wires)
         rows_with_gaps = sum(heights) + len(wires) - 1
         gap = 1 if roomy and rows_with_gaps <= len(rows) else 0
