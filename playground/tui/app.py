@@ -206,16 +206,22 @@ class Playground(BaseApp):
         self._begin(event.opened)
 
     def on_restarted(self, event: Restarted) -> None:
-        """Replace the topmost session, keeping the screens below it."""
+        """Replace the topmost session, keeping the screens below it, and its lecture mode."""
+        is_lecture = False
         while not isinstance(self.screen, play.Play):
+            is_lecture = isinstance(self.screen, presenter.Presenter)
             self.pop_screen()
         self._close_session()
         lecture_place.pause()
         self.opened = event.opened
-        self.switch_screen(play.Play(event.opened))
+        screen = play.Play(event.opened)
+        self.switch_screen(screen)
         self.clear_notifications()
+        if is_lecture:
+            screen.call_later(screen.action_lecture)
         if event.details:
-            self.push_screen(pick_screen.text_page(event.notice, event.details))
+            page = pick_screen.text_page(event.notice, event.details)
+            screen.call_later(self.push_screen, page)  # above the lecture
         elif event.notice:
             self.notify(event.notice, markup=False)
 

@@ -205,7 +205,7 @@ PLAY_ACTIONS: tuple[PlayAction, ...] = (
                97, yields=True, scope=KeyScope.COMPARISON),
     PlayAction("session.reload", "reload", "E,f5", "reload",
                "Load the edited protocol and scenario, and replay the run.",
-               90, yields=True, scope=KeyScope.PLAY),
+               90, yields=True, scope=KeyScope.LECTURE),
     PlayAction("view.verdicts", "properties", "o", "verdicts",
                "Show properties, broken assumptions and costs.", scope=KeyScope.LECTURE),
     RULES_ACTION,
@@ -446,6 +446,14 @@ def find_action(word: str, among: Iterable[UserAction] = PLAY_ACTIONS) -> UserAc
     """Return the first action whose id or label is `word`, if any."""
     named = (a for a in available_actions(among) if word.lower() in (a.id, a.label))
     return next(named, None)
+
+
+def is_remote_start(key: str, among: Iterable[UserAction]) -> bool:
+    """Check whether a key is the one with which a presenter's remote starts a show.
+
+    Its one button sends `f5` and `esc` in turn. A config file may have another use for `f5`.
+    """
+    return key == "f5" and action_for(key, among) in (None, "reload")
 
 
 def action_for(key: str, among: Iterable[UserAction]) -> ActionId | None:

@@ -30,13 +30,22 @@ SIDE_PATH_PRIORITY = RULES_ACTION.footer - 1
 """For a key that continues, but is not the main way to."""
 
 WAY_BACK_PRIORITY = 98
-"""For the key that returns to a covered screen. Only the help is more important."""
+"""For the key that returns to a covered screen."""
 
 TAUGHT_PRIORITY = 120
 """For a tutorial's most relevant key. Each further key has one less."""
 
 FREE_PLAY_PRIORITIES: dict[ActionId, int] = {"corrupt": 80, "crash": RULES_ACTION.footer + 1}
-"""Without a script, faults are the main moves. A traitor ranks even above a duplicate."""
+"""Without a script, faults are the main moves."""
+
+MESSAGE_PRIORITIES: dict[ActionId, int] = {
+    "deliver": 103,
+    "drop": 102,
+    "forge": 101,
+    "duplicate": 100,
+    "run": FREE_PLAY_PRIORITIES["corrupt"] - 1,
+}
+"""In free play, the keys for the selected message always stay, and `run` makes room for them."""
 
 WAVE_LABELS: dict[ActionId, str] = {"next": "finish step", "wave": "one wave", "help": "help"}
 
@@ -177,13 +186,14 @@ def _prioritize(situation: Situation) -> dict[ActionId, int]:
     if situation.taught is not None:
         untaught = {action.id: 0 for action in PLAY_ACTIONS if action.id != "whole_queue"}
         return untaught | {id: TAUGHT_PRIORITY - rank for rank, id in enumerate(situation.taught)}
+    for_message = MESSAGE_PRIORITIES if situation.has_message else {}
     if situation.is_lane:
-        return {"menu": WAY_BACK_PRIORITY}
+        return {**for_message, "menu": WAY_BACK_PRIORITY}
     if situation.follows_script:
         return {"run": SIDE_PATH_PRIORITY}
     if situation.diverged:
-        return {**FREE_PLAY_PRIORITIES, "next": SIDE_PATH_PRIORITY}
-    return {} if situation.challenge else FREE_PLAY_PRIORITIES
+        return {**FREE_PLAY_PRIORITIES, **for_message, "next": SIDE_PATH_PRIORITY}
+    return {} if situation.challenge else FREE_PLAY_PRIORITIES | for_message
 
 
 def _check_actions(situation: Situation) -> Possibilities:

@@ -48,6 +48,7 @@ from playground.tui.keys.actions import (
     KeyScope,
     PlayAction,
     UserAction,
+    is_remote_start,
     key_of,
     list_borrowed,
     make_bindings,
@@ -157,6 +158,12 @@ class Compare(QuizScreen, BorrowingScreen):
     def on_resize(self, event: events.Resize) -> None:
         fit_terminal(self, event.size)
         self.sync()
+
+    def on_key(self, event: events.Key) -> None:
+        """Let a remote return to the lecture."""
+        if self.narrator.lectured and is_remote_start(event.key, self.ACTIONS) and not self.typing:
+            event.prevent_default()  # else the key is said to be unavailable
+            self.action_lecture()
 
     def recover(self) -> None:
         super().recover()

@@ -33,6 +33,7 @@ from playground.tui.keys.actions import (
     PlayAction,
     UserAction,
     find_action,
+    is_remote_start,
     list_borrowed,
 )
 from playground.tui.screens.lecture_view import LectureView
@@ -234,6 +235,8 @@ class Lecture(LectureView):
 
     def find_play_action(self, key: str) -> UserAction | None:
         """While a message is highlighted, `enter` delivers it instead of going forward."""
+        if is_remote_start(key, PLAY_ACTIONS) and not self._gestures.restart.has_edits:
+            return None  # a reload would only lose the votes
         deliver = next(each for each in self.BORROWED if each.id == "deliver")
         if key == "enter" and key in deliver.pressed.split(","):
             visible = self.shows_selection and "stage" in self.plan and not self.has_class("-blank")

@@ -39,7 +39,7 @@ from textual.widget import AwaitMount
 from playground.session.oracle import DetectorChecker
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.tui.gestures.gestures import Gestures
-from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, make_bindings
+from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, is_remote_start, make_bindings
 from playground.tui.keys.enter import spell_enter
 from playground.tui.keys.offers import Situation, offer_actions, offer_during_waves
 from playground.tui.lazy import lazy_import
@@ -175,6 +175,13 @@ class Play(QuizScreen, CommandScreen):
             self.redraw()
             if hidden:
                 self.panes.focus(self.panes.alone or self.panes.home)
+
+    def on_key(self, event: events.Key) -> None:
+        """Let a remote return to the lecture. After an edit, its key is needed to reload."""
+        may_return = self.narrator.lectured and not self.gestures.restart.has_edits
+        if may_return and is_remote_start(event.key, self.ACTIONS) and self.is_attended:
+            event.stop()
+            self.view_actions.action_lecture()
 
     def recover(self) -> None:
         """Pause a live run, which would go on unseen, and show the state if that is possible."""
