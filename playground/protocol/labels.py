@@ -17,6 +17,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from enum import Enum
 from fractions import Fraction
+from itertools import islice
 from string import Formatter
 from typing import Any, TypeVar
 
@@ -76,6 +77,7 @@ class Listing(Record):
     separator: str = " "
     brackets: str = ""  # the opening and the closing one
     whole: _Pairs | None = None  # for a map of which `items` holds only a part
+    is_compound: bool = False  # the entries are the parts of a ballot, a vote or a vector
 
     def changed_since(self, old: Listing) -> Listing:
         """Return a listing of the changed entries if a long map has any, or else this listing."""
@@ -268,7 +270,8 @@ def as_pairs(
         return f"{_describe_entry(key)}{sign}{(show or _describe_entry)(entries[key])}"
 
     whole = _Pairs(entries, show_pair) if len(entries) > MAX_ITEMS else None
-    return replace(as_list(entries, show_pair), whole=whole)
+    is_vector = _is_compound(entries, [*islice(entries.values(), MAX_ITEMS)])
+    return replace(as_list(entries, show_pair), whole=whole, is_compound=is_vector)
 
 
 def _describe_entry(value: Any) -> str:
@@ -304,8 +307,21 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
             whole = _Pairs(value, lambda key: f"{_describe(key, 1)}:{_describe(value[key], 1)}")
     if all(map(_is_scalar, (*shown, *map_values))):  # only a flat collection gets brackets
         brackets = "()" if isinstance(value, tuple | list) else "{}"
-        return Listing(tuple(map(_unquote, items)), len(value), keep_end, ",", brackets, whole)
-    return replace(_make_listing(items, len(value), keep_end), whole=whole)
+        listing = Listing(tuple(map(_unquote, items)), len(value), keep_end, ",", brackets)
+    else:
+        listing = _make_listing(items, len(value), keep_end)
+    return replace(listing, whole=whole, is_compound=_is_compound(value, map_values or shown))
+
+
+def _is_compound(collection: Any, values: list[Any]) -> bool:
+    """Check whether a collection is one value, in which a count would read as one of its parts.
+
+    A vector has only numbers. A ballot or a vote is a tuple of different types, or a pair of names.
+    """
+    kinds = {type(value) for value in values}
+    if not isinstance(collection, tuple):
+        return isinstance(collection, Mapping) and kinds == {int}
+    return len(kinds) > 1 or kinds == {int} or (kinds == {str} and len(collection) == 2)
 
 
 def _unquote(entries: str) -> str:

@@ -5,7 +5,8 @@ a count such as "+3" stands for them. Each function tries its forms from the mos
 informative, and returns the first that fits.
 
 A *label* is the text of a value, such as "term 2 · commit 5", whose parts are joined by
-`SEPARATOR`. A *listing* is the labels of a collection's entries.
+`SEPARATOR`. A *listing* is the labels of a collection's entries. It is a *compound* if they are the
+parts of a ballot, a vote or a vector, among which a count would read as another part.
 
     function       shortens       and keeps         as in
     elide_line     a styled line  its first words   term 2 …
@@ -15,13 +16,16 @@ A *label* is the text of a value, such as "term 2 · commit 5", whose parts are 
     fit_change     a label        what has changed  … commit 5
     fit_listing    a listing      one of its ends   a:1 b:2 +3
     fit_entry      a listing      a given entry     +2 c:3 +2
+    fit_compound   a compound     a given part      {…,S2:1,…}
+    clip_ballots   any text       all but names     (4,Ali…) A
 
-Only `elide_or_clip`, `fit_change` and `fit_entry` ever cut a word, if it alone is too long.
+A word that is too long loses its end, and never its beginning.
 """
 
 from __future__ import annotations
 
 import re
+from functools import partial
 from typing import TYPE_CHECKING
 
 from playground.nouns import SEPARATOR
@@ -43,6 +47,9 @@ _WORD = re.compile(r"(?:\([^()\s]*\)|\{[^{}\s]*\}|[^\s,])+")
 
 _KEY = re.compile(r"^[^\s:=]+[:=]")
 """The key of a map's entry, with its sign."""
+
+_BALLOT = re.compile(r"\((\d+),([^\W\d][\w-]*)\)")
+"""A round and a name."""
 
 _CONNECTIVES = ("·", "→", "★")
 """Signs that belong to the word after them, so that a shortened line must not end in one."""
@@ -109,8 +116,6 @@ def fit_event(label: str, columns: int, mark: str = "") -> str:
 
 def fit_listing(listing: Listing, columns: int) -> str:
     """Format as many whole entries as fit into `columns`, and count the rest."""
-    if listing.brackets == "()" and listing.total == 2:  # "(0,+1)" would read as another ballot
-        return elide(make_visible(listing.shortened(2)), columns)
     for count in _count_down_entries(listing, columns):
         if width(shown := make_visible(listing.shortened(count))) <= columns:
             return shown
@@ -135,9 +140,58 @@ def _count_down_entries(listing: Listing, columns: int) -> range:
 def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
     """Format the entry at `index` with its neighbours, and count the others: "+3 y:B +2".
 
-    Earlier neighbours are shown first, and later ones only once the window reaches the start.
-
     If even that entry is too long, keep the part of it that differs from `was`.
+    """
+    if window := _fit_window(listing, index, columns):
+        return window
+    entry = make_visible(listing.items[index])
+    alone = f"{entry} …" if listing.total > 1 else entry
+    if width(alone) <= columns:
+        return alone
+    key = "".join(_KEY.findall(entry))
+    if width(key) + len("… x") >= columns:  # it would leave no room for the value
+        return fit_change(entry, was, columns)
+    return key + fit_change(entry.removeprefix(key), was.removeprefix(key), columns - width(key))
+
+
+def fit_compound(listing: Listing, changed: int | None, columns: int) -> str:
+    """Fit a ballot, a vote or a vector, keeping the part that has `changed`, or else its value."""
+    last = len(listing.items) - 1
+    usual = last if listing.keep_end else 0
+    index = usual if changed is None else changed
+    text = clip_ballots(make_visible(_format_window(listing, [*listing.items], 0)), columns)
+    if width(text) <= columns:
+        return text
+    if index == 0 and _BALLOT.fullmatch(listing.items[0]):  # a vote: begin its value too
+        return clip(text, columns)
+    if window := _fit_window(listing, index, columns):
+        return window
+    part = make_visible(listing.items[index])
+    if _KEY.match(part):
+        others = " …" if last and columns >= len("k…:1 …") else ""
+        return _clip_word(part, columns - len(others)) + others
+    return clip(text if listing.brackets or not index else f"… {part}", columns)
+
+
+def clip_ballots(text: str, columns: int) -> str:
+    """Clip the names in a text's ballots until it fits, or until only their rounds are left."""
+    names = [name for _, name in _BALLOT.findall(text)]
+    room = min(max(map(width, names), default=0), columns)
+    shown = text
+    while width(shown) > columns and room > 1:
+        room -= 1
+        shown = _BALLOT.sub(partial(_clip_ballot, room), text)
+    return shown
+
+
+def _clip_ballot(name_columns: int, ballot: re.Match[str]) -> str:
+    return f"({ballot[1]},{clip(ballot[2], name_columns)})"
+
+
+def _fit_window(listing: Listing, index: int, columns: int) -> str:
+    """Format the entry at `index` with the neighbours that fit, or return "" if it does not.
+
+    Earlier neighbours are shown first, and later ones only once the window reaches the start.
     """
     items = [make_visible(item) for item in listing.items]
     for count in _count_down_entries(listing, columns):
@@ -145,24 +199,18 @@ def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
         shown = _format_window(listing, items[start : start + count], start)
         if width(shown) <= columns:
             return shown
-    entry = items[index]
-    alone = f"{entry} …" if listing.total > 1 else entry
-    if width(alone) <= columns:
-        return alone
-    key = "".join(_KEY.findall(entry))
-    if width(key) + len("… x") >= columns:  # it would leave no room for the value
-        key = ""
-    return key + fit_change(entry.removeprefix(key), was.removeprefix(key), columns - width(key))
+    return ""
 
 
 def _format_window(listing: Listing, window: list[str], start: int) -> str:
-    """Format the entries from `listing.items[start]` on, between the counts of all others."""
+    """Format the entries from `listing.items[start]` on, between marks for all others."""
     # `items` may lack some entries: the first ones if it keeps the end, and otherwise the last.
     unlisted = listing.total - len(listing.items)
     before = start + unlisted if listing.keep_end else start
     after = listing.total - before - len(window)
-    head = [f"+{before}"] if before else []
-    tail = [f"+{after}"] if after else []
+    mark = "…" if listing.is_compound else "+{}"
+    head = [mark.format(before)] if before else []
+    tail = [mark.format(after)] if after else []
     inner = listing.separator.join([*head, *window, *tail])
     return f"{listing.brackets[:1]}{inner}{listing.brackets[1:]}"
 
@@ -178,8 +226,10 @@ def fit_change(now: str, was: str, columns: int) -> str:
 
     If only the last word of "term 2 · commit 5" is new, "… commit 5" says more than "term 2 …".
     """
+    if width(with_short_names := clip_ballots(now, columns)) <= columns:
+        return with_short_names
     shown = elide(now, columns)
-    if shown == now or columns < 1:
+    if columns < 1:
         return shown
     words = [word for word in _WORD.finditer(now) if word[0] != "·"]
     unchanged = count_common(now, was)
@@ -197,14 +247,15 @@ def fit_change(now: str, was: str, columns: int) -> str:
         if width(up_to_change) <= columns:
             longer = f"… {elide(now[start:], columns - len('… '))}"
             return longer if longer.startswith(up_to_change) else up_to_change
-    return _fit_end_of_word(changed[0], columns)
+    if width(changed[0]) < columns:
+        return clip(now[changed.start() :], columns)
+    return _clip_word(changed[0], columns)
 
 
-def _fit_end_of_word(word: str, columns: int) -> str:
-    """Drop the start of a word that is too long: it is the end of "key:value" that changes."""
-    if width(word) <= columns:
-        return word
-    between_tokens = [token.start() for token in re.finditer(r"\w+", word)]
-    anywhere = range(len(word) + 1)
-    start = next(at for at in (*between_tokens, *anywhere) if width(word[at:]) < columns)
-    return f"…{word[start:]}"
+def _clip_word(word: str, columns: int) -> str:
+    """Cut the end of a word that is too long. In "key:value", the key gives way first."""
+    key = "".join(_KEY.findall(word))[:-1]
+    value = word.removeprefix(key)
+    if key and width(f"k…{value}") <= columns:
+        return clip(key, columns - width(value)) + value
+    return clip(clip_ballots(word, columns), columns)

@@ -34,11 +34,11 @@ from playground.core import Envelope, World
 from playground.protocol import Event
 from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR, describe
-from playground.text.elision import count_common, elide, elide_or_clip
+from playground.text.elision import clip_ballots, count_common, elide, elide_or_clip
 from playground.text.layer_names import name_field, name_layer
 from playground.text.styled_text import clip, format_short, make_visible, width
 from playground.values import naturally, parts_of
-from playground.views.event_text import split_label
+from playground.views.event_text import REFUSAL_WORDS, split_label
 from playground.views.grouping import group_by
 from playground.views.hues import PAYLOAD_FIELDS
 
@@ -64,6 +64,9 @@ LOG_ENTRY = "₀"
 
 VALUE_FIELDS = (*PAYLOAD_FIELDS, "v")
 """The fields that hold a value if they hold a text. A `v` that is a number is a view."""
+
+REFUSALS = (*REFUSAL_WORDS, "not ok", "not success", "not granted", "not accepted")
+"""The parts of a label that say no. Without one, "Appended" or "Vote" would read as a yes."""
 
 _VALUE = re.compile(r'(?:\w+=)?[A-Z](?![a-z])\S*|\{[A-Z]+(?:,[A-Z]+)*\}|"\d+"')
 """A word that holds a value, such as ATTACK, C₁, x=A, {A,B} or "0"."""
@@ -104,13 +107,23 @@ class Labels:
         self._families = {name: frozenset(family) for name, family in named.items()}
 
     def __getitem__(self, payload: Payload) -> Label:
+        return self.find(payload)
+
+    def find(self, payload: Payload, sender: str = "") -> Label:
+        """Return a label. If its `sender` is drawn too, "via l1" need not tell it from "via l2"."""
         name = _split_label(payload.message)[0]
         family = self._families.get(name, frozenset())
         if payload not in family:
             family |= {payload}
+        if sender and _ends_with(payload, sender):
+            family = frozenset(each for each in family if _ends_with(each, sender))
         other_names = (other for other in self._families if other != name)
         shared_letters = max((count_common(name, other) for other in other_names), default=0)
         return _make_label(payload, family, shared_letters)
+
+
+def _ends_with(payload: Payload, word: str) -> bool:
+    return " ".join(_split_label(payload.message)[1]).endswith(f" {word}")
 
 
 @lru_cache(maxsize=1024)
@@ -193,10 +206,12 @@ def _find_value(message: Event) -> Value | None:
     """Find the words that show what a message proposes, writes or orders.
 
     They are taken from the first part that has any, and reach from its first value to its last.
+    A refusal that carries none has the words that refuse instead.
     """
+    parts = _split_label(message)[1]
     fields = message.names()
     carried = {*islice(_list_carried(message), MAX_VALUES)}
-    for index, part in enumerate(_split_label(message)[1]):
+    for index, part in enumerate(parts):
         words = [*_WORD.finditer(part)]
         values = [word[0] for word in words if _is_value(word[0], fields, carried)]
         if LOG_ENTRY in map(_find_pattern, values):
@@ -205,7 +220,8 @@ def _find_value(message: Event) -> Value | None:
         found = [word for word in words if word[0] in values]
         if found:
             return Value(index, found[0].start(), found[-1].end())
-    return None
+    refusals = (Value(index, 0, len(part)) for index, part in enumerate(parts) if part in REFUSALS)
+    return next(refusals, None)
 
 
 def _list_carried(value: object, is_payload: bool = False) -> Iterator[str]:
@@ -242,7 +258,7 @@ def _list_ends(part: str) -> tuple[int, ...]:
         following = words[index + 1][0]
         is_name = word[0].isalpha() and not word[0].isupper()
         is_count = index == 0 and word[0].isdigit()  # as in "2 entries"
-        in_list = word[0].endswith(",") or _find_pattern(word[0]) == _find_pattern(following)
+        in_list = word[0][-1] in ",:" or _find_pattern(word[0]) == _find_pattern(following)
         if not (is_name or is_count or in_list):
             ends.append(word.end())
     return *ends, len(part)
@@ -261,7 +277,7 @@ def _clip_value(value: str, rivals: Iterable[str], columns: int) -> str:
     """Clip a long value, after a word if one fits.
 
     If a rival value begins with all that this would show, its start is dropped instead: beside
-    "no-op₁ A₁", the value "no-op₁ B₁" becomes "…B₁".
+    "no-op₁ A₁", the value "no-op₁ B₁" becomes "…B₁". A word keeps its own start: "va…2".
     """
     start = elide_or_clip(value, columns)
     shared = max((count_common(value, rival) for rival in rivals), default=0)
@@ -270,8 +286,10 @@ def _clip_value(value: str, rivals: Iterable[str], columns: int) -> str:
         return start
     word_starts = (word.start() for word in re.finditer(r"\w[\w-]*", value[: shared + 1]))
     rest = value[max(word_starts, default=0) :]
-    if width(rest) >= columns:  # no room for all of it, so begin at the very difference
-        rest = value[shared:]
+    common = rest.removesuffix(value[shared:])
+    if common and width(rest) >= columns:  # no room for all of it, so skip to the very difference
+        end = clip(value[shared:], columns - len("x…"))
+        return clip(f"{common}…", columns - width(end)) + end
     return f"…{elide_or_clip(rest, columns - 1)}"
 
 
@@ -379,27 +397,30 @@ class Label:
         """
         cut = self._least_cut
         value = self._value
+        if grow and not any(cut) and width(brief := clip_ballots(self.whole, columns)) <= columns:
+            return brief
         if width(self._format(cut, value)) <= columns:
             return self._format(self._grow(cut, columns) if grow else cut, value)
         if width(tight := self._format(cut, value, tight=True)) <= columns:
             return tight
-        for text in self._list_last_resorts():
+        for text in self._list_last_resorts(clip_ballots(tight, columns)):
             if width(text) <= columns:
                 return text
         return _clip_value(self.value, self._rivals, columns) if value else elide(tight, columns)
 
-    def _list_last_resorts(self) -> Iterator[str]:
+    def _list_last_resorts(self, clipped: str) -> Iterator[str]:
         """Yield forms that are shorter than the minimum, best first. An ellipsis marks the loss.
 
-        They are the value with a word that no sibling has ("A …c1"), and the value alone ("A…").
-        A label without a value has only such a word ("…c1").
+        They are the value with a word that no sibling has ("A …c1"), the minimum with its ballots
+        `clipped` ("(4,Al…) A"), and the value alone ("A…"). A label may have no value ("…c1").
         """
         unique = self._list_unique_words() if self._siblings else []
         if value := self.value:
             yield from (f"{value} …{word}" for word in unique if word not in value)
-            yield f"{value}…"
+            yield from (clipped, f"{value}…")
         else:
             yield from (f"…{word}" for word in unique)
+            yield clipped
 
     def _list_unique_words(self) -> list[str]:
         """Return the words that no sibling has, except numbers, which mean nothing alone."""

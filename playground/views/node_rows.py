@@ -21,7 +21,7 @@ from playground.protocol.labels import (
 )
 from playground.protocol.roles import stack, variables
 from playground.text.delta import format_delta
-from playground.text.elision import count_common, fit_change, fit_entry, fit_listing
+from playground.text.elision import count_common, fit_change, fit_compound, fit_entry, fit_listing
 from playground.text.layer_names import name_field, name_variable
 from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible, width
@@ -30,6 +30,9 @@ from playground.values import Record, names_of, naturally, replace
 MIN_VALUE_COLUMNS = 6
 SHORT_VALUE_COLUMNS = 8
 """The width below which a long value says too little, and that of a short value."""
+
+COMPOUND_COLUMNS = len("(7,Alice)")
+"""The width that a long ballot, vote or vector needs."""
 
 NO_VALUE = "-"
 """How a pane shows None and an empty string. A protocol's own pane may also write it."""
@@ -73,6 +76,8 @@ class VariableRow(Record):
     @property
     def least_width(self) -> int:
         """The width that the value needs. A short one, such as a ballot, has to be whole."""
+        if self.listing and self.listing.is_compound:
+            return min(width(self.now), COMPOUND_COLUMNS)
         return width(self.now) if width(self.now) <= SHORT_VALUE_COLUMNS else MIN_VALUE_COLUMNS
 
     @property
@@ -84,6 +89,8 @@ def fit_value(row: VariableRow, columns: int) -> str:
     """Fit a row's value into `columns`. If it has just changed, the part that changed stays."""
     if row.listing is None:
         return fit_change(row.now, row.now if row.was is None else row.was, columns)
+    if row.listing.is_compound:
+        return fit_compound(row.listing, row.entry[0] if row.entry else None, columns)
     if row.entry is None:
         return fit_listing(row.listing, columns)
     index, was = row.entry

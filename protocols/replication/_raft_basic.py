@@ -337,8 +337,7 @@ def _entry_label(entry: Entry) -> str:
 
 
 def _appended_label(m: Appended) -> str:
-    outcome = f"ok up to #{m.match}" if m.success else "nothing: rejected"
-    return f"term {m.term} · {outcome}"
+    return f"term {m.term} · ok up to #{m.match}" if m.success else f"rejected · term {m.term}"
 
 
 def _append_label(m: AppendEntries) -> str:

@@ -16,6 +16,7 @@ out on all, or the others would seem to differ.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple
@@ -57,6 +58,9 @@ USUAL_COLUMNS = 30
 
 PHASE_COLUMNS = 8
 """The room that a header keeps for a phase such as "prepare", before it names the role too."""
+
+_STUMP = re.compile(r"[\w=]{3,}…")
+"""Enough of a cut word to recognize it."""
 
 
 class CardEntry(NamedTuple):
@@ -406,8 +410,10 @@ def _draw_name_and_value(
 def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
     """Draw a field's value: highlighted if it has changed, dim if absent or the node is down."""
     text = fit_value(row, columns)
-    if text == "…":  # a cut word says more
-        text = clip(row.now, columns)
+    clipped = clip(row.now, columns)
+    # A cut word says more than none: "write comm…" rather than "write …".
+    if text == "…" or (text.endswith(" …") and _STUMP.fullmatch(clipped.removeprefix(text[:-1]))):
+        text = clipped
     if up and row.was is not None:
         return line((text, "now"))
     return line((text, "dim" if not up or text == NO_VALUE else ""))

@@ -7,11 +7,12 @@ part of the route, so they give way to the value (see `message_labels`).
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage
-from playground.text.styled_text import Cell, Line, clip, dim, line, line_width, width
+from playground.text.styled_text import Cell, Line, clip, dim, line, line_width, plain_text, width
 from playground.values import naturally
 from playground.views.event_text import is_refusal
 from playground.views.grouping import group_by
@@ -28,8 +29,9 @@ PADDING = 2
 class ChipMaker:
     """Makes the chips of one drawing."""
 
-    def __init__(self, scene: Scene) -> None:
+    def __init__(self, scene: Scene, on_wires: bool = False) -> None:
         self._scene = scene
+        self._on_wires = on_wires
 
     def is_shortened(self, flight: InFlightMessage, columns: int) -> bool:
         """Check whether a chip of one line leaves out any content."""
@@ -42,7 +44,19 @@ class ChipMaker:
         return not self._find_label(flights[0]).fits(columns - PADDING - line_width(head))
 
     def _find_label(self, flight: InFlightMessage) -> Label:
-        return self._scene.labels[Payload.of(flight.envelope, self._scene.state.world)]
+        payload = Payload.of(flight.envelope, self._scene.state.world)
+        return self._scene.labels.find(payload, flight.envelope.src if self._on_wires else "")
+
+    def measure_value(self, flights: Iterable[InFlightMessage]) -> int:
+        return max(width(self._find_label(flight).value) for flight in flights)
+
+    def list_essentials(
+        self, flights: Sequence[InFlightMessage], columns: int, tall: bool
+    ) -> list[str]:
+        """Return the numbers and ellipses of a chip. While they stay, it loses only plain words."""
+        prefix = self._draw_prefix(flights[0], flights, columns, sender=False)
+        rows = self._draw_text(flights[0], prefix, columns - PADDING, tall)
+        return re.findall(r"\b\d+|…", " ".join(map(plain_text, rows)))
 
     def make(
         self, flights: Sequence[InFlightMessage], columns: int, sender: bool, tall: bool = False

@@ -90,6 +90,7 @@ class _Wire(NamedTuple):
     name: str
     inboxes: dict[int, list[InFlightMessage]]
     columns: int
+    value_columns: int
 
 
 class Wires:
@@ -100,7 +101,7 @@ class Wires:
         self._cards = cards
         self._drawing = drawing
         self._surface = drawing.surface
-        self._maker = ChipMaker(scene)
+        self._maker = ChipMaker(scene, on_wires=True)
         self._sends = _list_sends(scene, cards.decks)
         self._counting_rows = 1 if scene.traffic.folded or scene.traffic.omitted else 0
 
@@ -176,11 +177,28 @@ class Wires:
         y = rows.start
         for wire, height in zip(wires, heights, strict=True):
             tall = height > 1 and spare > 0
-            self._draw_wire(wire, y, tall)
+            self._draw_wire(self._match_narrowest(wire, tall), y, tall)
             y += 1 + gap
             if tall:
                 y += 1
                 spare -= 1
+
+    def _match_narrowest(self, wire: _Wire, tall: bool) -> _Wire:
+        """Give a wire's labels the form of the narrowest of their kind, if that loses no value.
+
+        Labels have one form if they have the same room beside their values.
+        """
+        maker = self._maker
+        kind = type(wire.send[0].envelope.message)
+        alike = (each for each in self._wires if type(each.send[0].envelope.message) is kind)
+        columns = wire.value_columns + min(each.columns - each.value_columns for each in alike)
+        if not wire.value_columns or columns == wire.columns:
+            return wire
+        for inbox in wire.inboxes.values():
+            essentials = maker.list_essentials(inbox, wire.columns, tall)
+            if "…" in essentials or essentials != maker.list_essentials(inbox, columns, tall):
+                return wire
+        return wire._replace(columns=columns)
 
     def _make_wire(self, send: Send) -> _Wire:
         x_of = self._cards.x
@@ -192,13 +210,13 @@ class Wires:
         # One width for all chips, so that a broadcast reads the same at each receiver.
         places = tuple(map(self._find_place, inboxes))
         columns = _fit_chips(places, src, width(name), self._cards.pitch)
-        return _Wire(send, src, name, inboxes, columns)
+        return _Wire(send, src, name, inboxes, columns, self._maker.measure_value(send))
 
     def _draw_wire(self, wire: _Wire, y: int, tall: bool) -> None:
         """Draw a wire and its chips. It is bold up to the selected message's receiver."""
         surface = self._surface
         x_of = self._cards.x
-        send, src, name, inboxes, columns = wire
+        send, src, name, inboxes, columns, _ = wire
         ends = sorted({src, *inboxes})
         surface.text(ends[0], y, "─" * (ends[-1] - ends[0]), "wire")
         traced = self._scene.traced
@@ -235,6 +253,7 @@ class Wires:
     def _draw_stacks(self, sends: list[Send], rows: range) -> None:
         """Draw each inbox as a stack, scrolled to the selection."""
         current = self._scene.current
+        maker = ChipMaker(self._scene)
         room = len(rows)
         flights = (flight for send in sends for flight in send)
         inboxes = sorted(group_by(lambda f: self._cards.x[f.envelope.dst], flights).items())
@@ -245,9 +264,7 @@ class Wires:
             chip_count = len(stack) if len(stack) <= room else max(room - 1, 1)
             shown = scroll_stack(stack, current, chip_count)
             for y, equal in zip(rows, shown, strict=False):
-                self._add_centred_chip(
-                    self._maker.make(equal, self._cards.pitch - 1, sender=True), x, y
-                )
+                self._add_centred_chip(maker.make(equal, self._cards.pitch - 1, sender=True), x, y)
             if more := len(inbox) - sum(map(len, shown)):
                 y = rows[-1] if room > 1 else rows[0] - 1  # above a single row, which has a chip
                 self._surface.centre(x, y, line((f" +{more:,} more ", "dim")))
