@@ -226,11 +226,11 @@ def fit_change(now: str, was: str, columns: int) -> str:
 
     If only the last word of "term 2 · commit 5" is new, "… commit 5" says more than "term 2 …".
     """
+    shown = elide(now, columns)
+    if not shown.endswith("…"):
+        return shown
     if width(with_short_names := clip_ballots(now, columns)) <= columns:
         return with_short_names
-    shown = elide(now, columns)
-    if columns < 1:
-        return shown
     words = [word for word in _WORD.finditer(now) if word[0] != "·"]
     unchanged = count_common(now, was)
     changed = next((word for word in words if word.end() > unchanged), None)
@@ -247,8 +247,6 @@ def fit_change(now: str, was: str, columns: int) -> str:
         if width(up_to_change) <= columns:
             longer = f"… {elide(now[start:], columns - len('… '))}"
             return longer if longer.startswith(up_to_change) else up_to_change
-    if width(changed[0]) < columns:
-        return clip(now[changed.start() :], columns)
     return _clip_word(changed[0], columns)
 
 

@@ -24,6 +24,7 @@ class FigureRow(NamedTuple):
     has_content  it shows more than its name
     is_cut       a text or a column did not fit into its width
     bars         the indices of the `cells` that are a timeline's bars
+    name         the name of a table's row or a timeline's lane, such as "to l1"
     """
 
     cells: Line
@@ -32,6 +33,7 @@ class FigureRow(NamedTuple):
     has_content: bool = False
     is_cut: bool = False
     bars: frozenset[int] = frozenset()
+    name: str = ""
 
 
 def text_of(cell: Any) -> str:

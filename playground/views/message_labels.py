@@ -68,7 +68,7 @@ VALUE_FIELDS = (*PAYLOAD_FIELDS, "v")
 REFUSALS = (*REFUSAL_WORDS, "not ok", "not success", "not granted", "not accepted")
 """The parts of a label that say no. Without one, "Appended" or "Vote" would read as a yes."""
 
-_VALUE = re.compile(r'(?:\w+=)?[A-Z](?![a-z])\S*|\{[A-Z]+(?:,[A-Z]+)*\}|"\d+"')
+_VALUE = re.compile(r'(?:\w+=)?[A-Z](?![a-z])\S*|\{[A-Z]+(?:,[A-Z]+)*\}|(?:\w+=)?"\d+"')
 """A word that holds a value, such as ATTACK, C₁, x=A, {A,B} or "0"."""
 
 _WORD = re.compile(r"""(?:\([^()]*\)|\{[^{}]*\}|\[[^\[\]]*\]|"[^"]*"|\S)+""")
@@ -397,8 +397,9 @@ class Label:
         """
         cut = self._least_cut
         value = self._value
-        if grow and not any(cut) and width(brief := clip_ballots(self.whole, columns)) <= columns:
-            return brief
+        brief = clip_ballots(self.whole, columns)
+        if grow and not any(cut) and width(brief) <= columns and ",…)" not in brief:
+            return brief  # "(4,Al…) A" says more than "A"
         if width(self._format(cut, value)) <= columns:
             return self._format(self._grow(cut, columns) if grow else cut, value)
         if width(tight := self._format(cut, value, tight=True)) <= columns:

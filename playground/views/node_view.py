@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from operator import is_
 
 from playground.catalog.changes import list_applied
 from playground.core import World
 from playground.core.clocks import Time
 from playground.protocol import Pid, Role, Timer
-from playground.protocol.display import Pane, pane_of
+from playground.protocol.display import OnDisk, Pane, pane_of
 from playground.protocol.replies import reply_rule
-from playground.protocol.roles import kinds
+from playground.protocol.roles import kinds, variables
 from playground.session.history import History
 from playground.session.state import State
 from playground.text.notation import to_snake_case
 from playground.text.styled_text import format_short
-from playground.values import Record
+from playground.values import Record, replace
 from playground.views.event_text import event_text
 from playground.views.node_rows import (
     VariableRow,
@@ -142,6 +143,22 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
         bug=bug,
         drifts=world.time is not None and world.time.clocks[pid].rate != 1,
     )
+
+
+def add_variables(views: Sequence[NodeView], names: frozenset[str]) -> Sequence[NodeView]:
+    """Add a row for each of these variables that no card has."""
+    missing = names - {row.name for view in views for row in view.rows}
+
+    def make_pane(node: Role) -> Pane:
+        found = (each for each in variables(node) if each[0] in missing)
+        return Pane().plus(**{name: OnDisk(now) if disk else now for name, now, disk in found})
+
+    def extend(view: NodeView) -> NodeView:
+        assert view.node is not None and view.before is not None
+        rows = headline_rows(make_pane(view.node), make_pane(view.before))
+        return replace(view, rows=(*view.rows, *label_layer_rows(rows, view.node)))
+
+    return [*map(extend, views)] if missing else views
 
 
 def _describe_decision(pid: Pid, state: State) -> tuple[str, bool, str]:

@@ -100,10 +100,13 @@ def split_wide_tables(pictures: Drawings, columns: int) -> Drawings:
     return parts
 
 
-def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int]:
+def fit_pictures(
+    pictures: Drawings, columns: int, rows: int, blamed: frozenset[str] = frozenset()
+) -> tuple[list[Line], int]:
     """Stack the pictures within `rows`. Return the lines and the number of omitted rows.
 
-    The last pictures are left out if the others would otherwise be too small to read.
+    The last pictures are left out if the others would otherwise be too small to read. `blamed`
+    are the nodes that a violation names, whose rows are kept first.
     """
     figures = [draw_figure(now, then, columns) for now, then in pictures]
     notes = [note_lines(now, columns) for now, _ in pictures]
@@ -117,7 +120,7 @@ def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line
     for done, n in enumerate(shortest_first):
         share = max(room // (len(parts) - done), 0)
         if len(parts[n]) > share:
-            parts[n], more = _render_within(*pictures[n], figures[n], columns, share)
+            parts[n], more = _render_within(*pictures[n], figures[n], columns, share, blamed)
             omitted += more
         room -= len(parts[n])
     stacked = _stack(part for part in parts if part)
@@ -137,24 +140,34 @@ def _count_readable(parts: Sequence[Sequence[FigureRow]], rows: int) -> int:
 
 
 def _render_within(
-    now: Drawing, then: Drawing, figure: list[FigureRow], columns: int, rows: int
+    now: Drawing,
+    then: Drawing,
+    figure: list[FigureRow],
+    columns: int,
+    rows: int,
+    blamed: frozenset[str],
 ) -> tuple[list[FigureRow], int]:
     """Fit a drawing's whole `figure` into `rows`. Return its rows and the number of omitted ones.
 
     The note below the drawing is shown only if it is highlighted and fits in a third of the rows.
-    Its rows never count as omitted.
+    It gives way to the `blamed` nodes, and its rows never count as omitted.
     """
     below = note_lines(now, columns) if mark_of(now.note) else []
-    if 3 * len(below) > rows:
+    essential = {n for n, row in enumerate(figure) if blamed.intersection(row.name.split())}
+    if isinstance(now, Table):
+        essential.add(0)
+    if 3 * len(below) > rows or len(essential) + len(below) > rows:
         below = []
     if isinstance(now, Network):  # the only kind of drawing that can shrink
         figure = draw_figure(now, then, columns, rows - len(below))
-    kept = _abridge(figure, rows - len(below), headed=isinstance(now, Table))
+    kept = _abridge(figure, rows - len(below), essential, headed=isinstance(now, Table))
     return [*kept, *map(FigureRow, below)], len(figure) - len(kept)
 
 
-def _abridge(figure: Sequence[FigureRow], rows: int, headed: bool) -> list[FigureRow]:
-    """Keep the most important rows: the header, bad rows, new rows, then the last non-empty ones.
+def _abridge(
+    figure: Sequence[FigureRow], rows: int, essential: set[int], headed: bool
+) -> list[FigureRow]:
+    """Keep the header, the `essential` rows, bad rows, new rows, then the last non-empty ones.
 
     The last rows come before the first because ballots and rounds grow at the end.
     """
@@ -162,7 +175,7 @@ def _abridge(figure: Sequence[FigureRow], rows: int, headed: bool) -> list[Figur
     def weight(index: int) -> tuple[int, ...]:
         row = figure[index]
         is_header = headed and index == 0
-        return is_header, row.is_bad, row.is_new, row.has_content, index
+        return is_header, index in essential, row.is_bad, row.is_new, row.has_content, index
 
     kept = sorted(range(len(figure)), key=weight, reverse=True)[:rows]
     return [figure[index] for index in sorted(kept)]

@@ -105,6 +105,7 @@ def table_lines(now: Table, then: Table, room: int) -> Iterator[FigureRow]:
             is_new=any(cell.is_marked or cell.tag == "now" for cell in shown),
             has_content=sum(1 for cell in shown if cell.text.strip()) > 1,
             is_cut=omitted > 0 or any(width(row[x].text) > size for x, size in widths.items()),
+            name=row[0].text,
         )
 
 

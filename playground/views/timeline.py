@@ -176,6 +176,7 @@ def _draw_row(
         has_content=bool(bars),
         is_cut=any(span.is_clipped for span in row) or line_width(whole) > columns,
         bars=frozenset(bar_indices),
+        name=name,
     )
 
 

@@ -4,8 +4,9 @@ It heads a comparison without a partition. The table is built as a list of colum
 terminal of any width. Its room is shared out in this order:
 
 1. The names, which leave room for brief verdicts, but are not shortened below NAME_COLUMNS.
-2. The verdicts, each with its cause and its properties as far as they fit.
+2. The properties that are violated, since those tell such lanes apart.
 3. A column of outputs.
+4. The causes and the goals of the other verdicts.
 
 A row that is still too long is cut at its end.
 """
@@ -37,6 +38,8 @@ NAME_COLUMNS = 30
 """The width to which names are shortened before verdicts are."""
 
 MIN_OUTPUT_COLUMNS = 16
+OUTPUT_COLUMNS = 30
+"""The least width of the outputs, and that for which verdicts are shortened: about one outcome."""
 
 
 def draw_lane_table(
@@ -52,15 +55,15 @@ def draw_lane_table(
     name_room = max(room - _measure(brief), NAME_COLUMNS)
     names = [elide_line(name, name_room - GAP) for name in names]
     room -= _measure(names)
-    verdicts = _choose_fitting(forms, room)
-    room -= _measure(verdicts)
-
-    table = [names, verdicts]
-    if room >= MIN_OUTPUT_COLUMNS:
-        outputs = [join_facts(output_facts(summary), "; ") for summary in summaries]
-        if any(outputs):
-            table.append([line(("last outputs", "dim")), *outputs])
-    return _join_columns(table, columns)
+    facts = [join_facts(output_facts(summary), "; ") for summary in summaries]
+    fullest = _choose_fitting(forms, room)
+    violated = (cell for cell, lane in zip(fullest[1:], summaries, strict=True) if lane.violations)
+    least = _measure([*brief, *violated])
+    if not any(facts) or room - least < MIN_OUTPUT_COLUMNS:
+        return _join_columns([names, fullest], columns)
+    outputs = [line(("last outputs", "dim")), *facts]
+    verdict_room = max(room - min(_measure(outputs), OUTPUT_COLUMNS), least)
+    return _join_columns([names, _choose_fitting(forms, verdict_room), outputs], columns)
 
 
 def _list_summaries(lanes: SideBySide) -> list[LaneSummary]:

@@ -71,10 +71,6 @@ class LectureView(Presenter):
         self.stage_panes = StagePanes(opened.session, opened.hues, selection)
         self._picture = LargePicture(self.stage_panes.picture)
         self.stage_panes.picture.key = key_of("picture", LECTURE_ACTIONS)
-        steps = opened.playback.scenario.step if opened.playback else ()
-        named = frozenset(name for step in steps for name in step.fields or ())
-        stage = self.stage_panes.stage
-        stage.show_selection(stage.look._replace(pinned=named))
         self.alone = ""
         """The pane that fills the screen above the narration: "cluster", "picture" or "diagram"."""
         self.selecting = False
@@ -146,6 +142,8 @@ class LectureView(Presenter):
         if self.has_class("-small"):  # the screen shows only that the terminal is too small
             return
         stage = self.stage_panes.stage
+        if script:
+            stage.pin_fields([step.fields for step in script.scenario.step], script.done)
         steered = self.unnarrated or self.narrator.passed
         stage.show_selection(stage.look._replace(selecting=self.shows_selection, steered=steered))
         foot, still = self._divide_screen()

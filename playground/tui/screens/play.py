@@ -343,6 +343,8 @@ class Play(QuizScreen, CommandScreen):
             self.view_actions.clear_filter()
         is_free_play = not self.narrator.has_script or bool(self.gestures.auto.running)
         stage = self.stage_panes.stage
+        if script := self.opened.playback:
+            stage.pin_fields([step.fields for step in script.scenario.step], script.done)
         look = stage.look._replace(steered=is_free_play or self.narrator.passed)
         stage.show_selection(look)  # the selection may have changed without a step
         # `opened.left` is the step at which the run diverged from the script, if it has.

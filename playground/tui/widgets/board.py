@@ -347,6 +347,8 @@ class Board(Tiles):
         comparison = self._side_by_side
         name = list(comparison.sessions)[index]
         lane = self.lanes[index]
+        fields = [step.fields for step in comparison.comparison.step]
+        lane.panes.stage.pin_fields(fields, comparison.done)
         lane.panes.show_state(self._turns.find_start(name), wave, index, asking)
         lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
         summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None

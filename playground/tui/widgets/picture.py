@@ -22,6 +22,7 @@ from playground.views.pictures import (
     stack_rows,
 )
 from playground.views.tables import measure_columns, split_table, widen_columns
+from playground.views.violation import find_violation
 
 
 class PicturePane(Lines):
@@ -46,6 +47,8 @@ class PicturePane(Lines):
         self._whole_columns = 0  # the width for which they were drawn; 0 if there are none
         self._fitted: object = None  # the drawings, the size and the focus of the lines on screen
         self._widths: list[list[int]] = [[] for _ in session.protocol.pictures]  # see `reserve`
+        self.blamed: frozenset[str] = frozenset()
+        """The nodes that the violation names."""
         self.key = key_of("picture")
         """The key that shows all of an abridged picture."""
 
@@ -77,6 +80,8 @@ class PicturePane(Lines):
             earlier = [draw_state(picture, before) for picture in pictures]
         self._current = [draw_state(picture, state) for picture in pictures]
         self._state = state
+        violation = find_violation(state)
+        self.blamed = violation.nodes if violation else frozenset()
         drawings = [*zip(self._current, earlier, strict=True)]
         if asking:
             drawings = [(hide_conclusions(now), hide_conclusions(then)) for now, then in drawings]
@@ -111,7 +116,7 @@ class PicturePane(Lines):
         if self.hidden or not self.columns:
             return
         pictures = self.drawings
-        fitted = pictures, self.outer_size, self.has_focus
+        fitted = pictures, self.blamed, self.outer_size, self.has_focus
         if fitted == self._fitted:  # as after most steps
             return
         self._fitted = fitted
@@ -126,7 +131,7 @@ class PicturePane(Lines):
             is_too_tall = len(whole) > self.rows
             if is_too_tall:
                 widened = self._widen(self.columns)
-                lines, _ = fit_pictures(widened, self.columns, self.rows)
+                lines, _ = fit_pictures(widened, self.columns, self.rows, self.blamed)
                 shown = count_kept_pictures(widened, self.columns, self.rows)
             cut = is_too_tall or len(parts) > len(pictures) or self._is_whole_cut
             hint = f"{self.key} shows all" if cut else ""

@@ -25,7 +25,7 @@ from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
-from playground.views.node_view import NodeView, NodeViews
+from playground.views.node_view import NodeView, NodeViews, add_variables
 from playground.views.selection import Selection
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.card_row import arrange_cards
@@ -108,6 +108,12 @@ class Stage(Lines):
         self.past.follow(before.step)
         self._layout = None
 
+    def pin_fields(self, fields: Sequence[Sequence[str] | None], done: int) -> None:
+        """Take the `fields` of a script's steps. Those of a step that is `done` hold from there."""
+        pinned = frozenset(name for names in fields for name in names or ())
+        chosen = next((names for names in reversed(fields[:done]) if names is not None), ())
+        self.show_selection(self.look._replace(pinned=pinned, chosen=frozenset(chosen)))
+
     def measure_rows(self, columns: int, limit: int) -> int:
         """Return the rows that the stage needs on a screen that can spare at most `limit`."""
         if limit != self._limit:
@@ -131,8 +137,9 @@ class Stage(Lines):
         """Return the layout for this width, building it unless the cached one still applies."""
         if self._layout is None or self._layout_columns != columns:
             look = self.look._replace(plain=self._plain_look)
-            scene = Scene(self.selection, self.views, self._hues, look, self.past)
-            self.reserve(self.views, columns)
+            views = add_variables(self.views, look.pinned)
+            scene = Scene(self.selection, views, self._hues, look, self.past)
+            self.reserve(views, columns)
             limit = max(self._limit - self.caption_rows, 2)
             self._layout = StageLayout(scene, columns, limit, self._card_rows)
         return self._layout
@@ -141,6 +148,7 @@ class Stage(Lines):
         """Keep the cards at least as tall as these views need, as long as the width stays."""
         # Only the cards' width is needed here, to count the rows that their contents take.
         cards = arrange_cards(len(views), columns, 1)
+        views = add_variables(views, self.look.pinned)
         needed = (count_rows(view, cards.columns if cards else columns) for view in views)
         so_far = self._card_rows if self._layout_columns == columns else 0
         self._card_rows = max(so_far, *needed)

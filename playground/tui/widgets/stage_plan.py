@@ -96,7 +96,7 @@ def fit_lesson_stage(rows: int, usual: int, least: int, picture_rows: int) -> in
     shown = min(picture_rows, rows - least)
     if shown >= min(picture_rows, MIN_PICTURE_ROWS):
         return min(usual, rows - shown)
-    return usual if rows - usual > MIN_BAND_ROWS else rows
+    return usual if rows - usual >= MIN_BAND_ROWS else rows
 
 
 def plan_band(

@@ -59,8 +59,8 @@ USUAL_COLUMNS = 30
 PHASE_COLUMNS = 8
 """The room that a header keeps for a phase such as "prepare", before it names the role too."""
 
-_STUMP = re.compile(r"[\w=]{3,}…")
-"""Enough of a cut word to recognize it."""
+_STUMP = re.compile(r"[\w=]{4,}")
+"""Enough of a cut word to recognize it, once an ellipsis has replaced the last letter."""
 
 
 class CardEntry(NamedTuple):
@@ -269,7 +269,7 @@ def _plan_peers(
     """Return the draft of each node that has these fields, and the plan that they share."""
     peers = [view for view in scene.views if list_field_names(view) == names]
     drafts = [_draft_card(scene, peer, columns) for peer in peers]
-    ranks = rank_fields(peers[0], scene.look.pinned)
+    ranks = rank_fields(peers[0], scene.look)
     field_count = min(_count_fitting_fields(draft, ranks, rows) for draft in drafts)
     most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
     spare = rows - len(ranks) - most_other_entries  # positive only if no card hides an entry
@@ -394,6 +394,7 @@ def _draw_name_and_value(
     room_beside_value = room - 1 - row.least_width
     name = clip(row.title, max(room_beside_value, room // 3))
     value = draw_value(row, up, room - width(name) - 1)
+    name = clip(row.title, max(room - 1 - line_width(value), width(name)))
     # The name is padded to the common width, but only as far as the value still fits.
     aligned_width = min(name_columns + 1, room - line_width(value) - 1)
     name = pad(name, max(aligned_width, width(name)))
@@ -410,10 +411,10 @@ def _draw_name_and_value(
 def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
     """Draw a field's value: highlighted if it has changed, dim if absent or the node is down."""
     text = fit_value(row, columns)
-    clipped = clip(row.now, columns)
     # A cut word says more than none: "write comm…" rather than "write …".
-    if text == "…" or (text.endswith(" …") and _STUMP.fullmatch(clipped.removeprefix(text[:-1]))):
-        text = clipped
+    next_word = row.now[:columns].removeprefix(text.removesuffix("…"))
+    if text == "…" or (text.endswith(" …") and _STUMP.fullmatch(next_word)):
+        text = clip(row.now, columns)
     if up and row.was is not None:
         return line((text, "now"))
     return line((text, "dim" if not up or text == NO_VALUE else ""))

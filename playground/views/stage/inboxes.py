@@ -5,7 +5,8 @@
 
 Every line has three parts: the header, the entries (see `line_cards`), and the chips of the
 messages to that node. So a message's line shows its receiver, and its chip names its sender. The
-cards start with a fixed share of the width, and take more only if the inboxes do not need it.
+cards start with a fixed share of the width, and take more only if the inboxes do not need it, or
+for the fields that a lesson's step has chosen.
 
 Cards and chips that do not fit are counted, and both scroll so that the selection is in view.
 
@@ -180,10 +181,19 @@ class InboxLayout:
         entries = max((table.whole_width for table in self._tables.values()), default=0)
         wanted_end = self._header_width + entries + MARGIN_COLUMNS
         latest_end = self._surface.columns - self._measure_inboxes(inboxes) - 1
-        self._cards_end = max(self._cards_end, min(wanted_end, latest_end))
         longest = max((line_width(header.cells) for header in self._headers.values()), default=0)
+        chosen_end = self._find_chosen_end(header_width=longest + 2)
+        self._cards_end = max(self._cards_end, min(wanted_end, latest_end), chosen_end)
         left_by_entries = self._cards_end - entries - MARGIN_COLUMNS
         self._header_width = max(longest + 2, min(self._header_width, left_by_entries))
+
+    def _find_chosen_end(self, header_width: int) -> int:
+        """Return where cards end that show a step's chosen fields, but leave room for one chip."""
+        entries = max((table.chosen_width for table in self._tables.values()), default=0)
+        inbox = PATH_COLUMNS + CHIP_COLUMNS + len("+10")
+        if self._scene.traffic.folded:
+            inbox += len(" ⊘ 10 ")
+        return min(header_width + entries + MARGIN_COLUMNS, self._surface.columns - inbox)
 
     def _measure_inboxes(self, inboxes: Iterable[list[InFlightMessage]]) -> int:
         """Return the columns in which the fullest inbox shows its messages comfortably.

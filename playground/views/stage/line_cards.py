@@ -21,7 +21,7 @@ from playground.text.styled_text import Line, line, line_width, width
 from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView
 from playground.views.stage.cards import CardEntry, HeaderRest, draw_status, draw_value, list_extras
-from playground.views.stage.peers import OTHER, draw_hidden_mark, list_fields, rank_fields
+from playground.views.stage.peers import CHOSEN, OTHER, draw_hidden_mark, list_fields, rank_fields
 from playground.views.stage.scene import Scene
 
 GAP = 2
@@ -79,13 +79,20 @@ class PeerTable:
         extras = [column for group in groups for column in zip_longest(*group)]
         self._extras = {peer.pid: [each[n] for each in extras] for n, peer in enumerate(peers)}
         """Each peer's entry in each column after the fields, or None."""
-        fields = map(_measure_field, list_fields(peers), rank_fields(peers[0], scene.look.pinned))
+        fields = map(_measure_field, list_fields(peers), rank_fields(peers[0], scene.look))
         self._columns = (*fields, *map(_measure_extras, extras))
 
     @property
     def whole_width(self) -> int:
         """The width of a single line that shows everything."""
         return sum(column.whole + GAP for column in self._columns) - GAP
+
+    @property
+    def chosen_width(self) -> int:
+        """The width of a single line with the first field and those that a step has chosen."""
+        chosen = {index for index, column in enumerate(self._columns) if column.rank == CHOSEN}
+        widths = (self._columns[index].usual + GAP for index in chosen | {0})
+        return sum(widths) - GAP + MARK_COLUMNS if chosen else 0
 
     def draw(self, view: NodeView, columns: int, rows: int) -> LineCard:
         """Arrange the entries of one of the peers in `rows` lines."""
@@ -181,11 +188,17 @@ def _fill_lines(table: Sequence[Column], lines: Sequence[int]) -> dict[int, Entr
 
 
 def _share_line(table: Mapping[int, Column], room: int) -> dict[int, int]:
-    """Give each column its usual width in the order of rank, and then share out what is left."""
+    """Give each column its usual width in the order of rank, and then share out what is left.
+
+    A chosen field leaves the other chosen ones their least widths.
+    """
     widths = {}
+    reserved = {index: each.least + GAP for index, each in table.items() if each.rank == CHOSEN}
     for index in sorted(table, key=lambda index: table[index].rank):
-        if table[index].least <= room:
-            widths[index] = min(table[index].usual, room)
+        _, least, usual, _ = table[index]
+        reserved.pop(index, None)
+        if least <= room:
+            widths[index] = max(min(usual, room - sum(reserved.values())), least)
             room -= widths[index] + GAP
     room += GAP  # the last column needs none
     for index, size in widths.items():

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 
 from playground.text.styled_text import Line, line
 from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView
+from playground.views.stage.scene import Look
 
-URGENT, LEADING, RESULT, PINNED, MAIN, TIMER, OTHER = range(7)
+URGENT, CHOSEN, LEADING, RESULT, PINNED, MAIN, TIMER, OTHER = range(8)
 """The order in which the entries of a card get room.
 
 URGENT   a pending crash, or the selected timer
+CHOSEN   a field that the lesson's current step is about
 LEADING  the first field, which the protocol is about
 RESULT   a decision or reply, or a status or clock worth noticing
-PINNED   a field that the lesson is about, in a lecture
+PINNED   a field that another of its steps is about
 MAIN     one of the first fields
 TIMER    the first timer
 """
@@ -33,14 +35,16 @@ def list_fields(peers: Sequence[NodeView]) -> list[tuple[VariableRow, ...]]:
     return list(zip(*(peer.rows for peer in peers), strict=True))
 
 
-def rank_fields(view: NodeView, pinned: Collection[str]) -> list[int]:
-    return [_rank_field(index, row.name in pinned) for index, row in enumerate(view.rows)]
+def rank_fields(view: NodeView, look: Look) -> list[int]:
+    return [_rank_field(index, row.name, look) for index, row in enumerate(view.rows)]
 
 
-def _rank_field(index: int, is_pinned: bool) -> int:
+def _rank_field(index: int, name: str, look: Look) -> int:
+    if name in look.chosen:
+        return CHOSEN
     if index == 0:
         return LEADING
-    if is_pinned:
+    if name in look.pinned:
         return PINNED
     return MAIN if index < MAIN_FIELDS else OTHER
 

@@ -55,6 +55,7 @@ class Look(NamedTuple):
     recalling  without a history, the newest events take the rows that the messages leave
     steered    the user chooses the messages, so those events must not move them
     pinned     the fields that a lesson is about, which keep their rows while others change
+    chosen     those of them that its current step is about, which come before all others
     """
 
     plain: bool = False
@@ -66,6 +67,7 @@ class Look(NamedTuple):
     recalling: bool = False
     steered: bool = False
     pinned: frozenset[str] = frozenset()
+    chosen: frozenset[str] = frozenset()
 
 
 class Traffic(NamedTuple):
