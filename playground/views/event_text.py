@@ -13,6 +13,9 @@ from playground.text.styled_text import format_short, make_visible
 REFUSAL_WORDS = ("refused", "refuse", "rejected", "reject", "denied", "deny", "nack", "abort", "no")
 """The last words of message names that denote a negative reply."""
 
+REFUSALS = (*REFUSAL_WORDS, "not ok", "not success", "not granted", "not accepted")
+"""The parts of a label that say no. Without one, "Appended" or "Vote" would read as a yes."""
+
 
 def event_text(event: ProtocolEvent) -> str:
     """Return the name and label of an event: "Vote term 7 · granted"."""

@@ -22,7 +22,7 @@ from playground.session.events import StepRecord
 from playground.session.state import State
 from playground.text.styled_text import Line, line, line_width, make_visible, width
 from playground.values import naturally
-from playground.views.event_text import is_refusal, split_label
+from playground.views.event_text import REFUSALS, is_refusal, split_label
 from playground.views.grouping import group_by, list_nodes_by_fact
 from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView, node_view
@@ -153,7 +153,8 @@ def _list_sends(step: StepRecord) -> Iterator[StepFact]:
         else:
             is_mutual = senders == receivers and senders != group[0].src
             to = line(" among themselves" if is_mutual else f" to {receivers}")
-            yield StepFact(SEND, "sent", spelt + to, _spell([name]) + to, senders)
+            brief = _spell([name, *filter(REFUSALS.__contains__, parts)])
+            yield StepFact(SEND, "sent", spelt + to, brief + to, senders)
 
 
 def _spell(words: Sequence[str], details: Sequence[str] = ()) -> Line:

@@ -38,7 +38,7 @@ from playground.text.elision import clip_ballots, count_common, elide, elide_or_
 from playground.text.layer_names import name_field, name_layer
 from playground.text.styled_text import clip, format_short, make_visible, width
 from playground.values import naturally, parts_of
-from playground.views.event_text import REFUSAL_WORDS, split_label
+from playground.views.event_text import REFUSALS, event_text, split_label
 from playground.views.grouping import group_by
 from playground.views.hues import PAYLOAD_FIELDS
 
@@ -65,8 +65,8 @@ LOG_ENTRY = "₀"
 VALUE_FIELDS = (*PAYLOAD_FIELDS, "v")
 """The fields that hold a value if they hold a text. A `v` that is a number is a view."""
 
-REFUSALS = (*REFUSAL_WORDS, "not ok", "not success", "not granted", "not accepted")
-"""The parts of a label that say no. Without one, "Appended" or "Vote" would read as a yes."""
+NUMBER = re.compile(r"\b\d+")
+"""A term, a slot or the like, but not the end of a name such as p1."""
 
 _VALUE = re.compile(r'(?:\w+=)?[A-Z](?![a-z])\S*|\{[A-Z]+(?:,[A-Z]+)*\}|(?:\w+=)?"\d+"')
 """A word that holds a value, such as ATTACK, C₁, x=A, {A,B} or "0"."""
@@ -116,7 +116,9 @@ class Labels:
         if payload not in family:
             family |= {payload}
         if sender and _ends_with(payload, sender):
-            family = frozenset(each for each in family if _ends_with(each, sender))
+            numbers = NUMBER.findall(event_text(payload.message))
+            twins = (each for each in family if NUMBER.findall(event_text(each.message)) == numbers)
+            family -= {twin for twin in twins if not _ends_with(twin, sender)}
         other_names = (other for other in self._families if other != name)
         shared_letters = max((count_common(name, other) for other in other_names), default=0)
         return _make_label(payload, family, shared_letters)
@@ -293,6 +295,12 @@ def _clip_value(value: str, rivals: Iterable[str], columns: int) -> str:
     return f"…{elide_or_clip(rest, columns - 1)}"
 
 
+def _fit_ballots(text: str, columns: int) -> str:
+    """Clip the names in a text's ballots, or return "" if not even their initials would fit."""
+    clipped = clip_ballots(text, columns)
+    return clipped if width(clipped) <= columns and ",…)" not in clipped else ""
+
+
 class Label:
     """A message's label among its siblings. Its *content* is all of it but the name."""
 
@@ -397,15 +405,14 @@ class Label:
         """
         cut = self._least_cut
         value = self._value
-        brief = clip_ballots(self.whole, columns)
-        if grow and not any(cut) and width(brief) <= columns and ",…)" not in brief:
+        if grow and cut == (0,) and (brief := _fit_ballots(self.whole, columns)):
             return brief  # "(4,Al…) A" says more than "A"
         if width(self._format(cut, value)) <= columns:
             return self._format(self._grow(cut, columns) if grow else cut, value)
         if width(tight := self._format(cut, value, tight=True)) <= columns:
             return tight
-        for text in self._list_last_resorts(clip_ballots(tight, columns)):
-            if width(text) <= columns:
+        for text in self._list_last_resorts(_fit_ballots(tight, columns)):
+            if text and width(text) <= columns:
                 return text
         return _clip_value(self.value, self._rivals, columns) if value else elide(tight, columns)
 

@@ -39,6 +39,7 @@ FREE_PLAY_PRIORITIES: dict[ActionId, int] = {"corrupt": 80, "crash": RULES_ACTIO
 """Without a script, faults are the main moves."""
 
 MESSAGE_PRIORITIES: dict[ActionId, int] = {
+    "help": 104,
     "deliver": 103,
     "drop": 102,
     "forge": 101,

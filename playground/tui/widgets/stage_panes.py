@@ -214,7 +214,7 @@ class StagePanes:
         listed = len(state.requests) if requests else 0
         has_room = area.height - stage_rows >= MIN_PICTURE_ROWS
         is_urgent = False
-        if listed:
+        if listed and (has_room or not self.picture.blamed):  # a violation's nodes come first
             newest = request_outcome(state.requests[-1], state)
             # What obstructs a request is also in the verdicts, which may have shortened the band.
             is_urgent = newest.fate in ("failed", "futile") or (newest.obstructed and has_room)

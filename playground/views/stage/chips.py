@@ -16,7 +16,7 @@ from playground.text.styled_text import Cell, Line, clip, dim, line, line_width,
 from playground.values import naturally
 from playground.views.event_text import is_refusal
 from playground.views.grouping import group_by
-from playground.views.message_labels import Label, Payload
+from playground.views.message_labels import NUMBER, Label, Payload
 from playground.views.partitions import node_list
 from playground.views.selection import is_blocked
 from playground.views.stage.scene import Scene, identify_pile
@@ -56,7 +56,7 @@ class ChipMaker:
         """Return the numbers and ellipses of a chip. While they stay, it loses only plain words."""
         prefix = self._draw_prefix(flights[0], flights, columns, sender=False)
         rows = self._draw_text(flights[0], prefix, columns - PADDING, tall)
-        return re.findall(r"\b\d+|…", " ".join(map(plain_text, rows)))
+        return re.findall(f"{NUMBER.pattern}|…", " ".join(map(plain_text, rows)))
 
     def make(
         self, flights: Sequence[InFlightMessage], columns: int, sender: bool, tall: bool = False

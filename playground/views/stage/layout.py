@@ -275,7 +275,7 @@ def _draw_past(
     A `StrokeRow` of the past may take several lines. A short past begins at the top. One that
     overflows ends at the bottom, so that the now line below it stays in place.
     """
-    # If the user has scrolled back, the last line counts the later steps, unless it is the only one.
+    # If the user has scrolled back, the last of several lines counts the later steps.
     later = scene.state.step - past[-1].stroke.steps[-1] if past and len(ys) > 1 else 0
     room = len(ys) - 1 if later else len(ys)
     lines: list[tuple[StrokeRow, Line]] = []

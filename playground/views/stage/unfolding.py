@@ -52,7 +52,7 @@ def _is_folded(row: VariableRow, columns: int) -> bool:
     if row.table:
         return True
     # A short value is always whole, because its name gives way to it.
-    is_long = width(row.whole) > SHORT_VALUE_COLUMNS
+    is_long = width(row.whole) > max(row.least_width, SHORT_VALUE_COLUMNS)
     return is_long and width(f"{row.title} {row.whole}") > columns
 
 
