@@ -33,6 +33,7 @@ from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.stage_plan import Plan
+from playground.views.event_text import event_text
 from playground.views.grouping import group_by
 from playground.views.message_labels import Labels, Payload
 from playground.views.stage.surface import StageDrawing
@@ -87,7 +88,14 @@ class Frame(NamedTuple):
         for chip in self.drawing.chips:
             text = SIGNS.sub("", " ".join(map(plain_text, chip.lines))).strip()
             if text and not re.fullmatch(r"[\d,]+( blocked)?", text):
-                yield text, Payload.of(state.flights[chip.keys[0]].envelope, state.world)
+                envelope = state.flights[chip.keys[0]].envelope
+                # Its wire names the sender, so a chip can go without a final "via l1".
+                last_term = TERM.findall(event_text(envelope.message))[-1]
+                row = plain_text(self.drawing.lines()[chip.y])
+                is_implied = f"({envelope.src})" in row and last_term.endswith(f" {envelope.src}")
+                if is_implied and last_term not in text:
+                    text += f" {last_term}"
+                yield text, Payload.of(envelope, state.world)
         lines = self.drawing.lines()
         for steps, own in group_by(lambda each: each.steps, self.drawing.past).items():
             moment = log[steps[-1]]
@@ -136,6 +144,7 @@ def lay_out(opened: OpenSession, narrator: ScriptNarrator, panes: StagePanes, si
     verdicts = 2 if state.broken else bool(state.outside)
     limit = rows - BAR_ROWS - story
     area = Region(0, story, columns, max(limit - verdicts - prompt, (limit - verdicts) // 3))
+    panes.stage.show_selection(panes.stage.look._replace(steered=opened.playback is None))
     plan = panes.make_plan(area, limit, rows, requests=opened.playback is None)
     layout = panes.stage.choose_layout(columns)
     drawing = layout.draw(plan["stage"].height - CAPTION_ROWS)

@@ -78,6 +78,9 @@ def test_after_a_fault_every_footer_offers_undo_why_and_the_way_out_of_the_detai
         wanted = {"why": situation.failed, "whole_queue": situation.covered}
         for columns in WIDTHS:
             shown = list_shown(offers, columns)
+            if situation.has_message and not situation.follows_script and columns < 80:
+                assert "help" in shown  # the message's keys come first
+                continue
             assert shown >= {"help", *filter(wanted.get, wanted)} and shown & {"undo", "undo_all"}
 
 
@@ -90,7 +93,18 @@ def test_80_columns_hold_the_main_keys_and_every_remedy(fault, diverged):
     remedies = {"heal": session.world.cuts, "recover": session.world.down}
     wanted = {*MESSAGE_KEYS, "run", "why", "undo", *filter(remedies.get, remedies)}
     missing = wanted - list_shown(offer_actions(situation), 80)
-    assert missing == ({"duplicate"} if all(remedies.values()) else set())
+    assert missing == ({"run"} if all(remedies.values()) else set())
+
+
+@pytest.mark.parametrize("faults", [(), ("crash r3",), ("crash r3", "cut r1>r2")])
+def test_free_play_always_offers_the_keys_for_the_selected_message(faults):
+    session = OpenSession.open("pbft").session
+    for fault in faults:
+        session.say(fault)
+    for situation in list_situations(session):
+        if not (situation.running or situation.follows_script or situation.challenge):
+            for columns in (MIN_COLUMNS, 80):
+                assert list_shown(offer_actions(situation), columns) >= MESSAGE_KEYS
 
 
 @pytest.mark.parametrize("name", ["raft", "om", "lease_service", "pbft"])

@@ -66,15 +66,15 @@ def check_footer(session, selection, offers):
     narrow = {action.id for action in select_footer_actions(offers, 80)}
     assert ("heal" in narrow) == bool(world.cuts) and ("recover" in narrow) == bool(world.down)
     if Situation(selection).has_message:
-        assert {"drop", "forge", "help"} <= narrow
-        assert {"duplicate", "corrupt"} & narrow or (world.cuts and world.down)
+        assert {"drop", "duplicate", "forge", "help"} <= narrow
         assert "deliver" in narrow or explain_refusal(selection)
     if not session.state.flights:
         assert not {"drop", "duplicate"} & {action.id for action in offers}
     assert ("undo" in narrow) == (session.state.step > 0)
     could_advance = LiveSchedule(session.properties).next(session.state) is not None
     assert name_enter(selection)[0] or not could_advance
-    assert ("run" in narrow) == could_advance
+    assert any(action.id == "run" for action in offers) == could_advance
+    assert ("run" in narrow) == could_advance or "duplicate" in narrow
 
 
 def check_panes_agree(session, scene):

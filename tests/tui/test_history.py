@@ -47,9 +47,9 @@ async def test_traffic_and_verdicts_move_neither_the_preview_nor_the_band():
 
 @pytest.mark.parametrize(("rows", "has_history"), [(29, False), (30, True)])
 @on_screen
-async def test_the_history_needs_32_rows(rows, has_history):
+async def test_the_history_has_rows_of_its_own_from_30_rows_on(rows, has_history):
     async with playing(size=(100, rows), until=2) as d:
-        assert (" now ─" in d.pane("stage")) == has_history
+        assert d.play.stage_panes.stage.look.history == has_history
 
 
 @on_screen

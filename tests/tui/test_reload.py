@@ -9,9 +9,9 @@ import pytest
 from playground.catalog.modules import reload_edited
 from playground.cli import scaffold
 from playground.session.journal.reload import moves_of, reload
-from playground.tui.app import resume_latest
+from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.session.open_session import OpenSession
-from tests.tui.driver import on_screen, playing
+from tests.tui.driver import on_screen, playing, starting
 
 REPLY = "self.send(Answer(text), to=src)"
 
@@ -137,3 +137,49 @@ async def test_the_footer_offers_to_reload_while_the_file_is_newer_than_the_run(
         await d.until(is_offered)
         await d.press("E")
         assert not is_offered()
+
+
+@pytest.fixture
+def lesson(tmp_path):
+    path = tmp_path / "talk.toml"
+    path.write_text(
+        'title = "T"\nprotocol = "paxos"\n'
+        '[[step]]\nsay = "The first wording."\ndo = ["ask p1 Propose value=A"]\n'
+    )
+    return path
+
+
+@on_screen
+async def test_a_lesson_is_reloaded_inside_its_lecture(lesson):
+    async with playing(str(lesson), (80, 24)) as d:
+        await d.press("L", "space")
+        edit(lesson, "first", "second")
+        await d.press("E")
+        assert d.where == "Lecture" and "second wording" in d.text()
+        edit(lesson, "ask p1 Propose value=A", "deliver Accept p1>a1")
+        await d.press("E")
+        assert d.app.screen.is_modal
+        await d.press("escape")
+        assert d.where == "Lecture"
+
+
+@on_screen
+async def test_f5_returns_to_the_lecture_unless_there_was_none_or_the_file_has_changed(lesson):
+    async with playing(str(lesson), until=1) as d:
+        await d.press("f5")
+        assert d.where == "Play" and "reloaded" in d.notices()
+        opened = d.app.opened
+        await d.press("L", "f5", "escape", "f5")
+        assert d.where == "Lecture" and d.app.opened is opened
+        await d.press("escape")
+        edit(lesson, "first", "second")
+        await d.pass_time(2)
+        await d.press("f5")
+        assert d.where == "Play" and "second wording" in d.text()
+
+
+@on_screen
+async def test_a_remote_returns_to_the_lecture_of_a_comparison():
+    async with starting(Playground(lanes=open_comparison("three_generals"))) as d:
+        await d.press("L", "escape", "f5")
+        assert d.where == "CompareLecture" and not d.notices()

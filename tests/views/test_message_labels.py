@@ -76,11 +76,22 @@ def test_the_route_goes_before_the_value_and_an_ellipsis_says_so(columns, shown)
     ("values", "shown"),
     [
         (["no-op₁ A₁", "no-op₁ B₁"], ["…A₁", "…B₁"]),
-        (["ATTACK_AT_DAWN", "ATTACK_AT_NOON"], ["…DAWN", "…NOON"]),
+        (["ATTACK_AT_DAWN", "ATTACK_AT_NOON"], ["AT…DAWN", "AT…NOON"]),
     ],
 )
 def test_a_clipped_value_keeps_what_tells_it_from_another(values, shown):
     assert [each.split()[-1] for each in shorten(13, *values)] == shown
+
+
+@pytest.mark.parametrize("refusal", ["rejected", "denied", "not ok"])
+def test_a_refusal_stays_in_a_label_even_if_its_term_tells_it_apart(refusal):
+    for columns in range(15, 30):
+        assert refusal in shorten(columns, f"term 3 · {refusal}", "term 2 · ok")[0]
+
+
+def test_a_long_name_in_a_ballot_is_clipped_before_the_ballot_is_left_out():
+    assert shorten(17, "(4,Alice) A") == ["Prepare (4,Al…) A"]
+    assert shorten(13, "(4,Alice)", "(5,Alice)") == ["Prep… (4,Al…)", "Prep… (5,Al…)"]
 
 
 def test_different_messages_with_one_label_show_the_field_in_which_they_differ():

@@ -1,5 +1,7 @@
 """A shortened value still shows what has just changed."""
 
+import re
+
 import pytest
 
 from playground.catalog import catalog, protocol_index
@@ -15,6 +17,27 @@ from playground.views.node_view import node_view
 def fit(old, new, columns):
     [row] = headline_rows(Pane(x=new), Pane(x=old))
     return fit_value(row, columns)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "columns", "shown"),
+    [
+        ((3, "Alice"), (4, "Alice"), 7, "(4,Al…)"),
+        ((4, "Bob"), (4, "Alice"), 6, "(4,A…)"),
+        (None, ((4, "Alice"), "A"), 9, "(4,Al…) A"),
+        (None, ((4, "Alice"), "commit"), 9, "… commit"),
+        (((3, "Bob"), "commit"), ((4, "Alice"), "commit"), 9, "(4,…) co…"),
+        (Map({"S1": 1, "S2": 0, "S3": 1}), Map({"S1": 1, "S2": 1, "S3": 1}), 12, "{…,S2:1,…}"),
+        (Map({"Alice": 1, "Bob": 0}), Map({"Alice": 2, "Bob": 0}), 8, "Ali…:2 …"),
+        ((10, 20, 30, 40), (10, 21, 30, 40), 9, "(10,21,…)"),
+        ("asking", "writing", 5, "writ…"),
+    ],
+)
+def test_a_shortened_value_has_no_count_and_no_headless_word(old, new, columns, shown):
+    assert fit(old, new, columns) == shown
+    for room in range(1, 20):
+        for text in (fit(old, new, room), fit(new, new, room)):
+            assert width(text) <= room and not re.search(r"\+|entr|…\w", text)
 
 
 @pytest.mark.parametrize("show", [Map, lambda entries: as_pairs(Map(entries))])

@@ -179,7 +179,7 @@ def test_every_row_shows_exactly_its_steps_and_the_regions_stay_put(name):
     stages = set()
     for frame in list_frames(name, scripted=False, most=2):
         if frame.size[1] < 30:
-            assert not frame.drawing.past
+            assert len(frame.drawing.past) <= 1 or not frame.drawing.chips
             continue
         drawing, log = frame.drawing, frame.panes.diagram.step_log
         rows, step = text(drawing), frame.panes.selection.state.step
