@@ -19,7 +19,7 @@ parts of a ballot, a vote or a vector, among which a count would read as another
     fit_compound   a compound     a given part      {…,S2:1,…}
     clip_ballots   any text       all but names     (4,Ali…) A
 
-A word that is too long loses its end, and never its beginning.
+A word that is too long loses its end or its middle, and never its beginning.
 """
 
 from __future__ import annotations
@@ -170,7 +170,8 @@ def fit_compound(listing: Listing, changed: int | None, columns: int) -> str:
     if _KEY.match(part):
         others = " …" if last and columns >= len("k…:1 …") else ""
         return _clip_word(part, columns - len(others)) + others
-    return clip(text if listing.brackets or not index else f"… {part}", columns)
+    after = " …" if index < last else ""
+    return clip(f"… {part}{after}" if index else text, columns)
 
 
 def clip_ballots(text: str, columns: int) -> str:
@@ -247,7 +248,18 @@ def fit_change(now: str, was: str, columns: int) -> str:
         if width(up_to_change) <= columns:
             longer = f"… {elide(now[start:], columns - len('… '))}"
             return longer if longer.startswith(up_to_change) else up_to_change
-    return _clip_word(changed[0], columns)
+    shown = _clip_word(changed[0], columns)
+    if was[changed.start() :].startswith(shown.removesuffix("…")):  # it would look unchanged
+        return clip_middle(changed[0], unchanged - changed.start(), columns)
+    return shown
+
+
+def clip_middle(word: str, at: int, columns: int) -> str:
+    """Keep the beginning of a long word, and what follows from index `at` on: "trans…2"."""
+    if at < 1 or columns < len("x…x…"):
+        return clip(word, columns)
+    end = clip(word[at:], columns - len("x…"))
+    return clip(f"{word[:at]}…", columns - width(end)) + end
 
 
 def _clip_word(word: str, columns: int) -> str:

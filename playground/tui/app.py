@@ -215,6 +215,7 @@ class Playground(BaseApp):
         lecture_place.pause()
         self.opened = event.opened
         screen = play.Play(event.opened)
+        screen.narrator.lectured = self.screen.narrator.lectured
         self.switch_screen(screen)
         self.clear_notifications()
         if is_lecture:

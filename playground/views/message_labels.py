@@ -34,7 +34,7 @@ from playground.core import Envelope, World
 from playground.protocol import Event
 from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR, describe
-from playground.text.elision import clip_ballots, count_common, elide, elide_or_clip
+from playground.text.elision import clip_ballots, clip_middle, count_common, elide, elide_or_clip
 from playground.text.layer_names import name_field, name_layer
 from playground.text.styled_text import clip, format_short, make_visible, width
 from playground.values import naturally, parts_of
@@ -290,8 +290,7 @@ def _clip_value(value: str, rivals: Iterable[str], columns: int) -> str:
     rest = value[max(word_starts, default=0) :]
     common = rest.removesuffix(value[shared:])
     if common and width(rest) >= columns:  # no room for all of it, so skip to the very difference
-        end = clip(value[shared:], columns - len("x…"))
-        return clip(f"{common}…", columns - width(end)) + end
+        return clip_middle(rest, len(common), columns)
     return f"…{elide_or_clip(rest, columns - 1)}"
 
 

@@ -176,6 +176,8 @@ async def test_f5_returns_to_the_lecture_unless_there_was_none_or_the_file_has_c
         await d.pass_time(2)
         await d.press("f5")
         assert d.where == "Play" and "second wording" in d.text()
+        await d.press("f5")
+        assert d.where == "Lecture"
 
 
 @on_screen

@@ -132,3 +132,10 @@ async def test_a_short_picture_keeps_the_nodes_of_the_violation() -> None:
 async def test_a_comparison_keeps_the_outcomes_and_the_violated_properties(name, row) -> None:
     async with starting(Playground(lanes=open_comparison(name, 4)), SMALL) as d:
         assert re.search(row, d.pane("table"))
+
+
+@on_screen
+async def test_a_field_keeps_its_value_beside_the_count_of_hidden_entries() -> None:
+    async with starting(Playground(lanes=open_comparison("coordinator_dies", 4)), SMALL) as d:
+        await d.press("L")
+        assert len(re.findall(r"acc\w*….\(\d,\S+ A ▾", d.text())) == 3

@@ -30,6 +30,7 @@ def fit(old, new, columns):
         (Map({"S1": 1, "S2": 0, "S3": 1}), Map({"S1": 1, "S2": 1, "S3": 1}), 12, "{…,S2:1,…}"),
         (Map({"Alice": 1, "Bob": 0}), Map({"Alice": 2, "Bob": 0}), 8, "Ali…:2 …"),
         ((10, 20, 30, 40), (10, 21, 30, 40), 9, "(10,21,…)"),
+        (None, (4, "Alice", "commit"), 9, "… commit"),
         ("asking", "writing", 5, "writ…"),
     ],
 )
@@ -38,6 +39,10 @@ def test_a_shortened_value_has_no_count_and_no_headless_word(old, new, columns, 
     for room in range(1, 20):
         for text in (fit(old, new, room), fit(new, new, room)):
             assert width(text) <= room and not re.search(r"\+|entr|…\w", text)
+
+
+def test_a_long_word_keeps_its_beginning_and_its_change():
+    assert fit("transaction1", "transaction2", 9) == "transac…2"
 
 
 @pytest.mark.parametrize("show", [Map, lambda entries: as_pairs(Map(entries))])

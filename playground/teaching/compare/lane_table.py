@@ -38,8 +38,6 @@ NAME_COLUMNS = 30
 """The width to which names are shortened before verdicts are."""
 
 MIN_OUTPUT_COLUMNS = 16
-OUTPUT_COLUMNS = 30
-"""The least width of the outputs, and that for which verdicts are shortened: about one outcome."""
 
 
 def draw_lane_table(
@@ -62,7 +60,10 @@ def draw_lane_table(
     if not any(facts) or room - least < MIN_OUTPUT_COLUMNS:
         return _join_columns([names, fullest], columns)
     outputs = [line(("last outputs", "dim")), *facts]
-    verdict_room = max(room - min(_measure(outputs), OUTPUT_COLUMNS), least)
+    fits_whole = _measure(outputs) <= room - least
+    if not fits_whole and room - _measure(fullest) >= MIN_OUTPUT_COLUMNS:
+        return _join_columns([names, fullest, outputs], columns)  # they are cut either way
+    verdict_room = max(room - _measure(outputs), least)
     return _join_columns([names, _choose_fitting(forms, verdict_room), outputs], columns)
 
 

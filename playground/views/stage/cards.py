@@ -35,7 +35,7 @@ from playground.text.styled_text import (
     pad,
     width,
 )
-from playground.views.node_rows import NO_VALUE, VariableRow, fit_value
+from playground.views.node_rows import COMPOUND_COLUMNS, NO_VALUE, VariableRow, fit_value
 from playground.views.node_view import NodeView
 from playground.views.partitions import node_list
 from playground.views.stage.peers import (
@@ -259,7 +259,13 @@ def draw_body(
     hidden = [row for index, row in enumerate(view.rows) if index not in plan.fields]
     hidden_others = len(own) - len(kept) + len(whole_status) - len(status)
     mark = draw_hidden_mark(view, hidden, hidden_others)
-    return _add_mark(entries, mark, columns, rows) if mark else entries
+    if not mark:
+        return entries
+    room = columns - line_width(mark) - 1
+    if len(plan.fields) == rows and min(line_width(entry.cells) for entry in entries) > room:
+        *_, last = _draw_planned_fields(scene, view, plan, room)  # so that it keeps its value
+        entries[-1] = CardEntry(scene.hues.paint(last), OTHER)
+    return _add_mark(entries, mark, columns, rows)
 
 
 @lru_cache(maxsize=8)  # all peers of a scene ask for the same plan
@@ -391,7 +397,8 @@ def _draw_name_and_value(
     disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     room = columns - len(disk)
     # A long name gives way to the value, but keeps a third of the row.
-    room_beside_value = room - 1 - row.least_width
+    new_entry = row.listing.items[row.entry[0]] if row.listing and row.entry else ""
+    room_beside_value = room - 1 - max(row.least_width, min(width(new_entry), COMPOUND_COLUMNS))
     name = clip(row.title, max(room_beside_value, room // 3))
     value = draw_value(row, up, room - width(name) - 1)
     name = clip(row.title, max(room - 1 - line_width(value), width(name)))

@@ -280,7 +280,11 @@ class InboxLayout:
             count_stops.append((right, chip.keys[0]))
         capacity = max((right - left) // (CHIP_COLUMNS + 1), 1) * self._inbox_rows
         stack = stack_messages(inbox, capacity)
-        shown = scroll_stack(stack, self._scene.current, capacity)
+        in_view = self._scene.current
+        if self._scene.look.chosen and inbox and in_view not in inbox:
+            # Chosen fields leave room for few chips, and a step speaks of what it has just sent.
+            in_view = max(inbox, key=lambda flight: flight.step)
+        shown = scroll_stack(stack, in_view, capacity)
         if more := len(inbox) - sum(map(len, shown)):
             right -= len(f"+{more}")
             self._surface.text(right, y, f"+{more}", "dim")
