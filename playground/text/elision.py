@@ -249,7 +249,7 @@ def fit_change(now: str, was: str, columns: int) -> str:
             longer = f"… {elide(now[start:], columns - len('… '))}"
             return longer if longer.startswith(up_to_change) else up_to_change
     shown = _clip_word(changed[0], columns)
-    if was[changed.start() :].startswith(shown.removesuffix("…")):  # it would look unchanged
+    if shown.endswith("…") and was.startswith(shown[:-1], changed.start()):  # it looks unchanged
         return clip_middle(changed[0], unchanged - changed.start(), columns)
     return shown
 
