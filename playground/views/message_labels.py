@@ -111,11 +111,12 @@ class Labels:
 
     def find(self, payload: Payload, sender: str = "") -> Label:
         """Return a label. If its `sender` is drawn too, "via l1" need not tell it from "via l2"."""
-        name = _split_label(payload.message)[0]
+        name, parts = _split_label(payload.message)
         family = self._families.get(name, frozenset())
         if payload not in family:
             family |= {payload}
-        if sender and _ends_with(payload, sender):
+        is_extended = _list_family_parts(family)[payload] != parts  # as by a layer, after "via l1"
+        if sender and _ends_with(payload, sender) and not is_extended:
             numbers = NUMBER.findall(event_text(payload.message))
             twins = (each for each in family if NUMBER.findall(event_text(each.message)) == numbers)
             family -= {twin for twin in twins if not _ends_with(twin, sender)}
