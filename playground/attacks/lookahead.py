@@ -40,7 +40,7 @@ def is_foreseeable(session: Session) -> bool:
     """Check whether a live run on the screen is the live schedule alone. A protocol's demo may add
     delays and inputs to it.
     """
-    demo = demo_of(session)
+    demo = demo_of(session.protocol)
     return not (demo.delays or demo.recurring)
 
 

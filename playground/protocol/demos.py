@@ -22,6 +22,7 @@ class Demo(Record):
     cues       commands of one step each, to execute after these steps, such as {12: "crash p3"}, if
                the set-up is the default and the user has only let the protocol run
     requests   what the request form proposes, each once, in the default set-up
+    waived     properties that the model gives up, and whose violation is noted without an alarm
     """
 
     speed: int = 5
@@ -29,3 +30,4 @@ class Demo(Record):
     recurring: Callable[[System], Sequence[Ask]] | None = None
     cues: Mapping[int, str] = Map()
     requests: Sequence[Ask] = ()
+    waived: Sequence[str] = ()

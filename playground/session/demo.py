@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from random import Random
+from typing import Any
 
+from playground.catalog.protocol_file import ProtocolFile
 from playground.core.enabled import time_until_due
+from playground.protocol import Model
 from playground.protocol.demos import Demo
 from playground.session.schedule import enabled_timers
 from playground.session.session import Session
@@ -16,10 +20,17 @@ from playground.text.grammar import parse
 from playground.text.node_names import name_text
 
 
-def demo_of(session: Session) -> Demo:
+def demo_of(protocol: ProtocolFile) -> Demo:
     """Return the protocol's demo, or one that adds nothing."""
-    demo = getattr(session.protocol.module, "demo", None)
+    demo = getattr(protocol.module, "demo", None)
     return demo if isinstance(demo, Demo) else Demo()
+
+
+def start_free_play(
+    protocol: ProtocolFile, setup: Mapping[str, Any], model: Model | None = None
+) -> Session:
+    """Return a session for the screen that follows no script. Raises BadInput."""
+    return Session(protocol, setup, model, frozenset(demo_of(protocol).waived))
 
 
 def find_cue(session: Session, demo: Demo) -> str | None:

@@ -18,7 +18,7 @@ from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
 from playground.values import naturally
 
-Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask"]
+Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask", "goto 0"]
 """A command that lets an idle run continue."""
 
 Key = Callable[[Remedy], str]
@@ -63,7 +63,7 @@ def list_unanswered(state: State, spell: Callable[[Input], str] = spell_event) -
             why = _explain_unanswered(request, world)
             found.append(Unanswered(pid, spell(request.input), True, why))
     for pid, program in world.programs.items():
-        why = f"{pid} is down" if pid in world.down else "the run stops before its turn"
+        why = f"{pid} is down" if pid in world.down else "it is still queued"
         if program.awaited is not None:
             why = f"{pid} has output no answer to {spell(program.awaited)}"
         found += [Unanswered(pid, spell(each), False, why) for each in program.inputs]
@@ -138,28 +138,23 @@ def _explain_unobstructed(state: State, key: Key) -> str:
         return f"{subject} waiting for {kinds}: {ask} submits it"
     clients = {r.pid for r in state.requests if r.pending and can_be_answered(r, world)}
     clients -= world.down
-    inputs = _accepted_inputs(state)
+    can_ask = takes_requests(world)
     idle = f"{_format_subject(clients)} waiting for a result" if clients else "the nodes are idle"
-    if world.down and (clients or not inputs):
+    if world.down and (clients or not can_ask):
         return f"{idle}, and {_format_subject(world.down)} down: `{key('recover')}` recovers a node"
-    if not inputs:
+    if not can_ask:
         return f"the run is over: `{key('undo')}` undoes an event"
     if clients:
         return f"{idle}, and nothing will be resent: {ask} gives a node another input"
-    names = f" ({_format_names(inputs)})" if len(inputs) <= MAX_LISTED_NAMES else ""
-    return f"the nodes are waiting for a request{names}: {ask} submits one"
+    again = f", `{key('goto 0')}` starts again" if state.step else ""
+    return f"{ask} submits a request{again}"
 
 
-def _accepted_inputs(state: State) -> set[str]:
-    """Return the inputs that running nodes accept, in the highest layer that accepts any."""
-    names: set[str] = set()
-    for pid in state.world.nodes.keys() - state.world.down:
-        for _, part in stack(state.world.nodes[pid]):
-            kinds = [k for k in part.handlers if issubclass(k, Input) and not issubclass(k, Oracle)]
-            if kinds:
-                names.update(kind.__name__ for kind in kinds)
-                break
-    return names
+def takes_requests(world: World) -> bool:
+    """Check whether any layer of a running node has a handler for a request."""
+    running = (node for pid, node in world.nodes.items() if pid not in world.down)
+    kinds = (kind for node in running for _, part in stack(node) for kind in part.handlers)
+    return any(issubclass(kind, Input) and not issubclass(kind, Oracle) for kind in kinds)
 
 
 def _describe_waiting(flights: list[InFlightMessage]) -> str:

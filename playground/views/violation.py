@@ -14,9 +14,9 @@ def find_violation(state: State) -> BrokenProperty | None:
     return min(state.list_alarms(), key=_rank, default=None)
 
 
-def _rank(violation: BrokenProperty) -> tuple[bool, int]:
-    """Put bugs first, and otherwise follow the protocol's order, which is by importance."""
-    return not violation.bug, violation.position
+def _rank(violation: BrokenProperty) -> tuple[bool, bool, int]:
+    """Put bugs first and unpromised properties last. The protocol's order is by importance."""
+    return not violation.bug, violation.given_up, violation.position
 
 
 def lead_with_violation(rows: Sequence[PropertyRow], state: State) -> list[PropertyRow]:

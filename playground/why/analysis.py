@@ -15,7 +15,7 @@ instead, in a copy of the session that is moved back to it. A *move* is a step o
 
 from __future__ import annotations
 
-from collections.abc import Generator
+from collections.abc import Generator, Mapping
 from dataclasses import replace
 from typing import TypeVar
 
@@ -37,6 +37,7 @@ from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
 from playground.text.verdict import STUCK
 from playground.views.progress import list_rows
+from playground.views.property_rows import PropertyRow
 from playground.views.violation import find_violation
 from playground.why.change import ReplayChange
 from playground.why.cycles import find_cycle, find_preemptions
@@ -131,7 +132,8 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
 
 def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Status]]:
     """Return the status of each failed property, in the screen's order: the violation that the
-    banner names, other violations, stuck goals, and last the violations that are waived.
+    banner names, other violations, stuck goals, and last the violations that are waived. If no
+    violated property is promised, a promised goal may come first.
 
     Checking the goals takes a fair continuation, so it is skipped if a violation will be explained.
     """
@@ -140,21 +142,24 @@ def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Stat
     alarms = [banner, *state.list_alarms()] if banner else []
     failures: dict[str, Status] = {each.property: "violated" for each in alarms}
     violated: dict[str, Status] = {each.property: "violated" for each in state.broken}
-    is_violation = wanted in violated if wanted else bool(alarms)
-    if not is_violation:
-        failures |= yield from _list_stuck_goals(session)
-    return failures | violated
-
-
-def _list_stuck_goals(session: Session) -> _Work[dict[str, Status]]:
-    """Put last the goals that the banner leaves out."""
+    is_violation = wanted in violated if wanted else any(not each.given_up for each in alarms)
+    if is_violation:
+        return failures | violated
     verdicts = yield from session.judging()
-    stuck = [name for name, verdict in verdicts.items() if verdict in STUCK]
-    if len(stuck) > 1:
-        rows = list_rows(session, session.state, (yield from session.foresee()))
-        minor = {row.name for row in rows if not (row.is_news and row.has_failed)}
-        stuck.sort(key=lambda name: name in minor)
-    return {name: verdicts[name] for name in stuck}
+    stuck = yield from _list_stuck_goals(session, verdicts)
+    goals = {row.name: verdicts[row.name] for row in stuck}
+    if any(row.is_promise_missed for row in stuck):
+        return goals | failures | violated
+    return failures | goals | violated
+
+
+def _list_stuck_goals(session: Session, verdicts: Mapping[str, Status]) -> _Work[list[PropertyRow]]:
+    """Put last the goals that the banner leaves out, and before them the unpromised ones."""
+    if STUCK.isdisjoint(verdicts.values()):
+        return []
+    rows = list_rows(session, session.state, (yield from session.foresee()))
+    stuck = (row for row in rows if verdicts[row.name] in STUCK)
+    return sorted(stuck, key=lambda row: (not (row.is_news and row.has_failed), row.given_up))
 
 
 def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> _Work[Explanation]:

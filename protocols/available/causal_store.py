@@ -339,6 +339,7 @@ demo = Demo(  # y=D depends on x=C, overtakes it, and is held back
         10: "ask p1 Put key=y value=D",
         11: "deliver Update p1>p3 key=y",
     },
+    waived=["regular", "atomic"],
 )
 
 

@@ -97,7 +97,8 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
-demo = Demo(speed=1, cues={3: "deliver m4"})  # b overtakes a, and is held back
+# b overtakes a, and is held back.
+demo = Demo(speed=1, cues={3: "deliver m4"}, waived=["total_order"])
 
 
 integrity = broadcast.integrity

@@ -22,6 +22,7 @@ import msgspec
 from playground.catalog import catalog, scenario, stored_names
 from playground.catalog.program_names import is_program, restore_setup
 from playground.catalog.scenario import Assumptions, assumptions_of
+from playground.session.demo import start_free_play
 from playground.session.journal.last_session import (
     DAMAGED_BYTES,
     JOIN_PREFIX,
@@ -352,6 +353,6 @@ def _open_session(header: dict[str, Any]) -> tuple[Session, Playback | None]:
         protocol = catalog.load(stored_names.recognize_protocol(header["protocol"]))
         setup = restore_setup(protocol.name, header["setup"])
         model = msgspec.convert(header["model"], Assumptions).over(protocol, protocol.setup(setup))
-        return Session(protocol, setup, model), None
+        return start_free_play(protocol, setup, model), None
     except (KeyError, TypeError, AttributeError, msgspec.ValidationError) as error:
         raise BadInput(f"this is not a journal: {error}") from None

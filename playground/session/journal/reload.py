@@ -32,6 +32,7 @@ from playground.catalog.modules import reload_edited
 from playground.catalog.scenario import find_overrides
 from playground.core import Envelope
 from playground.session.branch import Branch
+from playground.session.demo import start_free_play
 from playground.session.journal.last_session import JOIN_PREFIX, SCRIPT_PREFIX
 from playground.session.long_run import SLICE_SECONDS, LongTask, Slices, estimate_steps, execute_all
 from playground.session.playback.expectations import Expectation
@@ -156,7 +157,7 @@ def _reload(
         else:
             protocol = catalog.load(old.protocol.name)
             model = overrides.over(protocol, protocol.setup(old.setup))
-            replay = ReloadedSession(Session(protocol, old.setup, model), None)
+            replay = ReloadedSession(start_free_play(protocol, old.setup, model), None)
         replay.session.protocol.whole()  # report errors in the files of bugs and traitors now
         yield from replay.run(moves)
     return replay

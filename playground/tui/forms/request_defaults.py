@@ -78,7 +78,8 @@ def _unused_demo_requests(session: Session) -> list[Ask]:
     if session.setup:
         return []
     used = {(request.pid, request.input) for request in session.state.requests}
-    return [ask for ask in demo_of(session).requests if ask[:2] not in used]  # by node and input
+    proposed = demo_of(session.protocol).requests
+    return [ask for ask in proposed if ask[:2] not in used]  # by node and input
 
 
 def default_request(session: Session, pid: Pid) -> Input | None:

@@ -59,7 +59,7 @@ class AutoRun(GesturePart):
         super().__init__(play)
         self._commands = commands
         self._ticking = commands.live_run  # holds the timer, and is true while that is set
-        self._demo = Demo() if self.opened.playback else demo_of(self.session)
+        self._demo = Demo() if self.opened.playback else demo_of(self.session.protocol)
         self._speed = min(bisect_left(SPEEDS, self._demo.speed), len(SPEEDS) - 1)  # an index
         self._wait = 0.0
         self._idle: State | None = None  # in which this run found nothing to do

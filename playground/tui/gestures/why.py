@@ -124,6 +124,9 @@ class Why(GesturePart):
             self._open(flipped.found)
         elif violation is None:
             self.report(self.explain())
+        elif violation.given_up:  # a stuck goal may come first
+            self._answer = None
+            self.report(self.explain())
         elif answer and answer.explains(violation):
             self._open(answer.found)
         else:

@@ -32,6 +32,7 @@ from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.settings import create_nodes, format_settings
 from playground.protocol.detector import Detector
 from playground.session.branch import Branch
+from playground.session.demo import start_free_play
 from playground.session.journal.journal import Journal, ResumedSession
 from playground.session.long_run import LongTask
 from playground.session.playback.expectations import Expectation
@@ -123,7 +124,7 @@ class OpenSession:
         """Start a protocol without a script and submit its workload.  Raises BadInput."""
         from playground.session.simulate import workload
 
-        session = Session(protocol, setup)
+        session = start_free_play(protocol, setup)
         lines = workload(session)
         for line in lines:
             session.say(line)
@@ -476,8 +477,5 @@ class OpenSession:
 
 def _find_remedy_key(remedy: Remedy) -> str:
     """Return the key for a suggested command. Most actions have their command's name as id."""
-    if remedy == "run live 100":
-        return key_of("run")
-    if remedy == "release":
-        return key_of("hold")
-    return key_of(remedy)
+    actions = {"run live 100": "run", "release": "hold", "goto 0": "again"}
+    return key_of(actions.get(remedy, remedy))

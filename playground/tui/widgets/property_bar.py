@@ -97,14 +97,17 @@ class PropertyBar(ScreenBar):
         if trouble or self._badges:
             *upper, last = trouble or [()]
             badges = self._badges if line_width(last + self._badges) < columns else ()
-            lines += [*upper, justify(last, badges, columns)]
-        return lines
+            trouble = [*upper, justify(last, badges, columns)]
+        is_unpromised = bool(self.violated) and self.violated[0].given_up
+        if is_unpromised and any(row.is_promise_missed for row in self._rows):
+            return trouble + lines
+        return lines + trouble
 
     def _draw_trouble(self, columns: int) -> list[Line]:
         """Give each verdict on goals a line, and add the remarks to the last if they fit there."""
         shows_all = self._complete and not self.violated
         missed = (row for row in self._rows if row.is_missed and (row.is_news or shows_all))
-        groups = group_rows(missed)
+        groups = group_rows(sorted(missed, key=lambda row: row.given_up))
         lines = [each for group in groups for each in _fit_verdict(group, columns)]
         is_wrapped = len(lines) > len(groups)  # a remark would seem to continue that sentence
         remarks = tuple(self._list_remarks())
@@ -186,7 +189,7 @@ def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:
     verdict = group[0].add_partition(merge_verdicts(group))
     first_goal = verdict._replace(subjects=verdict.subjects[:1])
     texts = [verdict.format_line(), verdict.format_claim(), first_goal.format_claim()]
-    if verdict.cut_off:  # which already gives the cause
+    if verdict.is_local:  # its opening already gives the cause
         texts.append(first_goal._replace(scope="").format_claim())
     for text in texts:
         cells = line((f" {verdict.sign} {make_visible(text)} ", group[0].tag))

@@ -40,6 +40,7 @@ from playground.catalog.part_names import PartName, find_place, read_reference
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Assumptions
 from playground.catalog.settings import create_nodes, parse_settings
+from playground.session.demo import start_free_play
 from playground.session.journal.journal import Journal, begin_resume
 from playground.session.journal.last_session import folder
 from playground.session.long_run import LongTask, estimate_steps, execute_all
@@ -288,7 +289,7 @@ def _open_protocol(name: str, link: Link) -> OpenSession:
     nodes = create_nodes(protocol, setup)
     if link.until is None and not link.model:  # only free play submits the default workload
         return OpenSession.free_play(protocol, setup)
-    session = Session(protocol, setup, _parse_assumptions(link.model).over(protocol, nodes))
+    session = start_free_play(protocol, setup, _parse_assumptions(link.model).over(protocol, nodes))
     return OpenSession(session, None, Journal.begin(session, None))
 
 
