@@ -39,12 +39,14 @@ Repair = Heal | Recover | Reports | Repeat
 class Release(NamedTuple):
     """Repairs of the state `world`, in the order in which they are made.
 
-    is_allowed  the model allows each of them, so the hang that they end is no bug
+    is_allowed   the model allows each of them, so the hang that they end is no bug
+    substitutes  other crashed nodes, each of which could recover in place of one of `recovers`
     """
 
     world: World
     repairs: tuple[Repair, ...] = ()
     is_allowed: bool = True
+    substitutes: tuple[Pid, ...] = ()
 
     @property
     def heals(self) -> bool:
@@ -53,6 +55,10 @@ class Release(NamedTuple):
     @property
     def recovers(self) -> list[Pid]:
         return [each.pid for each in self.repairs if isinstance(each, Recover)]
+
+    @property
+    def missed_nodes(self) -> list[Pid]:
+        return naturally([*self.recovers, *self.substitutes])
 
     @property
     def reports(self) -> bool:

@@ -11,8 +11,9 @@ are tried, and the first that reaches the goal loses each repair that it does no
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import product
 
-from playground.core import CannotStep, Heal
+from playground.core import CannotStep, Heal, Recover
 from playground.core.monitor import Monitor
 from playground.core.repairs import (
     Release,
@@ -24,7 +25,7 @@ from playground.core.repairs import (
     list_omissions,
     list_repeats,
 )
-from playground.protocol import Property
+from playground.protocol import Pid, Property
 from playground.session.budget import WorkBudget
 from playground.session.live import LiveSchedule
 from playground.session.state import State
@@ -62,8 +63,23 @@ class Trials:
         for repairs in self._list_candidates():
             if (yield from self.reaches(goal, repairs)):
                 needed = yield from self._keep_needed(goal, repairs)
-                return Release(self._state.world, needed, (yield from self._are_allowed(needed)))
+                are_allowed = yield from self._are_allowed(needed)
+                substitutes = yield from self._find_substitutes(goal, needed)
+                return Release(self._state.world, needed, are_allowed, substitutes)
         return None
+
+    def _find_substitutes(
+        self, goal: str, repairs: tuple[Repair, ...]
+    ) -> Computation[tuple[Pid, ...]]:
+        """Return the other crashed nodes whose recovery can replace one among these repairs."""
+        recovered = Release(self._state.world, repairs).recovers
+        others = [pid for pid in self.fault_ends.recovers if pid not in recovered]
+        found = []
+        for old, new in product(recovered, others):
+            swapped = tuple(Recover(new) if each == Recover(old) else each for each in repairs)
+            if new not in found and (yield from self.reaches(goal, swapped)):
+                found.append(new)
+        return tuple(found)
 
     def _are_allowed(self, repairs: tuple[Repair, ...]) -> Computation[bool]:
         """Check repairs as `judge_run` does: a client needs its reason to ask again once the run

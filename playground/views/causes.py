@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from playground.core import World
 from playground.core.repairs import Release
 from playground.protocol import Pid
 from playground.session.outlook import Retry, Stall
 from playground.text.english import join_words
 from playground.values import naturally
-from playground.views.partitions import node_list
+from playground.views.partitions import node_list, partition_of
 
 MAX_NAMED = 3
 """The most nodes, or kinds of message, that a cause names one by one, so that it fits on a line."""
@@ -20,10 +21,18 @@ def describe_cause(stall: Stall) -> str:
     if stall.until:
         return _describe_release(stall.until)
     if stall.despite:
-        return f"even if {join_words(list_clauses(stall.despite))}"
+        return f"with {join_words(_list_outages(stall.despite.world))}"
     if stall.is_race:
         return "if a timeout fires too early"
     return _describe_attempts(stall.attempts)
+
+
+def _list_outages(world: World) -> Iterator[str]:
+    if world.down:
+        yield f"{name_nodes(naturally(world.down))} down"
+    if world.cuts:
+        cut_off = naturally({*partition_of(world).cut_off} - world.down)
+        yield f"{name_nodes(cut_off)} cut off" if cut_off else "links cut"
 
 
 def _describe_release(release: Release) -> str:
@@ -32,7 +41,7 @@ def _describe_release(release: Release) -> str:
     if release.is_allowed:
         return f"until {clauses}"
     if len(release.recovers) == len(release.repairs):
-        return f"while {state_that(release.recovers, 'is', 'are')} down"
+        return f"while {state_that(release.missed_nodes, 'is', 'are')} down"
     return f"unless {clauses}"
 
 
@@ -40,11 +49,22 @@ def list_clauses(release: Release) -> Iterator[str]:
     if release.heals:
         yield "the network heals"
     if release.recovers:
-        yield state_that(release.recovers, "recovers", "recover")
+        yield _describe_recoveries(release)
     if release.reports:
         yield "the failure detector reports"
     if release.repeats:
         yield _describe_repeats(release)
+
+
+def _describe_recoveries(release: Release) -> str:
+    pids = release.missed_nodes
+    if not release.substitutes:
+        return state_that(pids, "recovers", "recover")
+    if len(release.recovers) > 1:  # not every choice of that many has been tried
+        return f"enough of {name_nodes(pids)} recover"
+    if len(pids) > MAX_NAMED:
+        return f"one of {name_nodes(pids)} recovers"
+    return f"{join_words(pids, 'or')} recovers"
 
 
 def _describe_repeats(release: Release) -> str:
@@ -53,7 +73,8 @@ def _describe_repeats(release: Release) -> str:
     noun = "requests" if sum(len(each.inputs) for each in release.repeats) > 1 else "request"
     repeaters = [*dict.fromkeys(release.find_repeater(owner) or owner for owner in owners)]
     repeat = state_that(repeaters, "repeats", "repeat")
-    if repeaters == owners:
+    may_stay_down = release.substitutes and not release.world.down.isdisjoint(owners)
+    if repeaters == owners and not may_stay_down:
         return f"{repeat} {'their' if len(owners) > 1 else 'its'} {noun}"
     if len(release.repairs) == 1:
         return f"{repeat} the crashed {owners[0]}'s {noun}"

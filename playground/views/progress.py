@@ -19,6 +19,7 @@ from playground.session.outlook import Outlook
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import quick_verdicts, run_to_end
+from playground.session.waiting import takes_requests
 from playground.text.english import join_words
 from playground.text.styled_text import Cell
 from playground.values import replace
@@ -27,6 +28,8 @@ from playground.views.event_text import event_text
 from playground.views.partitions import CUT_OFF_LABEL, list_servers, node_list, partition_of
 from playground.views.property_rows import PropertyRow, property_rows
 from playground.views.requests import is_refused, request_outcome
+
+NEW_REQUEST_HINT = "a new request may help"
 
 SERVICE_VERBS = {"Committed": ("commits", "commit"), "Delivered": ("delivers", "deliver")}
 """What one side and several sides do, by the name of their reply. Others answer requests."""
@@ -64,8 +67,13 @@ def _judge_open_goal(
     if opening and stall.until and stall.until.heals and not stall.until.recovers:
         is_local = _spares_others(state, waiting) and outlook.is_reached_without(goal, cut_off)
         row = replace(row, cut_off=opening, is_local=is_local)
+    is_expected = row.given_up or session.bug or state.list_alarms()
+    if stall.despite and "loss" in state.faults:  # which is the likelier cause
+        row = replace(row, scope="")
+    elif stall.despite and takes_requests(state.world) and not is_expected:
+        row = replace(row, why=NEW_REQUEST_HINT)  # no trial makes one
     if waiting:
-        return replace(row, why=f"no answer to {_name_requests(waiting)}")
+        return replace(row, why=row.why or f"no answer to {_name_requests(waiting)}")
     if row.is_local:
         row = replace(row, why=f"it would hold without {name_nodes(cut_off)}")
     has_fault = bool(state.world.down or state.world.cuts)

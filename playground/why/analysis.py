@@ -19,7 +19,7 @@ from collections.abc import Generator, Mapping
 from dataclasses import replace
 from typing import TypeVar
 
-from playground.core import Ask, Heal, Recover
+from playground.core import Ask, Fire, Heal, Recover
 from playground.core.perfect_detector import has_detector
 from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
@@ -222,15 +222,28 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     found.needed = needed
     if found.stalled:
         yield from explain_stall(found, replayer, found.stalled, needed, session.read_workload())
+        if not (needed or found.deadlock) and _has_timeout_after_fault(found, found.stalled):
+            found.needed = None
         yield from _examine_alternatives(found, replayer)
         if found.alternatives and has_detector(session.world):
             yield from _drop_tolerated(found, replayer, session.properties)
     decisive = found.bug.steps if found.bug else ()
-    clues = Clues(found.needed, decisive, clashing={fact.step for fact in found.facts})
+    clues = Clues(found.needed or [], decisive, clashing={fact.step for fact in found.facts})
     for fault in _list_relevant_crashes(found.faults, clues):
         if lost := (yield from find_lost_state(replayer, fault, found.stall)):
             found.lost.append(lost)
     found.race = yield from find_race(session, replayer, clues)
+
+
+def _has_timeout_after_fault(found: Explanation, stalled: Rerun) -> bool:
+    """Check for a timeout that a fault may have caused. A replay without the fault keeps it, and
+    may then lose a request in a change of leader. So that replay does not acquit the fault.
+    """
+    if not found.faults:
+        return False
+    later = [move.action for move in found.run.moves[found.faults[0].position :]]
+    later += [taken.action for taken in stalled.steps]
+    return any(isinstance(action, Fire) for action in later)
 
 
 def _examine_alternatives(found: Explanation, replayer: Replayer) -> Slices[None]:
@@ -308,6 +321,7 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
             # A goal that only lacked an input is no block.
             if found and not found.lacks_request and (found.culprits or found.cycle):
                 found.ended = yield from _find_end_of_block(past, run, states, name)
+                found.reached = session.state.goals.get(name)
                 return found
     return None
 

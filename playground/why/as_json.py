@@ -63,7 +63,7 @@ def _fact_json(fact: Fact, world: World) -> dict[str, Any]:
 
 
 def _faults_json(faults: list[Fault], needed: list[Fault] | None) -> list[dict[str, Any]]:
-    """List all faults. Their key `needed` is null if no replay has examined them."""
+    """List all faults. Their key `needed` is null if the replays do not tell."""
     needed_positions = {fault.position for fault in needed or ()}
     return [
         {

@@ -48,7 +48,7 @@ class Explanation:
     facts    the facts that together violate the property
     replies  the messages behind the operations among these facts
     faults   all faults up to `step`
-    needed   a minimal set of them with which the schedule still fails; None if not examined
+    needed   a minimal set of them with which the schedule still fails; None if that is unknown
     alternatives  for a goal, further such sets, each without the faults of those before it
     are_tolerated  whether each of those sets blocks it only until the failure detector reports
     awaited  the crashes and partitions for whose end the verdict says that the goal waits
@@ -66,6 +66,7 @@ class Explanation:
     preemptions  who keeps whom from finishing in that cycle
     race     a race that the schedule needs, if one was found
     ended    for a goal that failed only for a while: a later step at which it no longer does
+    reached  the step since which such a goal holds, if it does
     stale    for a real program under test, the outdated answers of its storage services, by step
     suspects likewise, its writes over an unread value, or messages that multiply without end
     goes_on  whether the session has further events after `run`, which are not examined
@@ -101,6 +102,7 @@ class Explanation:
     race: Race | None = None
     replies: list[Replies] = field(default_factory=list)
     ended: Move | None = None
+    reached: int | None = None
     stale: dict[int, str] = field(default_factory=dict)
     suspects: dict[int, str] = field(default_factory=dict)
     goes_on: bool = False

@@ -23,10 +23,10 @@ from itertools import pairwise
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Envelope, World
-from playground.protocol import Pid, Property, Verdict
+from playground.protocol import Message, Pid, Property, Verdict
 from playground.protocol.events import Path, Write, dotted
 from playground.protocol.execution import apply_write, layer_at, part_of
-from playground.protocol.observations import InFlight, Observation
+from playground.protocol.observations import InFlight, Observation, sent
 from playground.protocol.properties import Unchecked
 from playground.protocol.roles import stack
 from playground.session.long_run import Slices
@@ -50,6 +50,7 @@ class Fact(NamedTuple):
     fields  the field with its layers, or the fields that an observation records; otherwise ()
     value   the field's value after that step, the observed event, the envelope, or the local time
     was     the field's value before that step
+    is_sent  whether the value is a message that the node has sent, and not just stored or received
     """
 
     step: int
@@ -58,6 +59,7 @@ class Fact(NamedTuple):
     fields: tuple[str, ...]
     value: Any
     was: Any = None
+    is_sent: bool = False
 
     @property
     def name(self) -> str:
@@ -256,12 +258,15 @@ def _find_observed(
         return undo
 
     fields = tuple(getattr(observation, "fields", ()))
+    is_sent = type(observation) is type(sent(Message))
     facts = []
     for index in (yield from probe.keep_needed(len(entries), keep)):
         seen, _ = entries[index]
         if type(seen) is tuple and len(seen) == 2:  # other entries name no node
             pid, value = seen
-            facts.append(Fact(steps[entries[index]], "observation", pid, fields, value))
+            facts.append(
+                Fact(steps[entries[index]], "observation", pid, fields, value, is_sent=is_sent)
+            )
     return facts
 
 

@@ -211,7 +211,7 @@ def _replay_with(
 
 def list_awaited(faults: list[Fault], release: Release) -> list[Fault]:
     """Return the crashes and partitions that began the outages which a release ends."""
-    down = {*release.recovers}
+    down = {*release.missed_nodes}
     cuts = {*release.world.cuts} if release.heals else set()
     awaited = []
     for fault in reversed(faults):

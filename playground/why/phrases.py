@@ -34,7 +34,7 @@ from playground.core import (
     World,
 )
 from playground.core.assumptions import name_breaches
-from playground.protocol import Event, Input, Map, Message, Output, Pid, Role
+from playground.protocol import Event, Input, Map, Output, Pid, Role
 from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.display import pane_of
 from playground.protocol.events import Crashed, Emit, Send
@@ -67,7 +67,6 @@ EVENT_VERBS = (
     (Oracle, "gets the report"),
     (Input, inflect(StepVerb.ASK).present),
     (Output, "outputs"),
-    (Message, "sends"),
 )
 """What a node does with an event that a property has observed. The first matching class counts."""
 
@@ -133,6 +132,8 @@ def _describe_predicate(fact: Fact, world: World) -> str:
         return inflect(StepVerb.CRASH).present
     if fact.kind == "clock" or isinstance(value, Envelope):
         return ""
+    if fact.is_sent:
+        return f"sends {format_value(value)}"
     if fact.fields:
         return _describe_fields(fact, world.nodes[fact.pid])
     if type(value) is tuple and len(value) == 2:  # an event in one instance of a layer

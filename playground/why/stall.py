@@ -18,6 +18,7 @@ from playground.core.perfect_detector import oracle_corrections
 from playground.core.repairs import Release
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
+from playground.views.progress import list_cut_off
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault
 from playground.why.replay import Replayer, Rerun
@@ -48,10 +49,30 @@ def explain_stall(
     if found.deadlock:
         repairs = [*found.deadlock.repairs, *repairs]
     waits = yield from find_waits(replayer, standstill, repairs)
+    row = found.row
+    is_request_lost = bool(found.release and found.release.repeats)
+    if row and row.cut_off and (row.is_local or is_request_lost):  # the others lack no message
+        cut_off = {*list_cut_off(stalled.last)}
+        waits = [wait for wait in waits if not cut_off.isdisjoint(wait.pids)]
+    if _lacks_only_requests(found):
+        down = stalled.last.world.down
+        waits = [wait for wait in waits if wait.is_answer or not down.issuperset(wait.senders)]
     found.waits = [wait for wait in waits if not _is_bypassed(wait, found.release)]
     if not (found.waits or found.deadlock):
         found.stuck = standstill.stuck
     found.missing_inputs = yield from _find_missing_inputs(replayer, stalled, workload)
+
+
+def _lacks_only_requests(found: Explanation) -> bool:
+    """Check whether the nodes get by without the crashed ones, and only requests went missing.
+
+    Then nobody waits for the heartbeat of a leader that has been replaced.
+    """
+    release = found.release
+    if release is None:
+        return found.row is None
+    by_running = [each for each in release.repeats if each.owner not in release.world.down]
+    return len(by_running) == len(release.repairs)
 
 
 def _is_bypassed(wait: MessageWait, release: Release | None) -> bool:
@@ -60,7 +81,7 @@ def _is_bypassed(wait: MessageWait, release: Release | None) -> bool:
     """
     if wait.ignored or release is None or not (release.heals or release.recovers):
         return False
-    return release.world.down.difference(release.recovers).issuperset(wait.senders)
+    return release.world.down.difference(release.missed_nodes).issuperset(wait.senders)
 
 
 def _find_missing_inputs(

@@ -7,7 +7,7 @@ a known bug matters, the faults that the failure needs, the state that a crash l
 `Explanation` describes the findings. Its `stalled` is set if the failure is a goal out of reach, so
 it selects between "reaches the goal" and "avoids the violation". `moves` are the steps of the run
 by number; the reader knows them as events. `ended` is set if a goal failed only for a while, and is
-the step that put an end to that; the verdict is then the one of that earlier time.
+the step that put an end to that; the findings are then those of that earlier time.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ from playground.text.english import add_full_stop, format_count, join_words
 from playground.text.layer_names import name_field
 from playground.text.property_names import caption, quote_full_title, quote_title
 from playground.text.verdict import Verdict
+from playground.views.causes import list_clauses
 from playground.views.grouping import group_by
 from playground.views.progress import list_rows
 from playground.why import phrases
@@ -104,8 +105,9 @@ def describe_verdict(found: Explanation, shows_code: bool) -> Iterator[Row]:
     title = quote_full_title(name, label) if shows_code else quote_title(caption(name, label))
     verdict = make_verdict(found, title)
     if found.ended:
-        verdict = verdict._replace(scope=f"earlier (at event {found.step}) {verdict.scope}")
-    elif found.row:
+        yield from _describe_recovery(found, title, verdict)
+        return
+    if found.row:
         verdict = found.row.add_partition(verdict)
     claim = verdict.format_claim()
     rest = add_full_stop(verdict.format_detail()) if verdict.detail else "."
@@ -114,6 +116,17 @@ def describe_verdict(found: Explanation, shows_code: bool) -> Iterator[Row]:
     # `blame.lost` says that a goal was reached, and then became false again.
     if found.blame and (not found.blame.bug or found.blame.lost):
         yield make_row((found.blame.sentence(), "dim"))
+
+
+def _describe_recovery(found: Explanation, title: str, earlier: Verdict) -> Iterator[Row]:
+    """Open with the goal's present state, and then turn to the time at which it was stuck."""
+    stuck = "in a livelock" if earlier.word == "livelock" else "blocked"
+    now = f"{title} is no longer {stuck}."
+    if found.reached:
+        now = f"The run has recovered: {title} is reached at event {found.reached}."
+    yield make_row((now, "good"), step=found.reached)
+    then = f"Earlier, at event {found.step}: {earlier.format_word()}."
+    yield make_row(then, step=found.step)
 
 
 def describe_causes(found: Explanation) -> Iterator[Row]:
@@ -136,10 +149,7 @@ def describe_causes(found: Explanation) -> Iterator[Row]:
     if found.limit:
         yield make_row((found.limit, "warn"))
     if found.ended:
-        over = "The goal is no longer blocked"
-        if found.row and found.row.word == "livelock":
-            over = "The run is no longer in a livelock"
-        yield make_heading(f"{over} after this event:")
+        yield make_heading("The goal was within reach again after this event:")
         yield cite(found.ended.step, phrases.describe_move(found.ended))
 
 
@@ -159,6 +169,9 @@ def _describe_requirements(found: Explanation, moves: dict[int, Move]) -> Iterat
             yield from limit_rows(rows, MAX_FAULTS)
     yield from _describe_faults(found)
     yield from _describe_awaited(found)
+    if found.stall and found.stall.despite and not found.ended:
+        ends = join_words(list_clauses(found.stall.despite))
+        yield make_heading(f"In a fair continuation, it is not enough that {ends}.")
     if found.lost:
         outcome = "The goal is reached" if found.stalled else "This schedule avoids the violation"
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
@@ -225,7 +238,7 @@ def _describe_faults(found: Explanation) -> Iterator[Row]:
     needed = found.needed
     total = len(found.faults)
     # A run without faults goes unremarked if a decisive step or a stale answer explains it.
-    # `needed` is None if the faults were not examined, and [] if the failure needs none.
+    # `needed` is None if it is unknown, and [] if the failure needs none.
     if not total and not found.decisive and not found.stale:
         traitors = name_nodes(found.run.first.world.corrupt)
         besides = f" besides the Byzantine {traitors}" if traitors else ""
@@ -240,8 +253,12 @@ def _describe_faults(found: Explanation) -> Iterator[Row]:
     elif found.alternatives:
         yield from _describe_alternatives(found)
     elif needed:
-        yield make_heading(f"This schedule needs {_name_share(len(needed), total)}:")
+        subject = "The run was held up by" if found.ended else "This schedule needs"
+        yield make_heading(f"{subject} {_name_share(len(needed), total)}:")
         yield from _list_fault_rows(needed, found.awaited)
+    elif total and found.stall and not found.awaited:
+        yield make_heading(f"{'These faults' if total > 1 else 'This fault'} may be the cause:")
+        yield from _list_fault_rows(found.faults, [])
 
 
 def _describe_alternatives(found: Explanation) -> Iterator[Row]:
@@ -267,8 +284,8 @@ def _describe_awaited(found: Explanation) -> Iterator[Row]:
     named = {fault.position for faults in found.sufficient for fault in faults}
     if rest := [fault for fault in found.awaited if fault.position not in named]:
         also = " also" if named else ""
-        what = "these faults" if len(rest) > 1 else "this fault"
-        yield make_heading(f"The goal{also} waits for the end of {what}:")
+        subject = "These faults are" if len(rest) > 1 else "This fault is"
+        yield make_heading(f"{subject}{also} in the goal's way:")
         yield from _group_faults(rest)
 
 

@@ -8,7 +8,7 @@ Each becomes a `Point`: a heading with alternative clauses, the fullest first, o
 takes the first that fits. `Explanation` describes the findings. Its `stalled` is set if the failure
 is a goal out of reach, rather than a violation.
 
-Its `needed` faults are None if they were not examined, and [] if the run fails without any. `ended`
+Its `needed` faults are None if they are unknown, and [] if the run fails without any. `ended`
 is set for a goal that failed only for a while, and `bug.steps` are the steps at which a known bug
 matters.
 """

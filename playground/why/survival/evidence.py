@@ -10,8 +10,9 @@ from collections.abc import Callable
 
 from playground.core import Fire, Tick, World
 from playground.core.requests import ClientRequest
-from playground.protocol import Output, Pid
+from playground.protocol import Decision, Pid
 from playground.session.events import has_changed_timers
+from playground.session.live import LiveSchedule
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.transitions import is_choice
@@ -48,6 +49,7 @@ class Evidence:
         self._protocol = session.protocol
         self._goals = [p for p in session.properties if p.kind == "eventually"]
         ready = (f.key for f in self.state.in_flight() if not why_not_deliverable(self.state, f))
+        self._is_report_due = LiveSchedule(session.properties).report(self.state) is not None
         self._oldest_ready = min(ready, default=None)
 
     @property
@@ -82,12 +84,12 @@ class Evidence:
             or self.find_goal(since, until)
         )
 
-    def find_output(self, since: int, pid: Pid, kind: type[Output]) -> Produced | None:
-        """Return a node's first output of this kind after the move `since`."""
+    def find_decision(self, since: int, pid: Pid) -> Produced | None:
+        """Return a node's first decision after the move `since`."""
         for index in list_after(self.ledger.outputs[pid], since):
             move = self.moves[index]
             for node, output in list_outputs(move):
-                if node == pid and isinstance(output, kind):
+                if node == pid and isinstance(output, Decision):
                     timeout = self._find_timeout(since, index)
                     return Produced(
                         move.step, pid, output, move, timeout, self._list_heard(index, pid)
@@ -150,7 +152,7 @@ class Evidence:
         """
         oldest = self._oldest_ready
         has_rounds = self.world.rules.model.timing == "rounds"
-        if oldest is None and not self.world.timers and not has_rounds:
+        if oldest is None and not (self.world.timers or has_rounds or self._is_report_due):
             return Unnoticed(None, is_at_rest=True)
         has_moved_on = fault.position < self.end - 1
         is_drained = oldest is None or oldest >= fault.move.after.keys

@@ -9,8 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from playground.core import Envelope
-from playground.core.requests import ClientRequest
-from playground.protocol import Decision, Output, Pid
+from playground.protocol import Pid
 from playground.protocol.events import Send
 from playground.session.state import InFlightMessage
 from playground.why.faults import Fault
@@ -19,10 +18,8 @@ from playground.why.survival.evidence import Evidence
 from playground.why.survival.findings import (
     Answered,
     Fate,
-    GoalReached,
     OthersAnswered,
     OthersSent,
-    Produced,
     Received,
     Relayed,
     SentAgain,
@@ -70,8 +67,9 @@ def _follow_lasting_loss(evidence: Evidence, fault: Fault, lost: InFlightMessage
     if earlier := evidence.ledger.repeats[lost.envelope.src, read_content(lost.envelope)]:
         arrival = evidence.moves[earlier[-1]]
         return Fate(fault, "repeated", (Received(arrival.step, arrival, is_copy=False),))
-    progress = _find_progress(evidence, fault, lost)
-    if progress := progress or evidence.find_output(fault.position, lost.envelope.dst, Output):
+    # Any other output or answer may have nothing to do with the message.
+    decision = evidence.find_decision(fault.position, lost.envelope.dst)
+    if progress := decision or evidence.find_goal(fault.position, evidence.end):
         return Fate(fault, "bypassed", (progress,))
     return evidence.conclude(fault)
 
@@ -117,22 +115,6 @@ def _find_bypass(
         find_other_answers(ledger, lost, until)
         or _find_other_senders(ledger, lost, until)
         or evidence.find_answer(fault.position, until, lambda request: request.step == asked_at)
-    )
-
-
-def _find_progress(
-    evidence: Evidence, fault: Fault, lost: InFlightMessage
-) -> Produced | Answered | GoalReached | None:
-    """Return progress that concerns the two ends of a message, or else all nodes."""
-    since = fault.position
-
-    def is_concerned(request: ClientRequest) -> bool:
-        return request.pid == lost.envelope.src and request.step <= fault.move.after.step
-
-    return (
-        evidence.find_output(since, lost.envelope.dst, Decision)
-        or evidence.find_answer(since, evidence.end, is_concerned)
-        or evidence.find_goal(since, evidence.end)
     )
 
 

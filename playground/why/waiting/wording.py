@@ -45,7 +45,7 @@ def describe_stall(found: Explanation) -> Iterator[Row]:
     if found.deadlock:
         yield from _describe_deadlock(found.deadlock)
         yield from _describe_nodes(standstill.state, found.deadlock.cycle)
-    yield from _describe_waits(found.waits, standstill)
+    yield from _describe_waits(found, standstill)
     needs_no_fault = not found.faults or found.needed == []
     if needs_no_fault and not (found.waits or found.deadlock):
         yield from _describe_standstill(found, standstill)
@@ -78,12 +78,13 @@ def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator
     yield from rows
 
 
-def _describe_waits(waits: list[MessageWait], standstill: Standstill) -> Iterator[Row]:
+def _describe_waits(found: Explanation, standstill: Standstill) -> Iterator[Row]:
     """Yield a row for each awaited message or result, with all nodes that wait for it."""
     waiting = defaultdict[str, set[str]](set)
-    for wait in waits:
+    for wait in found.waits:
         waiting[wait.kind + describe_senders(wait)].update(wait.pids)
-    for request in standstill.awaited:
+    # Without a verdict, the explanation opens with these requests.
+    for request in standstill.awaited if found.row else ():
         if can_be_answered(request, standstill.state.world):
             waiting[f"the result of {format_value(request.input)}"].add(request.pid)
     rows = [
@@ -91,7 +92,7 @@ def _describe_waits(waits: list[MessageWait], standstill: Standstill) -> Iterato
         for what, pids in waiting.items()
     ]
     if rows:
-        yield make_heading("Who waits for what:")
+        yield make_heading(f"Who waits for what{' at that time' if found.ended else ''}:")
         yield from limit_rows(rows, MAX_FACTS)
 
 
