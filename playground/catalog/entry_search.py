@@ -4,6 +4,9 @@ An entry can match a query in three ways: the resolver takes the query for its n
 index leads to it, or its own text has the query's words. Each match has a `MatchRank`, and an entry
 is listed once, at its best. What the resolver would open for a query comes first.
 
+If nothing fits well, a query loses its question words. If nothing fits at all, its words may stand
+anywhere in a script.
+
 Words match regardless of case, hyphens and common endings: "equivocation" finds "equivocating", and
 "hinted handoff" finds "hinted hand-off". For that, each word is cut to its stem, which then matches
 with any of those endings.
@@ -17,7 +20,7 @@ from enum import IntEnum, auto
 from functools import cache
 from typing import NamedTuple
 
-from playground.catalog import protocol_index, resolver, slides
+from playground.catalog import courses, not_included, protocol_index, resolver, slides
 from playground.catalog.entries import Entry, read_values
 from playground.catalog.slides import IndexedSlide
 from playground.catalog.spelling import americanize
@@ -29,6 +32,14 @@ SUFFIX_PATTERN = (
 """The word endings that a search ignores."""
 
 WORD = re.compile(r"[^\W_]+")
+
+QUESTION_WORDS = frozenset(
+    {"what", "what's", "why", "how", "when", "which", "who", "where", "explain", "happens", "if"}
+    | {"is", "are", "do", "does", "can", "we", "i", "it", "need", "needs", "needed"}
+    | {"work", "works", "mean", "handle", "use", "vs", "versus", "difference", "between"}
+    | {"a", "an", "the", "and", "or", "of", "in", "on", "to", "for", "with", "during", "after"}
+)
+"""The words that are ignored if no name, title or summary fits a query with them."""
 
 MIN_PHRASE_LENGTH = 3
 """A shorter query is not looked for in pages and narration, where it would match everything."""
@@ -50,6 +61,7 @@ class MatchRank(IntEnum):
     SCATTERED_WORDS = auto()  # its summary has a word that begins with each
     NARRATION_PHRASE = auto()  # a script's narration has the words in a row
     SUBSTRINGS = auto()  # its summary has each of them, if only inside other words
+    ANYWHERE = auto()  # each is somewhere in a script; tried only if nothing else matches
 
 
 class Match(NamedTuple):
@@ -63,10 +75,45 @@ class Match(NamedTuple):
 def search(entries: Sequence[Entry], query: str) -> list[Match]:
     """Return the entries that match a query, best first."""
     query = query[: resolver.MAX_NAME_LENGTH]
-    patterns = _Patterns(query)
     openable = [entry for entry in entries if entry.kind != "continue"]
     if resolver.is_lacking(query, openable):  # "Fast Paxos" must not find "Faster Paxos Commit"
         return []
+    found = _search_literally(entries, openable, query)
+    words = [word for word in query.lower().split() if word.strip("?.,") not in QUESTION_WORDS]
+    subject = " ".join(words).strip("?")
+    if not subject or any(match.rank <= MatchRank.SUMMARY_PHRASE for match in found):
+        return found
+    if len(words) < len(query.split()):
+        return search(entries, subject) or found
+    if not found and not not_included.find_mention(query):
+        return _match_anywhere(openable, subject)
+    return found
+
+
+def _match_anywhere(entries: Sequence[Entry], query: str) -> list[Match]:
+    """Return the scripts that have each word somewhere, if only in the names of their protocols.
+
+    Those come first that have the most words in their names and titles, then in their summaries.
+    """
+    words = [_Patterns(word) for word in WORD.findall(query)]
+    protocols = {e.short_name: _join_names(e) for e in entries if e.kind == "protocol"}
+    order = {}
+    for entry in entries:
+        if not words or entry.kind not in ("scenario", "comparison"):
+            continue
+        played = (protocols.get(part.rpartition("/")[2], "") for part in entry.parts)
+        names = " ".join([_join_names(entry), *played])
+        unnamed = [word for word in words if not word.fits(names)]
+        unsummarized = [word for word in unnamed if not word.fits(entry.about)]
+        if all(word.is_in_long_text(entry) for word in unsummarized):
+            order[entry] = entry.is_challenge, entry.has_bug, len(unnamed) + len(unsummarized)
+    return [Match(entry, MatchRank.ANYWHERE) for entry in sorted(order, key=order.__getitem__)]
+
+
+def _search_literally(
+    entries: Sequence[Entry], openable: Sequence[Entry], query: str
+) -> list[Match]:
+    patterns = _Patterns(query)
     named = resolver.match_whole_name(query, openable)
     by_name = _match_names(query, openable, named)
     by_slide = _match_slides(query, patterns, openable)
@@ -120,7 +167,8 @@ def _order(match: Match) -> tuple[int, ...]:
     """Return a sort key. Within a rank, the order is:
 
     1. the lessons of slides, whose short keys leave them in the order of their index
-    2. protocols, then normal cases, then other scripts, and in each group known bugs last
+    2. protocols, then normal cases, then other scripts, and in each group known bugs last; of the
+       scripts that only have the words, the semester's come first
     3. challenges, which are homework
     """
     entry = match.entry
@@ -129,10 +177,17 @@ def _order(match: Match) -> tuple[int, ...]:
     is_homework = entry.is_challenge and match.rank > MatchRank.RESOLVED
     if is_homework:  # even if its name fits, it follows the lessons whose titles have the words
         return max(match.rank, MatchRank.TITLE_PREFIXES), is_homework
-    if match.rank == MatchRank.CANDIDATE:  # keep the resolver's order, apart from known bugs
-        return match.rank, entry.has_bug
     is_script = entry.kind != "protocol"
-    return match.rank, is_homework, is_script, not entry.is_normal_case, entry.has_bug
+    is_by_words = is_script and match.rank >= MatchRank.CANDIDATE
+    is_extra = is_by_words and _list_semester().isdisjoint({entry.name, entry.short_name})
+    if match.rank == MatchRank.CANDIDATE:  # otherwise in the resolver's order
+        return match.rank, entry.has_bug, is_extra
+    return match.rank, is_homework, is_script, not entry.is_normal_case, entry.has_bug, is_extra
+
+
+@cache
+def _list_semester() -> frozenset[str]:
+    return frozenset(read_values(try_read_text(courses.find(courses.SEMESTER)), "play"))
 
 
 class _Patterns:
@@ -175,7 +230,7 @@ class _Patterns:
         if self._matches(self._phrase, summary):
             return MatchRank.SUMMARY_PHRASE
         # A long text contains most words somewhere, so they must be adjacent there.
-        in_long_text = len(self._text) >= MIN_PHRASE_LENGTH and self._is_in_long_text(entry)
+        in_long_text = len(self._text) >= MIN_PHRASE_LENGTH and self.is_in_long_text(entry)
         if in_long_text and entry.kind == "protocol":
             return MatchRank.PAGE_PHRASE
         if self._matches(self._prefixes, summary):
@@ -197,9 +252,12 @@ class _Patterns:
         return all(word in text.lower() for word in self._text.split())
 
     def fits_slide(self, slide: IndexedSlide) -> bool:
-        return self._matches(self._prefixes, " ".join((slide.title, *slide.terms)))
+        return self.fits(" ".join((slide.title, *slide.terms)))
 
-    def _is_in_long_text(self, entry: Entry) -> bool:
+    def fits(self, text: str) -> bool:
+        return self._matches(self._prefixes, text)
+
+    def is_in_long_text(self, entry: Entry) -> bool:
         text = _read_long_text(entry)
         # Normalizing all narration would delay the first key press. Three letters of each stem
         # are the same in every spelling.

@@ -187,3 +187,24 @@ def test_a_challenge_is_noticed_however_its_table_is_written(
 @pytest.mark.parametrize("line", ['bug = "forgetful"', 'bug="forgetful"'])
 def test_a_known_bug_is_noticed_with_or_without_spaces(line: str) -> None:
     assert lesson("Mine")._replace(source=f"[setup]\n{line}\n").has_bug
+
+
+@pytest.mark.parametrize(
+    ("query", "name"),
+    [
+        ("why 3f+1", "three_generals"),
+        ("how does raft work?", "raft"),
+        ("what happens if the coordinator crashes", "tpc_block"),
+        ("2pc partition", "commit_in_partition"),
+        ("lamport vs vector clocks", "happens_before"),
+        ("R + W > N", "wv_majority"),
+        ("stale read", "dy_sloppy_stale"),
+    ],
+)
+def test_a_students_words_find_the_lesson(entries, query, name):
+    assert found(entries, query)[0] == name
+
+
+@pytest.mark.parametrize("query", ["what is fast paxos", "why banana split"])
+def test_a_question_about_something_else_finds_nothing(entries, query):
+    assert found(entries, query) == []
