@@ -59,6 +59,7 @@ from playground.catalog.own_names import (
 from playground.catalog.packages import SIBLING_ENDINGS
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import bundled_files, name_module
+from playground.catalog.settings import SIZE_WORDS, describe_sizes
 from playground.catalog.silence import make_silent
 from playground.core import Action, Envelope, World
 from playground.protocol import (
@@ -399,6 +400,9 @@ class ProtocolFile:
         with report_errors(self.module, "setup"):
             hints = parameters_of(self.module.setup)
         for name, argument in given.items():
+            if name in SIZE_WORDS and name not in self.parameters:
+                unknown = f"{self.name} has no setting {name!r}; {describe_sizes(self)}"
+                raise BadInput(unknown, keys=("setup", name))
             if name not in self.parameters:
                 shared = ["names", "bug"] if self.bugs else ["names"]
                 known = dict.fromkeys([*self.parameters, *shared])

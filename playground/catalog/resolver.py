@@ -44,6 +44,7 @@ from playground.catalog.entries import KINDS, Entry
 from playground.catalog.spelling import has_phrase, make_keys, split_words, squeeze
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unlisted, nearest_name
+from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.catalog.slides import IndexedSlide
@@ -130,7 +131,9 @@ def _describe_kinds(kinds: Collection[str]) -> str:
 def _describe_miss(name: str, listed: Sequence[Entry], kinds: Collection[str]) -> str:
     wanted = _describe_kinds(kinds)
     if others := match_whole_name(name, listed):
-        return f"{name!r} is the {others[0].kind} {others[0].name}, not a {wanted}"
+        other = others[0]
+        remedy = f"playground {quote(other.name)} opens it"
+        return f"{name!r} is the {other.kind} {other.name}, not a {wanted}; {remedy}"
     if lacking := not_included.find_mention(name[:MAX_NAME_LENGTH]):
         return lacking.describe()
     if suggestion := suggest(name, [entry for entry in listed if entry.kind in kinds]):

@@ -7,7 +7,9 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from playground.text.english import join_words
 from playground.text.errors import BadInput
+from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile
@@ -20,6 +22,29 @@ TRIAL_SIZES = (8, 16, MAX_NODES + 1, 256)
 """The values that are tried in place of larger numbers. They grow slowly at first, because the
 number of nodes may grow much faster than a setting, as in a grid or a tree.
 """
+
+SIZE_WORDS = frozenset(
+    {"n", "node", "nodes", "num-nodes", "num_nodes", "size", "cluster-size", "cluster_size"}
+    | {"servers", "replicas", "processes", "peers", "generals"}
+)
+"""What users guess that the number of nodes is called."""
+
+
+def describe_sizes(protocol: ProtocolFile, prefix: str = "") -> str:
+    """Name the settings that change the number of nodes, with an example after `prefix`."""
+    usual = len(protocol.setup())
+    examples = {}
+    for name, parameter in protocol.parameters.items():
+        if type(parameter.default) is int:
+            # Two more keep an odd size odd. An `n` of 0 is one that other settings imply.
+            larger = (parameter.default or (usual if name == "n" else 0)) + 2
+            with suppress(BadInput):
+                if len(protocol.setup({name: larger})) != usual:
+                    examples[name] = f"{prefix} {name}={larger}".strip()
+    if not examples:
+        return f"playground explain {quote(protocol.name)} lists its settings"
+    example = examples.get("n") or next(iter(examples.values()))
+    return f"its size is set by {join_words(examples)}, as in {example}"
 
 
 def parse_settings(pairs: list[str], prefix: str = "--set") -> dict[str, Any]:

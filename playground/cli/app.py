@@ -19,6 +19,7 @@ from typer.core import TyperCommand, TyperGroup
 from playground import __version__
 from playground.catalog.entries import KINDS
 from playground.cli import names
+from playground.cli.guesses import find_protocol, refuse_guessed_setting, replace_verb
 from playground.cli.interrupts import report_exception, report_interrupt
 from playground.cli.opening import open_follower, open_screen
 from playground.cli.out import print_json, print_warning, reserve_stdout
@@ -34,6 +35,7 @@ from playground.cli.table import (
 from playground.cli.usage import describe_repeats, describe_usage_error, long_flags
 from playground.consent import FLAG
 from playground.text.errors import BadInput, nearest_name
+from playground.text.shell import quote
 
 TAKE_NAMES = {"open", "check", *(name for name, entry in COMMANDS.items() if entry.accepts)}
 """The commands whose first argument is a name. `open` and `check` resolve theirs themselves, since
@@ -58,6 +60,7 @@ class PlaygroundCommand(TyperCommand):
         if self.name in TAKE_NAMES and len(args) > 1:
             kinds = COMMANDS[self.name].accepts or KINDS
             args = join_name(args, kinds, several=self._first_argument.nargs != 1)
+            refuse_guessed_setting(args, self._list_flags(ctx, args))
         for warning in describe_repeats(self, ctx, args):
             print_warning(warning)
         # The parser does not say which words followed `--`, so they are counted. If a program would
@@ -69,6 +72,12 @@ class PlaygroundCommand(TyperCommand):
             stray = program_arguments[0]
             raise BadInput(f"unexpected argument {stray!r}; a program's arguments follow --")
         return rest
+
+    def _list_flags(self, ctx: Any, args: list[str]) -> set[str]:
+        """Return the flags that may follow a protocol. Only a program's workload takes --nodes."""
+        flags = {flag for option in self.get_params(ctx) for flag in option.opts}
+        has_workload = any(word.startswith(("-w", "--workload")) for word in args)
+        return flags if has_workload else flags - {"--nodes"}
 
     def invoke(self, ctx: Any) -> Any:
         """Run the command. With --json, an interrupt or a protocol's exception is JSON too."""
@@ -165,6 +174,8 @@ class CommandGroup(TyperGroup):
             return super().resolve_command(ctx, args)
         if word == "help":
             meant = " ".join(["playground", *args[1:2], "--help"])
+            if protocol := find_protocol(" ".join(args[1:])):
+                meant = f"playground explain {quote(protocol)}"
             raise BadInput(f"unknown command 'help'; try {meant}")
         if word == "version":
             raise BadInput("unknown command 'version'; try playground --version")
@@ -280,6 +291,7 @@ def main(arguments: list[str]) -> int:
 
     Raises BadInput for a usage error. Exceptions from the command propagate.
     """
+    arguments = replace_verb(arguments)
     program = _build_program(_find_used_commands(arguments))
     try:
         status = program.main(arguments, prog_name="playground", standalone_mode=False)

@@ -5,14 +5,15 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Annotated, Any
 
-from playground.catalog import protocol_index
+from playground.catalog import entries, protocol_index, resolver
 from playground.catalog.parts import Until
+from playground.catalog.spelling import has_phrase
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, UntilOption, Verbose, argument, check_speed, option
 from playground.cli.out import EXIT_FAILED, EXIT_OK, print_json, print_warning
 from playground.text.errors import BadInput
-from playground.text.shell import join
+from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.teaching.compare.lanes import SideBySide
@@ -78,9 +79,22 @@ def _require_script(words: list[str]) -> list[str]:
     if not words:
         raise BadInput("missing comparison name; try playground compare cap_tour")
     if protocol_index.is_known(words[0]):
-        tried = f"playground compare {join(words)} --script px_happy"
-        raise BadInput(f"comparing protocols needs a script; try {tried}")
+        advice = "playground list compare shows the included comparisons"
+        if found := _find_comparison(words):
+            advice = f"try playground compare {quote(found.short_name)} ({found.title})"
+        raise BadInput(f"comparing protocols needs a script (--script FILE); {advice}")
     return words
+
+
+def _find_comparison(protocols: list[str]) -> entries.Entry | None:
+    """Return an included comparison of these protocols or their variants, such as Multi-Paxos."""
+    listed = entries.list_installed()
+    named = resolver.match_whole_name(" vs ".join(protocols), listed)
+    for entry in (each for each in (*named, *listed) if each.kind == "comparison"):
+        subjects = " ".join([entry.title, *entry.parts])
+        if all(has_phrase(subjects, name) for name in protocols):
+            return entry
+    return None
 
 
 def print_comparison(

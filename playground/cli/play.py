@@ -207,8 +207,8 @@ def open_playback(name: str, seed: int | None = None) -> Playback:
     if is_python and not Path(name).is_file():
         raise BadInput(f"there is no file {name}")
     if not scenarios.exists(name) and (is_python or protocol_index.is_known(name)):
-        simulate = f"playground simulate {quote(name)}"
-        hint = f"try {simulate}, or playground new scenario NAME --of {quote(name)}"
+        search = f"playground search {quote(name)}"
+        hint = f"try {search}, or playground new scenario NAME --of {quote(name)}"
         raise BadInput(f"{name} is a protocol, not a scenario; {hint}")
     playback = Playback(load(scenarios.find(name)), seed)
     print_warning(playback.session.mask.describe("file"), name)

@@ -10,6 +10,7 @@ from typing import Any
 import typer
 from typer._click.exceptions import NoSuchOption
 
+from playground.catalog.settings import SIZE_WORDS
 from playground.text.errors import nearest_name
 
 FAULT_FLAGS = (
@@ -44,14 +45,19 @@ def describe_usage_error(bad: typer.TyperException) -> str:
     """
     ctx = getattr(bad, "ctx", None)
     message = bad.format_message().rstrip(".")
+    options = ctx.command.get_params(ctx) if ctx else ()
+    flags = [flag for option in options for flag in long_flags(option)]
     if isinstance(bad, NoSuchOption) and ctx:
-        flags = [flag for option in ctx.command.get_params(ctx) for flag in long_flags(option)]
         message = bad.message + _suggest_flag(bad.option_name, flags, ctx.info_name)
     for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):
         message = re.sub(f"a valid {name}( range)?", words, message)
     message = re.sub(
         r"Got unexpected extra argument\(s\) \((.*)\)", r"unexpected argument \1", message
     )
+    if "--set" in flags and re.match(r"unexpected argument (\w+=|\d+$)", message):
+        message += " (write each setting as --set NAME=VALUE)"
+    elif ctx and ctx.command.name == "open" and message.startswith("unexpected argument"):
+        message += " (playground list WORDS finds lessons)"
     message = message[:1].lower() + message[1:]
     return f"{message}; try {ctx.command_path.strip()} --help" if ctx else message
 
@@ -65,6 +71,8 @@ def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
     # In a command that has no bound on timers, a timeout can only mean its time limit.
     if typed.startswith("--timeout") and "--time" in flags and "--timers" not in flags:
         return " (did you mean --time?)"
+    if typed == "--set" or (typed.lstrip("-") in SIZE_WORDS and "--nodes" not in flags):
+        return " (settings follow a protocol, as in playground raft --set n=5)"
     for spellings in FAULT_FLAGS:
         if typed in spellings:
             return _advise_on_fault(spellings, flags, command)

@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 import msgspec
 import tomli
 
-from playground.text.errors import BadInput, Place, suggest_choice
+from playground.text.errors import BadInput, Place, nearest_name, suggest_choice
 from playground.text.numbers import MAX_LENGTH
 from playground.text.places import locate
 
@@ -18,6 +18,9 @@ S = TypeVar("S", bound=msgspec.Struct)
 
 MAX_DEPTH = 60
 """The deepest nesting of tables and arrays, well below Python's recursion limit."""
+
+TYPO_SIMILARITY = 0.75
+"""A key that is this close to a known one is taken for a typo, and not for a misplaced setting."""
 
 TOO_DEEP_MESSAGE = "this TOML is nested too deeply"
 TOO_LONG_MESSAGE = f"a number may have at most {MAX_LENGTH} digits"
@@ -116,11 +119,7 @@ def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> B
     keys = _split_path(where.rstrip("`"))
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
         name = unknown.group(1)
-        known = _list_allowed(kind, keys)
-        is_script = name == "until" and not {"do", "start"}.isdisjoint(known)
-        sentence = (
-            f"unknown key {name!r}; {UNTIL_HINT if is_script else suggest_choice(name, known)}"
-        )
+        sentence = f"unknown key {name!r}; {_advise_on_key(name, _list_allowed(kind, keys))}"
         keys = [*keys, name]
     elif missing := re.fullmatch(r"Object missing required field `(.*)`", sentence):
         sentence = f"the key {missing.group(1)!r} is missing"
@@ -129,8 +128,35 @@ def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> B
         sentence = f"{value[1]!r} is not allowed here; {suggest_choice(value[1], choices)}"
     else:
         name = ".".join(str(k) for k in keys) or "the file"
-        sentence = f"{name}: {_lower_first(sentence).replace('`', '')}"
+        remedy = _advise_on_brackets(sentence, keys)
+        sentence = f"{name}: {_lower_first(sentence).replace('`', '')}{remedy}"
     return BadInput(sentence, Place(str(path), *(locate(source, keys) or (1, 1))))
+
+
+def _advise_on_key(name: str, known: list[str]) -> str:
+    if name == "until" and not {"do", "start"}.isdisjoint(known):
+        return UNTIL_HINT
+    if "setup" not in known or nearest_name(name, known, TYPO_SIMILARITY):
+        return suggest_choice(name, known)
+    # Only the protocol knows its settings, so any key may be one.
+    place = "under [setup]" if "title" in known else "in setup = { ... }"
+    return f"a setting of the protocol belongs {place}; otherwise, {suggest_choice(name, known)}"
+
+
+def _advise_on_brackets(problem: str, keys: list[str | int]) -> str:
+    """Return what to write if a value has too few or too many brackets, after "; ", or else ""."""
+    types = re.fullmatch(r"Expected `(array|object)(?: \| null)?`, got `(\w+)`", problem)
+    if not (types and keys and isinstance(keys[-1], str)):
+        return ""
+    key = keys[-1]
+    match types.groups():
+        case "array", "object" if len(keys) == 1:
+            return f"; write [[{key}]], with two brackets"
+        case "object", "array" if len(keys) == 1:
+            return f"; write [{key}], with one bracket"
+        case "array", "str":
+            return f'; write {key} = ["..."], in brackets'
+    return ""
 
 
 def _split_path(where: str) -> list[str | int]:

@@ -123,7 +123,7 @@ def test_an_unexpected_bug_fails_a_script_that_is_cut_short(cli, tmp_path, until
         (("--script", "px_duel"), "name two protocols to compare"),
         (("paxos", "paxso", "--script", "px_duel"), "did you mean paxos?"),
         (("cap_tuor",), "did you mean cap_tour?"),
-        (("paxos", "om"), "try playground compare paxos om --script px_happy"),
+        (("paxos", "om"), "needs a script (--script FILE); playground list compare"),
         ((), "missing comparison name; try playground compare cap_tour"),
     ],
 )
