@@ -191,7 +191,7 @@ def test_committed_waits_for_an_open_command(protocol):
 @pytest.mark.parametrize(
     ("protocol", "lines", "said"),
     [
-        ("pbft", [], "waiting for a request (Call): `ask`"),
+        ("pbft", [], "`ask` submits a request"),
         ("multi_paxos", ["crash p1"], "failure detector: `run live 100`"),
         ("cbcast", ["ask p1 Broadcast m=a", "hold * p1>p2", RUN], "held: `release`"),
         ("cbcast", ["cut p1>p2", "ask p1 Broadcast m=a", RUN], "partition: `heal`"),

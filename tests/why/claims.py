@@ -65,6 +65,8 @@ class _RunChecker(Checker):
         if ended := self.found.ended:
             is_over = self.judge_at(ended.step)[self.failed.name] not in FAILURES
             yield Claim("ended", is_over and self.found.step < ended.step, ended.step)
+            reached = self.session.state.goals.get(self.failed.name)
+            yield Claim("ended", self.found.reached == reached, reached)
 
     def facts(self) -> Iterator[Claim]:
         for fact in self.found.facts:

@@ -174,7 +174,7 @@ def test_a_fault_that_only_stands_in_the_way_of_the_release_is_cited():
     found = explain_truthfully(played("consensus/paxos", *lines))
     assert "p2 recovers" in found.lines[0]
     assert found.lines[-2:] == [
-        "The goal also waits for the end of this fault:",
+        "This fault is also in the goal's way:",
         "    1  p2 crashes",
     ]
 
@@ -244,7 +244,7 @@ def test_a_lost_field_is_named_if_a_recovery_alone_would_not_reach_the_goal():
             "crash p1",
         )
     )
-    assert found.lines[0].startswith("Blocked even if p1 recovers")
+    assert found.lines[0].startswith("Blocked with p1 down")
     assert (
         found.lines[-2]
         == "The goal is reached if this state survives the crash, and the faults end:"

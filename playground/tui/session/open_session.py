@@ -477,5 +477,10 @@ class OpenSession:
 
 def _find_remedy_key(remedy: Remedy) -> str:
     """Return the key for a suggested command. Most actions have their command's name as id."""
-    actions = {"run live 100": "run", "release": "hold", "goto 0": "again"}
-    return key_of(actions.get(remedy, remedy))
+    if remedy == "run live 100":
+        return key_of("run")
+    if remedy == "release":
+        return key_of("hold")
+    if remedy == "goto 0":
+        return key_of("again")
+    return key_of(remedy)

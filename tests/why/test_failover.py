@@ -1,0 +1,79 @@
+"""What `why` says after the textbook's exercise: crash the leader, or cut it off."""
+
+import pytest
+
+from playground.session.verdicts import run_to_end
+from playground.text.styled_text import plain_text
+from playground.why import explain, explain_survival
+from tests.helpers import played
+
+VR = "viewstamped_replication"
+CUT = "cut {p1} | {p2,p3}"
+LEADER_DOWN = "ask p1 Elect; finish; crash p3"
+LOST_REQUEST = "crash p1; ask p2 Submit command=A; run live 60"
+LATE_REQUEST = f"ask p1 Submit command=B; run live 30; {LOST_REQUEST}"
+
+
+def play(name, script):
+    return played(name, *script.split("; "))
+
+
+def read(session):
+    found = explain(session)
+    rows = found.rows() if found else run_to_end(explain_survival(session)).rows
+    return "\n".join(plain_text(row.text) for row in rows)
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "said", "unsaid"),
+    [
+        (VR, LOST_REQUEST, "may be the cause:\n    1  p1 crashes", "no fault"),
+        (VR, LATE_REQUEST, "stuck in Forward, p1 is down", "waits"),
+        (VR, f"{CUT}; ask p2 Submit command=A; run live 60", "p1 is cut off", "from p1"),
+        ("primary_backup", LOST_REQUEST, "until p2 repeats its request", "Heartbeat"),
+        ("primary_backup", LATE_REQUEST, "Submit A is lost", "Heartbeat"),
+        ("bully", LEADER_DOWN, "Blocked with p3 down", "survives"),
+        ("bully", "ask p1 Elect; cut {p3} | {p1,p2}", "the others go on", "from p3"),
+        ("chain_replication", "ask c1 Read; finish; crash s1", "too early", "to rest"),
+        ("paxos", "crash a1; crash a2; crash a3; ask p1 Propose value=A", "enough of a1", "may"),
+        ("virtual_synchrony", "ask p1 Broadcast m=a; drop m1; run live 60", "lost", "Leader"),
+    ],
+)
+def test_the_cause_is_named_and_nothing_else_is_blamed(name, script, said, unsaid):
+    answer = read(play(name, script))
+    assert said in answer and unsaid not in answer
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "remedy"),
+    [
+        ("bully", LEADER_DOWN, "ask p1 Elect"),
+        (VR, f"{CUT}; run live 40; ask p1 Submit command=A", "heal; ask p2 Submit command=A"),
+    ],
+)
+def test_a_new_request_helps_and_the_answer_then_opens_with_the_recovery(name, script, remedy):
+    assert "a new request may help" in read(play(name, script))
+    session = play(name, f"{script}; {remedy}; run live 80")
+    assert read(session).startswith(("The run has recovered", "No property is violated"))
+
+
+@pytest.mark.parametrize("pid", ["a1", "a2"])
+def test_each_of_the_named_nodes_would_do(pid):
+    session = play("paxos", "crash a1; crash a2; crash p2; ask p1 Propose value=A")
+    assert read(session).startswith("Blocked until a1 or a2 recovers")
+    session.say(f"recover {pid}")
+    session.say("finish")
+    assert session.verdicts()["chosen"] == "reached"
+
+
+def test_a_request_that_only_lacks_a_suspicion_will_be_answered():
+    session = play("group_membership", "ask p4 Join; cut {p1} | {p2,p3,p4}")
+    assert "will be answered if the run goes on under the live schedule" in read(session)
+    session.say("run live 100")
+    assert session.state.requests[0].reply
+
+
+def test_a_stored_message_is_not_called_sent():
+    forgery = "forge Answer n1>w1 op=(w1, 1) versions={Version(X, {w1: 1})}"
+    session = play("dynamo", f"ask w1 Put value=A key=x; {forgery}; deliver Answer n1>w1")
+    assert "w1 records PutKey" in read(session)
