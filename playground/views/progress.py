@@ -67,11 +67,8 @@ def _judge_open_goal(
     if opening and stall.until and stall.until.heals and not stall.until.recovers:
         is_local = _spares_others(state, waiting) and outlook.is_reached_without(goal, cut_off)
         row = replace(row, cut_off=opening, is_local=is_local)
-    is_expected = row.given_up or session.bug or state.list_alarms()
-    if stall.despite and "loss" in state.faults:  # which is the likelier cause
-        row = replace(row, scope="")
-    elif stall.despite and takes_requests(state.world) and not is_expected:
-        row = replace(row, why=NEW_REQUEST_HINT)  # no trial makes one
+    if stall.despite:
+        row = _qualify_unrepaired(row, session, state)
     if waiting:
         return replace(row, why=row.why or f"no answer to {_name_requests(waiting)}")
     if row.is_local:
@@ -81,6 +78,16 @@ def _judge_open_goal(
         return row
     # A mere warning only restates the note on which side is served, if there is one.
     return replace(row, is_mild=True, is_news=not describe_service(state))
+
+
+def _qualify_unrepaired(row: PropertyRow, session: Session, state: State) -> PropertyRow:
+    """Claim less of a goal that no repair releases: no trial undoes a loss or makes a request."""
+    if "loss" in state.faults:
+        return replace(row, scope="")
+    is_expected = row.given_up or session.bug or state.list_alarms()
+    if takes_requests(state.world) and not is_expected:
+        return replace(row, why=NEW_REQUEST_HINT)
+    return row
 
 
 def _spares_others(state: State, waiting: Sequence[ClientRequest]) -> bool:
