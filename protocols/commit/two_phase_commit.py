@@ -56,7 +56,7 @@ Aliases  2PC, TPC, XA, distributed commit, distributed transactions, transaction
 from typing import Literal
 
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, System, Verdict
-from playground.protocol import always, commit, pids, upon
+from playground.protocol import always, commit, eventually, pids, sent, upon
 from playground.protocol.aliases import former_names
 from playground.protocol.commit import Begin, Granted, Heuristic, Lock, Outcome, PrepareNow
 from playground.protocol.commit import ReadOnly, Voted
@@ -65,7 +65,7 @@ from playground.protocol.pictures import Table, picture
 from protocols.commit._two_phase_commit_basic import *  # noqa: F403  # users import 2PC from here
 from protocols.commit._two_phase_commit_basic import BALLOT, STATE_AFTER, BasicCoordinator
 from protocols.commit._two_phase_commit_basic import BasicParticipant, Decision, Inquire, Log
-from protocols.commit._two_phase_commit_basic import Record, Vote
+from protocols.commit._two_phase_commit_basic import Prepare, Record, Vote
 
 Presume = Literal["nothing", "abort", "commit"]
 
@@ -335,7 +335,31 @@ def commit_point(system: System) -> Verdict:
     return True
 
 
-decided = commit.decided
+_prepares = sent(Prepare)
+
+
+def _has_never_begun(system: System) -> bool:
+    """Return whether a recovery has aborted the transaction before its start. Presumed abort logs
+    no start, so its coordinator cannot tell.
+    """
+    forgotten = [c for c in system.all(Coordinator) if c.phase == "forgotten"]
+    is_unlogged = any(c.presume != "abort" and not c.has_logged_start() for c in forgotten)
+    return is_unlogged and not system.seen(_prepares)
+
+
+@eventually(
+    "AC.L3", "AC.L4", sees=[*commit.decided.sees, _prepares], lasting=False, label="Termination"
+)
+def decided(system: System) -> Verdict:
+    """Every resource manager that is up has decided, unless it is read-only. If the transaction was
+    aborted before it began, it is enough that none is left prepared.
+    """
+    if commit.decided(system):
+        return True
+    if not _has_never_begun(system):
+        return False
+    states = {p.state for p in system.up(BasicParticipant)}
+    return bool(states) and "prepared" not in states
 
 
 @picture(sees=commit.sites.sees)

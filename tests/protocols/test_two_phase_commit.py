@@ -99,7 +99,7 @@ FAST = [
     ),
     instance("loss and copies", 1223, C, Faults(timers=0, drops=1, duplicates=2)),
     instance(
-        "loss, copies, timeouts", 1998, P1, Faults(timers=1, drops=1, duplicates=1), presume="abort"
+        "loss, copies, timeouts", 2018, P1, Faults(timers=1, drops=1, duplicates=1), presume="abort"
     ),
     instance("timeouts, presumed abort", 793, C, Faults(timers=2), presume="abort"),
     instance("timeouts, presumed commit", 2134, C, Faults(timers=2), presume="commit"),
@@ -141,7 +141,7 @@ SLOW = [
     ),
     instance(
         "unasked, then asked",
-        17_886,
+        19_215,
         UNASKED,
         Faults(timers=1, extra=(Ask("c", Begin()),), **ONCE),
         presume="abort",
@@ -578,3 +578,20 @@ def test_termination_is_promised_only_if_a_recovered_coordinator_announces_its_a
     run = played(NAME, *lines, setup={"presume": presume})
     assert run.verdicts()["decided"] == verdict
     assert is_guaranteed(run.world.rules.model, TPC.property("decided")) is (verdict == "reached")
+
+
+@pytest.mark.parametrize(
+    ("script", "is_reached"),
+    [
+        ("crash c", False),
+        ("crash c; recover c; ask c Begin", True),
+        ("crash c; recover c; ask p1 Begin", False),
+        ("crash c; recover c; ask p1 Begin; run live 20", True),
+        ("ask c Begin; crash c; recover c", False),
+    ],
+)
+def test_a_transaction_that_never_began_leaves_only_the_prepared_waiting(script, is_reached):
+    run = Session(TPC)
+    for command in script.split("; "):
+        run.say(command)
+    assert bool(TPC.property("decided")(run.world)) == is_reached
