@@ -17,8 +17,8 @@ Rules    1. To enter, a process increments its clock, and sends a timestamped Re
          6. A process enters once it holds the votes of its whole voting set.
          7. When it leaves, it sends Release to the set, which frees the votes.
 Why      Any two voting sets intersect, and the shared member has one vote, so no two processes can
-         both collect all their votes. Two processes may each hold a vote that the other needs.
-         Rules 4 and 5 end that deadlock in favor of the older request.
+         both collect all their votes. Three processes may each hold a vote that the next needs.
+         Rules 4 and 5 end that deadlock in favor of the oldest request.
 Roles    p1, p2, .. are identical. The voting sets (`committee`) are the lines of a projective
          plane: for n = 3, 7 or 13 each has K = 2, 3 or 4 members, and n = K(K-1)+1. Smaller sets
          could all intersect only if some process belonged to more of them than others do.
@@ -169,13 +169,19 @@ def setup(n: int = 3, yields: bool = True) -> Nodes:
     ]
 
 
+def _do_all_yield(nodes: Nodes) -> bool:
+    return all(node.yields for node in nodes if isinstance(node, Process))
+
+
 def model(nodes: Nodes) -> Model:
-    yields = all(node.yields for node in nodes if isinstance(node, Process))
+    yields = _do_all_yield(nodes)
     return Model(links=("fifo",), recovery=False, gives_up=() if yields else ("served",))
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
+    # Two voting sets share only one voter, so the deadlock without yielding takes three requests.
+    requesters = 2 if _do_all_yield(nodes) else 3
+    return [(node.pid, Enter(), Leave()) for node in nodes[:requesters]]
 
 
 single_requests = exclusion.offer_single_requests(Process, workload)

@@ -79,3 +79,9 @@ def test_an_incomplete_search_names_the_inputs_that_its_later_traitors_allowed(c
     ran = cli("search", "pbft", "--corrupt", "1", "--states", "50")
     assert "incomplete search" in ran.out
     assert "with one Call input" in ran.out
+
+
+def test_maekawa_without_yielding_has_enough_requests_to_deadlock(cli):
+    command = ("search", "maekawa_mutex", "--property", "served")
+    assert "no violation with two Enter inputs" in cli(*command).out
+    assert cli(*command, "--set", "yields=false").status == 1
