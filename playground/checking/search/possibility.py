@@ -237,10 +237,10 @@ class Possibility:
     def _describe_needs(self, syntax: Syntax) -> Iterator[Sentence]:
         if self._path is None:
             return
-        if self.plain.result.complete:
-            yield Sentence(f"It is impossible {sentences.describe_bounds(self.plain)}.")
-        if self._path.bounds.asks and self.plain.options.asks:  # as many others may be enough
-            yield Sentence(f"The first search had {sentences.name_inputs(self.plain)}.")
+        # Bounds in words might fit the run too: they only count inputs, and omit some faults.
+        if self.plain.result.complete and self._path.needs:
+            inputs = f", for {sentences.name_inputs(self.plain)}" if self._path.bounds.asks else ""
+            yield Sentence(f"It is impossible within the default bounds{inputs}.")
         options = _spell_options(self._path.bounds, syntax)
         if options and self._path.is_repeated:
             yield Sentence(f"To repeat the search that found it, add: {options}")

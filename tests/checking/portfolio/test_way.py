@@ -85,7 +85,7 @@ def test_both_answers_are_given_and_the_named_bounds_repeat_the_run():
     way = ask(session, TWO_LEADERS, has_workload=False)
     first, second, third = tell(way)
     assert first == f"Possible with a second timeout: {TWO_LEADERS}."
-    assert second.startswith("It is impossible") and "at most one timeout" in second
+    assert second == "It is impossible within the default bounds."
     assert third.endswith(": --timers 2")
     assert way.report()["raised"]["bounds"] == {"timers": 2}
     assert ask(session, TWO_LEADERS, False, timers=2).run.trace == way.run.trace
@@ -357,3 +357,8 @@ def test_the_screen_names_a_default_only_if_it_can_replay_its_past():
     line = "way p3.log == 1 1 2 timers=0 crashes=0"
     assert "no-op" in answer_on_screen(session, line).head
     assert "no-op" not in answer_on_screen(session, line, has_script=False).head
+
+
+def test_what_is_called_impossible_does_not_fit_the_run():
+    second = tell(ask(start("paxos"), "a1.learned == Z"))[1]
+    assert second.endswith('default bounds, for the input "p1 Propose value=A" alone.')
