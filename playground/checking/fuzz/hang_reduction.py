@@ -47,6 +47,7 @@ PROOF_COST = 500
 """The steps of the budget for shrinking that an attempt to prove a dead end is charged."""
 
 DEAD_END = "the faults have stopped, and no order of messages and timeouts leads to it"
+OUT_OF_EVENTS = "unknown whether that is a bug: the check ran out of events, and proved no dead end"
 
 
 class HangReduction:
@@ -167,6 +168,8 @@ class HangReduction:
         wait = f"it is still missed {format_count(live.waited, 'event')} after the faults stopped"
         why = _add_complaint(self._goal, live.session, wait)
         blame = found.blame._replace(unproved=True)
+        if blame.bug and not blame.ruling and live.waited >= MAX_LIVE_STEPS:
+            blame = blame._replace(ruling=OUT_OF_EVENTS)
         return replace(found, kind="no_progress", why=why, blame=blame, wait=wait)
 
     def _build_finding(

@@ -70,6 +70,7 @@ def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path, monkeypat
     protocol = echo(tmp_path, retry, 'self.question += "?"; return self.set_timer(Again())')
     found = fuzz(protocol, 4_000, properties=["answered"]).violation
     assert found.kind == "no_progress" and "it is still missed" in found.why
+    assert found.assessment().startswith("Unknown whether that is a bug: the check ran out")
 
 
 def test_an_exception_comes_with_a_short_run(tmp_path):
