@@ -160,12 +160,27 @@ def _write_next_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
     stopped = (search.auto or search.result).stopped
     if (options.auto or options.given) and (longer := shared.write_longer_search(ctx, stopped)):
         return longer
+    if not outcome.undecided and (unpromised := _choose_unpromised(search)):
+        return shared.write_command(ctx, auto=True, property=unpromised)
     if outcome.undecided or options.auto or options.walks or options.cluster:
         return shared.write_other_command(ctx, "fuzz", "ask", "property_", "seed", "cluster")
     has_goals = includes_goal(search.session, search.result.checked)
     if has_goals and options.recoveries is None and options.count_recoveries(search.session.world):
         return shared.write_command(ctx, recoveries=0)
     return shared.write_command(ctx, auto=True)
+
+
+def _choose_unpromised(search: SearchOutcome) -> str:
+    """Return a property that may fail by design, or "" if the user has another question."""
+    from playground.checking.search.assumed import list_unpromised
+
+    session = search.session
+    options = search.options
+    is_variant = session.changes or session.setup.get("bug")
+    if is_variant or options.properties or options.walks or options.cluster:
+        return ""
+    unpromised = list_unpromised(session, session.properties)
+    return unpromised[0].name if unpromised else ""
 
 
 def _write_repeating_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:

@@ -85,3 +85,34 @@ def test_maekawa_without_yielding_has_enough_requests_to_deadlock(cli):
     command = ("search", "maekawa_mutex", "--property", "served")
     assert "no violation with two Enter inputs" in cli(*command).out
     assert cli(*command, "--set", "yields=false").status == 1
+
+
+@pytest.mark.parametrize(
+    ("target", "unpromised"),
+    [
+        ("two_generals", "agreement, which needs reliable links and synchrony"),
+        ("maekawa_mutex --set yields=false", "served"),
+    ],
+)
+def test_it_names_what_is_not_promised_and_the_next_command_shows_it(terminal, target, unpromised):
+    *_, named, last = terminal("search", *target.split()).out.splitlines()
+    assert named == f"Not promised: {unpromised}."
+    assert named in terminal("fuzz", *target.split(), "--steps", "50").out
+    shown = terminal(*shlex.split(last.removeprefix("Next: playground")))
+    assert shown.status == 1 and "Not a bug" in shown.out
+
+
+def test_a_search_for_another_property_keeps_to_it(cli):
+    ran = cli("search", "two_generals", "--property", "validity", "--timers", "1")
+    assert ran.status == 0 and "agreement" not in ran.out
+
+
+def test_clocks_that_may_err_were_held_fixed(cli):
+    ran = cli("search", "truetime", "--states", "20")
+    assert "clocks do not jump or change their rates" in ran.out
+
+
+def test_a_failure_owns_up_to_inputs_beyond_the_workload(cli, full_budgets):
+    hint = "inputs beyond the workload"
+    assert hint in cli("search", "snapshot_isolation", "--property", "serializable").out
+    assert hint not in cli("search", "two_generals", "--property", "agreement").out

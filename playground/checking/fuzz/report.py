@@ -80,6 +80,7 @@ def _describe_runs(result: FuzzResult) -> Iterator[Sentence]:
     if result.goal_notes:
         assumed.append("clients make further requests")
     yield sentences.join_clauses("Assumed", assumed)
+    yield from sentences.describe_unpromised(result.session, result.session.properties)
 
 
 def describe_workload_goals(result: FuzzResult) -> Iterator[str]:

@@ -60,7 +60,8 @@ def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
 def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     if found.finding:
         verdict = describe_finding(found.finding, syntax)
-        hints = replace(found.finding, varied=False).hints()  # the origin names the inputs
+        varied = found.finding.varied and syntax.is_shell  # the screen has no --ask to advise
+        hints = replace(found.finding, varied=varied).hints()
         return [*verdict, Sentence(_describe_origin(found, syntax)), *map(Sentence, hints)]
     search = found.search
     passed = sentences.describe_passed_violations(search)
@@ -69,11 +70,13 @@ def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]
     if broken := search.result.violation:
         return [*sentences.describe_violation(search, broken, syntax), *notes, *series]
     has_goals = includes_goal(search.session, found.checked)
+    selected = search.options.select_properties(search.session)
     details = [*_describe_checked(found, syntax), *sentences.describe_shortcuts(search), *series]
     return [
         sentences.describe_clean_result(search, syntax),
         sentences.join_clauses("Tried", [*_list_tried(found), *_list_unchecked(found)]),
         sentences.describe_assumed(search, syntax, [*_list_recoveries(found)], has_goals),
+        *sentences.describe_unpromised(search.session, selected),
         *sentences.mark_details(details),
         *notes,
         *sentences.describe_coverage(search, is_audited(search.session.protocol)),

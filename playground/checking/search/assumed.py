@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from playground.catalog.program_names import is_program
 from playground.checking.model_checker.caveats import count_tolerated_down, do_losses_matter
@@ -10,12 +10,20 @@ from playground.checking.search.options import SearchOptions
 from playground.core import World
 from playground.core.assumptions import counted_nodes, find_dispensable, tolerated_traitors
 from playground.core.crash_bounds import crashable_nodes, total_crashes, unbounded_nodes
+from playground.protocol import Property
 from playground.session.session import Session
+from playground.session.verdicts import is_guaranteed
 from playground.text.english import format_count, join_words
 
 
 def includes_goal(session: Session, names: Collection[str]) -> bool:
     return any(p.kind == "eventually" and p.name in names for p in session.properties)
+
+
+def list_unpromised(session: Session, properties: Iterable[Property]) -> list[Property]:
+    """Return the properties that the model gives up or is too weak for, apart from lemmas."""
+    model = session.world.rules.model
+    return [p for p in properties if not (p.lemma or is_guaranteed(model, p))]
 
 
 def list_fixed(session: Session, options: SearchOptions, has_goals: bool) -> Iterator[str]:
@@ -27,8 +35,8 @@ def list_fixed(session: Session, options: SearchOptions, has_goals: bool) -> Ite
     if model.timing == "rounds" or model.delay is not None:
         may_vanish = options.drops or world.cuts or "lossy" in model.links
         yield "messages arrive on time or never" if may_vanish else "messages arrive on time"
-    if model.timing == "timed" and not any([model.drift, model.clock_error, session.outside()]):
-        yield "clocks do not drift"
+    if model.timing == "timed":
+        yield _describe_clocks(session)
     if model.fifo:
         yield "FIFO links"
     if model.fail_stop:
@@ -37,6 +45,16 @@ def list_fixed(session: Session, options: SearchOptions, has_goals: bool) -> Ite
         yield f"no {absent}"
     if session.given:
         yield "the given state has no old messages, and no ballot or election under way"
+
+
+def _describe_clocks(session: Session) -> str:
+    """No run sets a clock, and only a model with `drift` has its rates varied."""
+    model = session.world.rules.model
+    if model.drift:
+        return "clocks do not jump"
+    if model.clock_error or session.outside():  # a clock may be drifting already
+        return "clocks do not jump or change their rates"
+    return "clocks do not drift"
 
 
 def _list_absent_faults(world: World, options: SearchOptions, has_goals: bool) -> Iterator[str]:

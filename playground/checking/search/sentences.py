@@ -1,7 +1,7 @@
 """The report of a search as sentences, which the command line and the screen both show.
 
-A clean answer has a verdict, what was tried and what was assumed. The command line adds the next
-command. Everything else is a warning or a *detail*, which a terminal shows only on request.
+A clean answer has a verdict, and what was tried, assumed and not promised. The command line adds
+the next command. Everything else is a warning or a *detail*, which a terminal shows on request.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from playground.checking.model_checker.result import (
 from playground.checking.model_checker.scope import ScopeBound
 from playground.checking.model_checker.unvaried import describe_unvaried
 from playground.checking.search.advice import advise_on_recovery, advise_on_refusals
-from playground.checking.search.assumed import describe_recovery, list_fixed
+from playground.checking.search.assumed import describe_recovery, list_fixed, list_unpromised
 from playground.checking.search.auto_report import AutoAttempt, format_value
 from playground.checking.search.counterexample import spell_input
 from playground.checking.search.idle_options import list_idle_options
@@ -40,7 +40,8 @@ from playground.checking.search.verdicts import (
 from playground.core import Crash, FaultAction, Forge, SetClock, World
 from playground.protocol import Property
 from playground.protocol.remarks import Remark
-from playground.session.blame import Blame
+from playground.session.blame import ASSUMPTION_PHRASES, Blame
+from playground.session.session import Session
 from playground.text.english import capitalise, format_count, format_total, join_words
 from playground.text.property_names import full_titles, name_in_sentence
 from playground.text.verdict import NO_PROPERTIES, Verdict
@@ -181,6 +182,19 @@ def describe_assumed(
     names = sorted(options.given.intersection(RUN_BOUNDS).difference(idle))
     typed = " ".join(syntax.spell_option(name, format_value(values[name])) for name in names)
     return join_clauses("Assumed", [*result.assumed, *fixed, *recoveries, *limits, typed])
+
+
+def describe_unpromised(session: Session, properties: Iterable[Property]) -> Iterator[Sentence]:
+    """Name the properties that may fail by design, which a clean verdict would seem to cover."""
+    model = session.world.rules.model
+    unpromised = list_unpromised(session, properties)
+    clauses = [join_words(p.name for p in unpromised if p.name in model.gives_up)]
+    for p in unpromised:
+        if p.name not in model.gives_up:
+            lacking = (ASSUMPTION_PHRASES.get(a, a) for a in sorted(p.needs) if not model.makes(a))
+            clauses.append(f"{p.name}, which needs {join_words(lacking)}")
+    if unpromised:
+        yield join_clauses("Not promised", clauses)._replace(tone="warn")
 
 
 def describe_stop(stopped: Bound | None, bounds: Bounds, syntax: Syntax, work: str = "it") -> str:
