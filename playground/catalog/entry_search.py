@@ -18,6 +18,7 @@ import re
 from collections.abc import Iterator, Sequence
 from enum import IntEnum, auto
 from functools import cache
+from itertools import dropwhile
 from typing import NamedTuple
 
 from playground.catalog import courses, not_included, protocol_index, resolver, slides
@@ -79,11 +80,14 @@ def search(entries: Sequence[Entry], query: str) -> list[Match]:
     if resolver.is_lacking(query, openable):  # "Fast Paxos" must not find "Faster Paxos Commit"
         return []
     found = _search_literally(entries, openable, query)
-    words = [word for word in query.lower().split() if word.strip("?.,") not in QUESTION_WORDS]
-    subject = " ".join(words).strip("?")
+    words = query.lower().replace("?", "").split()
+    kept = [*dropwhile(QUESTION_WORDS.__contains__, words)]
+    if kept == words:  # the leading ones go first, so that "why proof of work" keeps its term
+        kept = [word for word in words if word not in QUESTION_WORDS]
+    subject = " ".join(kept)
     if not subject or any(match.rank <= MatchRank.SUMMARY_PHRASE for match in found):
         return found
-    if len(words) < len(query.split()):
+    if kept != words:
         return search(entries, subject) or found
     if not found and not not_included.find_mention(query):
         return _match_anywhere(openable, subject)

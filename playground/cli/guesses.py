@@ -14,7 +14,7 @@ from playground.text.errors import BadInput
 from playground.text.shell import quote
 
 GUESSED_VERBS = {
-    **dict.fromkeys(["run", "start", "show", "launch", "load", "learn", "try", "watch"], "open"),
+    **dict.fromkeys(["run", "start", "show", "launch", "learn", "try", "watch"], "open"),
     **dict.fromkeys(["info", "describe", "about", "docs"], "explain"),
     **dict.fromkeys(["verify", "test", "prove"], "search"),
 }
@@ -56,6 +56,8 @@ def refuse_guessed_setting(arguments: Sequence[str], flags: Collection[str]) -> 
     value = value or next(takewhile(lambda word: not word.startswith("-"), following), "VALUE")
     if key in (*protocol.parameters, "bug", "names"):
         raise BadInput(f"{key} is a setting; write {prefix} {quote(f'{key}={value}')}")
+    if key in SIZE_WORDS and "n" in protocol.parameters and value.isdecimal():
+        raise BadInput(f"the size of {name} is the setting n; write {prefix} n={value}")
     if key in SIZE_WORDS:
         raise BadInput(f"{name} takes no {guesses[0]}; {describe_sizes(protocol, prefix)}")
 

@@ -119,7 +119,7 @@ def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> B
     keys = _split_path(where.rstrip("`"))
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
         name = unknown.group(1)
-        sentence = f"unknown key {name!r}; {_advise_on_key(name, _list_allowed(kind, keys))}"
+        sentence = f"unknown key {name!r}; {_advise_on_key(name, kind, keys)}"
         keys = [*keys, name]
     elif missing := re.fullmatch(r"Object missing required field `(.*)`", sentence):
         sentence = f"the key {missing.group(1)!r} is missing"
@@ -128,14 +128,17 @@ def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> B
         sentence = f"{value[1]!r} is not allowed here; {suggest_choice(value[1], choices)}"
     else:
         name = ".".join(str(k) for k in keys) or "the file"
-        remedy = _advise_on_brackets(sentence, keys)
+        remedy = _advise_on_brackets(sentence, kind, keys)
         sentence = f"{name}: {_lower_first(sentence).replace('`', '')}{remedy}"
     return BadInput(sentence, Place(str(path), *(locate(source, keys) or (1, 1))))
 
 
-def _advise_on_key(name: str, known: list[str]) -> str:
+def _advise_on_key(name: str, kind: Any, keys: list[str | int]) -> str:
+    known = _list_allowed(kind, keys)
     if name == "until" and not {"do", "start"}.isdisjoint(known):
         return UNTIL_HINT
+    if "step" in known and name in _list_allowed(kind, [*keys, "step", 0]):
+        return "it belongs under [[step]]"
     if "setup" not in known or nearest_name(name, known, TYPO_SIMILARITY):
         return suggest_choice(name, known)
     # Only the protocol knows its settings, so any key may be one.
@@ -143,14 +146,14 @@ def _advise_on_key(name: str, known: list[str]) -> str:
     return f"a setting of the protocol belongs {place}; otherwise, {suggest_choice(name, known)}"
 
 
-def _advise_on_brackets(problem: str, keys: list[str | int]) -> str:
+def _advise_on_brackets(problem: str, kind: Any, keys: list[str | int]) -> str:
     """Return what to write if a value has too few or too many brackets, after "; ", or else ""."""
     types = re.fullmatch(r"Expected `(array|object)(?: \| null)?`, got `(\w+)`", problem)
     if not (types and keys and isinstance(keys[-1], str)):
         return ""
     key = keys[-1]
     match types.groups():
-        case "array", "object" if len(keys) == 1:
+        case "array", _ if len(keys) == 1 and _list_allowed(kind, [key, 0]):  # of tables
             return f"; write [[{key}]], with two brackets"
         case "object", "array" if len(keys) == 1:
             return f"; write [{key}], with one bracket"

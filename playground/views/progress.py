@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Pid, Property
 from playground.protocol.replies import reply_rule
-from playground.session.outlook import Outlook
+from playground.session.outlook import Outlook, Stall
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import quick_verdicts, run_to_end
@@ -62,13 +62,23 @@ def _judge_open_goal(
         return replace(row, why="nothing has been requested")
     row = replace(row, word=stall.word, scope=describe_cause(stall))
     waiting = list_unanswerable(state, outlook)
+    if stall.despite and "loss" in state.faults:  # no trial undoes that likelier cause
+        row = replace(row, scope="")
+    elif not (row.given_up or session.bug) and _may_lack_request(state, stall, bool(waiting)):
+        row = replace(row, why=NEW_REQUEST_HINT)
+    return _add_affected(row, goal, state, outlook, waiting)
+
+
+def _add_affected(
+    row: PropertyRow, goal: Property, state: State, outlook: Outlook, waiting: list[ClientRequest]
+) -> PropertyRow:
+    """Add whom a stuck goal affects: the nodes that are cut off, and the `waiting` requests."""
+    stall = outlook.stalls[row.name]
     cut_off = list_cut_off(state)
     opening = describe_cut_off(state)
     if opening and stall.until and stall.until.heals and not stall.until.recovers:
         is_local = _spares_others(state, waiting) and outlook.is_reached_without(goal, cut_off)
         row = replace(row, cut_off=opening, is_local=is_local)
-    if stall.despite:
-        row = _qualify_unrepaired(row, session, state)
     if waiting:
         return replace(row, why=row.why or f"no answer to {_name_requests(waiting)}")
     if row.is_local:
@@ -80,14 +90,21 @@ def _judge_open_goal(
     return replace(row, is_mild=True, is_news=not describe_service(state))
 
 
-def _qualify_unrepaired(row: PropertyRow, session: Session, state: State) -> PropertyRow:
-    """Claim less of a goal that no repair releases: no trial undoes a loss or makes a request."""
-    if "loss" in state.faults:
-        return replace(row, scope="")
-    is_expected = row.given_up or session.bug or state.list_alarms()
-    if takes_requests(state.world) and not is_expected:
-        return replace(row, why=NEW_REQUEST_HINT)
-    return row
+def _may_lack_request(state: State, stall: Stall, is_client_waiting: bool) -> bool:
+    """Check whether a new request, which no trial makes, may release a goal that no repair does.
+
+    After a crash, it would only join the requests that wait already.
+    """
+    world = state.world
+    if stall.until or state.list_alarms() or not takes_requests(world):
+        return False
+    if "crash" not in state.faults:
+        return stall.despite is not None
+    if is_client_waiting or "loss" in state.faults:
+        return False
+    if world.down:
+        return stall.despite is not None and not state.outside
+    return not world.rules.model.recovery  # then a node does not rejoin by itself
 
 
 def _spares_others(state: State, waiting: Sequence[ClientRequest]) -> bool:

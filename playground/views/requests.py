@@ -63,6 +63,7 @@ class RequestOutcome(NamedTuple):
     fate: Fate
     text: str
     obstructed: bool = False  # a crash or a partition is in its way
+    stranded: bool = False  # no reachable node holds its command, and none is about to get it
 
     @property
     def sign(self) -> str:
@@ -334,7 +335,7 @@ def _locate_payload(payload: Any, state: State) -> RequestOutcome | None:
             holders.append(pid)
     if holders:
         why = " or ".join(sorted({unreachable[pid] for pid in holders}))
-        return _report_obstruction(f"only at {node_list(holders)} ({why})")
+        return _report_obstruction(f"only at {node_list(holders)} ({why})")._replace(stranded=True)
     in_timer = any(_contains(timer, payload) for _, timer in world.timers)
     if in_timer or len(state.flights) > MAX_SCANNED_MESSAGES:
         return None
@@ -345,12 +346,12 @@ def _locate_in_flight(payload: Any, state: State) -> RequestOutcome:
     """Report a command that no node holds."""
     carriers = [f for f in state.in_flight() if _contains(f.envelope.message, payload)]
     if not carriers:
-        return RequestOutcome("failed", "lost: no node or message holds it")
+        return RequestOutcome("failed", "lost: no node or message holds it", stranded=True)
     reasons = [why_not_deliverable(state, flight) for flight in carriers]
     if not all(reasons):
         return RequestOutcome("pending", "pending: only in messages in flight")
     kind = type(carriers[0].envelope.message).__name__
-    return _report_obstruction(f"stuck in {kind}, {reasons[0]}")
+    return _report_obstruction(f"stuck in {kind}, {reasons[0]}")._replace(stranded=True)
 
 
 @lru_cache(maxsize=1024)

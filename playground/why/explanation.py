@@ -16,6 +16,7 @@ from playground.protocol.detector import Oracle
 from playground.session.outlook import Stall
 from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
+from playground.views.progress import NEW_REQUEST_HINT
 from playground.views.property_rows import PropertyRow
 from playground.why.as_json import to_json
 from playground.why.cycles import Preemption
@@ -123,6 +124,12 @@ class Explanation:
     def lacks_request(self) -> bool:
         """Whether the goal is missed only because nothing has been requested yet."""
         return self.row is not None and self.row.word == "open"
+
+    @property
+    def advises_request(self) -> bool:
+        """Whether the verdict says that a new or repeated request may reach the goal."""
+        is_hinted = self.row is not None and self.row.why == NEW_REQUEST_HINT
+        return is_hinted or bool(self.release and self.release.repeats)
 
     @property
     def release(self) -> Release | None:

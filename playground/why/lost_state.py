@@ -71,8 +71,7 @@ def find_lost_state(
     loss = _find_loss(replayer.run, fault)
     stays_down = all(loss.pid in move.after.world.down for move in replayer.run.moves[loss.move :])
     is_enough_to_recover = stall is not None and stall.despite is None
-    never_recovers = stall is not None and not replayer.run.first.world.rules.model.recovery
-    if not loss.values or (stays_down and (is_enough_to_recover or never_recovers)):
+    if not loss.values or (stays_down and is_enough_to_recover):
         return None
     repaired = stays_down and stall is not None
 

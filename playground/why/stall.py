@@ -50,9 +50,9 @@ def explain_stall(
         repairs = [*found.deadlock.repairs, *repairs]
     waits = yield from find_waits(replayer, standstill, repairs)
     row = found.row
-    is_request_lost = bool(found.release and found.release.repeats)
-    if row and row.cut_off and (row.is_local or is_request_lost):  # the others lack no message
-        cut_off = {*list_cut_off(stalled.last)}
+    cut_off = {*list_cut_off(stalled.last)}
+    holds_for_others = bool(standstill.stuck) and cut_off.issuperset(standstill.stuck)
+    if row and row.cut_off and (row.is_local or holds_for_others or found.advises_request):
         waits = [wait for wait in waits if not cut_off.isdisjoint(wait.pids)]
     if _lacks_only_requests(found):
         down = stalled.last.world.down

@@ -12,20 +12,16 @@ from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Input, Pid, System, eventually
 from playground.session.long_run import Slices
 from playground.session.session import Session
-from playground.session.state import State
 from playground.session.verdicts import run_to_end
 from playground.session.waiting import Unanswered, list_unanswered, summarize_unanswered
-from playground.text.english import capitalise
 from playground.views.event_text import event_text
-from playground.views.progress import NEW_REQUEST_HINT
-from playground.views.requests import request_outcome
 from playground.why.analysis import MAX_STEPS
 from playground.why.change import ReplayChange
 from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault, find_needed, list_faults
 from playground.why.replay import OutOfSteps, Replayer, ReplayGivenUp, Rerun
-from playground.why.rows import MAX_NODES, Row, cite, limit_rows, make_row
+from playground.why.rows import Row, make_row
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
 from playground.why.wording import describe_unknown
@@ -81,8 +77,7 @@ def examine_unanswered(session: Session) -> Slices[tuple[list[Row], list[Fault]]
         outlook = make_row(f"{subject} will be answered if the run goes on {how}.")
         return [*_list_inputs(unanswered, []), outlook], []
     lasting = list_unanswered(found.stalled.last, event_text) if found.stalled else unanswered
-    rows = [*_list_inputs(unanswered, lasting), *_describe_obstacles(state, found)]
-    return rows + found.rows(verdict=False), found.needed or []
+    return _list_inputs(unanswered, lasting) + found.rows(verdict=False), found.needed or []
 
 
 def _are_answered_live(session: Session, requests: set[tuple[Pid, Input]]) -> Slices[bool]:
@@ -91,21 +86,6 @@ def _are_answered_live(session: Session, requests: set[tuple[Pid, Input]]) -> Sl
     outlook = run_to_end(session.foresee())  # which the session has now cached
     pending = {(r.pid, r.input) for r in session.state.requests if r.pending}
     return requests <= pending and outlook.settled is not None and not outlook.unanswered
-
-
-def _describe_obstacles(state: State, found: Explanation) -> list[Row]:
-    """Say where the requests that stay open are held up, as the list of requests does."""
-    rows = []
-    for request in state.requests:
-        is_lasting = found.standstill is not None and request.pid in found.standstill.clients
-        if request.pending and is_lasting:
-            outcome = request_outcome(request, state)
-            if outcome.obstructed or outcome.fate == "failed":
-                rows.append(cite(request.step, f"{event_text(request.input)} is {outcome.text}"))
-    rows = limit_rows(rows, MAX_NODES)
-    if rows and not found.waits:
-        rows.append(make_row(f"{capitalise(NEW_REQUEST_HINT)}."))
-    return rows
 
 
 def _list_inputs(unanswered: list[Unanswered], lasting: list[Unanswered]) -> list[Row]:

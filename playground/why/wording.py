@@ -172,7 +172,8 @@ def _describe_requirements(found: Explanation, moves: dict[int, Move]) -> Iterat
     if found.stall and found.stall.despite and not found.ended:
         ends = join_words(list_clauses(found.stall.despite))
         yield make_heading(f"In a fair continuation, it is not enough that {ends}.")
-    if found.lost:
+    needs_no_disk = found.advises_request and not found.run.first.world.rules.model.recovery
+    if found.lost and not needs_no_disk:
         outcome = "The goal is reached" if found.stalled else "This schedule avoids the violation"
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
         also = ", and the faults end" if any(lost.repaired for lost in found.lost) else ""

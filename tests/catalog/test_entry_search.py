@@ -195,6 +195,7 @@ def test_a_known_bug_is_noticed_with_or_without_spaces(line: str) -> None:
         ("why 3f+1", "three_generals"),
         ("how does raft work?", "raft"),
         ("what happens if the coordinator crashes", "tpc_block"),
+        ("why proof of work", "nakamoto"),
         ("2pc partition", "commit_in_partition"),
         ("lamport vs vector clocks", "happens_before"),
         ("R + W > N", "wv_majority"),

@@ -91,7 +91,7 @@ def test_maekawa_without_yielding_has_enough_requests_to_deadlock(cli):
     ("target", "unpromised"),
     [
         ("two_generals", "agreement, which needs reliable links and synchrony"),
-        ("maekawa_mutex --set yields=false", "served"),
+        ("maekawa_mutex --set yields=false", "Starvation Freedom (served)"),
     ],
 )
 def test_it_names_what_is_not_promised_and_the_next_command_shows_it(terminal, target, unpromised):

@@ -11,7 +11,7 @@ async def test_every_way_to_step_an_idle_run_names_a_key():
             d.app.clear_notifications()
             d.play.gestures.act(command)
             await d.until(d.notices)
-            assert "“a” submits one" in d.notices(), command
+            assert "“a” submits a request" in d.notices(), command
 
 
 @on_screen

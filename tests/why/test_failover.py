@@ -9,6 +9,7 @@ from tests.helpers import played
 
 VR = "viewstamped_replication"
 CUT = "cut {p1} | {p2,p3}"
+WORKLOAD = "ask p1 Submit command=A; ask p3 Submit command=B"
 LEADER_DOWN = "ask p1 Elect; finish; crash p3"
 LOST_REQUEST = "crash p1; ask p2 Submit command=A; run live 60"
 LATE_REQUEST = f"ask p1 Submit command=B; run live 30; {LOST_REQUEST}"
@@ -32,6 +33,11 @@ def read(session):
         (VR, f"{CUT}; ask p2 Submit command=A; run live 60", "p1 is cut off", "from p1"),
         ("primary_backup", LOST_REQUEST, "until p2 repeats its request", "Heartbeat"),
         ("primary_backup", LATE_REQUEST, "Submit A is lost", "Heartbeat"),
+        (VR, f"{WORKLOAD}; run live 5; {CUT}; run live 60", "a new request may help", "from p1"),
+        (VR, f"{WORKLOAD}; crash p1; crash p2", "with p1 and p2 down", "may help"),
+        ("primary_backup", f"{WORKLOAD}; crash p1; run live 60", "went on while p1 was", "waits"),
+        ("ricart_agrawala", "ask p1 Enter; ask p2 Enter; run live 5; crash p1", "p1", "may help"),
+        ("bully", f"{LEADER_DOWN}; recover p3", "a new request may help", "survives"),
         ("bully", LEADER_DOWN, "Blocked with p3 down", "survives"),
         ("bully", "ask p1 Elect; cut {p3} | {p1,p2}", "the others go on", "from p3"),
         ("chain_replication", "ask c1 Read; finish; crash s1", "too early", "to rest"),

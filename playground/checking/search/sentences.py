@@ -188,11 +188,12 @@ def describe_unpromised(session: Session, properties: Iterable[Property]) -> Ite
     """Name the properties that may fail by design, which a clean verdict would seem to cover."""
     model = session.world.rules.model
     unpromised = list_unpromised(session, properties)
-    clauses = [join_words(p.name for p in unpromised if p.name in model.gives_up)]
+    titles = full_titles(unpromised)
+    clauses = [join_words(titles[p.name] for p in unpromised if p.name in model.gives_up)]
     for p in unpromised:
         if p.name not in model.gives_up:
             lacking = (ASSUMPTION_PHRASES.get(a, a) for a in sorted(p.needs) if not model.makes(a))
-            clauses.append(f"{p.name}, which needs {join_words(lacking)}")
+            clauses.append(f"{titles[p.name]}, which needs {join_words(lacking)}")
     if unpromised:
         yield join_clauses("Not promised", clauses)._replace(tone="warn")
 

@@ -123,7 +123,7 @@ class Commands(GesturePart):
         return self.opened.why_idle()
 
     def explain_idle(self) -> None:
-        self.play.notice(self.opened.why_idle(), wrong=False)
+        self.play.notice(str(NothingToDo(self.opened.why_idle())), wrong=False)
 
     def report_journal_error(self) -> None:
         """Report a journal write error, once."""

@@ -62,6 +62,10 @@ def explain_survival(session: Session) -> Slices[Survival]:
         positions = {fault.position for fault in blamed}
         found = yield from list_fates(session, run)
         fates = [fate for fate in found if fate.fault.position not in positions]
+        # A failover may succeed although its crash has cost a request.
+        crashes = (f for f in found if f.fault.position in positions and f.fault.kind == "crash")
+        survived = [fate for fate in crashes if fate.outcome == "bypassed"]
+        rows += [make_row(describe_fate(fate), step=fate.step) for fate in survived[:1]]
         listed = [*_describe_fates(fates, are_others=bool(blamed))]
     return Survival(_add_verdict(session, rows + listed), fates)
 

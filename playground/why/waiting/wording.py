@@ -24,6 +24,8 @@ from playground.text.english import join_words
 from playground.text.layer_names import name_variable
 from playground.values import naturally
 from playground.views.node_view import node_view
+from playground.views.progress import NEW_REQUEST_HINT, list_cut_off
+from playground.views.requests import request_outcome
 from playground.why.phrases import format_value, name_contents, name_nodes
 from playground.why.rows import MAX_FACTS, MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.waiting.deadlock import Deadlock
@@ -46,6 +48,7 @@ def describe_stall(found: Explanation) -> Iterator[Row]:
         yield from _describe_deadlock(found.deadlock)
         yield from _describe_nodes(standstill.state, found.deadlock.cycle)
     yield from _describe_waits(found, standstill)
+    yield from _describe_stranded(found, standstill)
     needs_no_fault = not found.faults or found.needed == []
     if needs_no_fault and not (found.waits or found.deadlock):
         yield from _describe_standstill(found, standstill)
@@ -94,6 +97,23 @@ def _describe_waits(found: Explanation, standstill: Standstill) -> Iterator[Row]
     if rows:
         yield make_heading(f"Who waits for what{' at that time' if found.ended else ''}:")
         yield from limit_rows(rows, MAX_FACTS)
+
+
+def _describe_stranded(found: Explanation, standstill: Standstill) -> Iterator[Row]:
+    """Name the requests that are out of reach, such as one forwarded to a dead leader."""
+    state = found.run.last
+    cut_off = list_cut_off(state)
+    awaited = {request.step for request in standstill.awaited if request.pid not in cut_off}
+    rows = []
+    for request in (each for each in state.requests if each.step in awaited):
+        outcome = request_outcome(request, state)
+        if outcome.stranded:
+            rows.append(cite(request.step, f"{format_value(request.input)} is {outcome.text}"))
+    yield from limit_rows(rows, MAX_NODES)
+    waiting = {pid for wait in found.waits for pid in wait.pids}
+    do_others_go_on = waiting.issubset(cut_off) and (not found.row or found.row.cut_off)
+    if rows and do_others_go_on and not (found.ended or found.advises_request):
+        yield cite(None, NEW_REQUEST_HINT)
 
 
 def _describe_forgotten(standstill: Standstill) -> Iterator[Row]:

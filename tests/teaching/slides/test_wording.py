@@ -57,7 +57,7 @@ def test_broken_assumptions_are_named_where_the_failure_is_new(tmp_path: Path) -
     steps = [{"say": "The run is blocked.", "do": [PROPOSE, "crash a1", "crash a2"]}]
     _, new, later, *_ = make_pages(tmp_path, step=[*steps, {"say": "It stays so."}])
     assert "The protocol assumes fewer crashes" in plain_text(new.alarms[0])
-    assert plain_text(later.alarms[0]).startswith("⊘ Blocked until a2 recovers: ")
+    assert plain_text(later.alarms[0]).startswith("⊘ Blocked until a1 or a2 recovers: ")
 
 
 def test_every_assumption_and_budget_has_its_words() -> None:
