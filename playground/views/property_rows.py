@@ -67,11 +67,6 @@ class PropertyRow(Record):
         return self.word in STUCK or self.word == "unknown"
 
     @property
-    def is_promise_missed(self) -> bool:
-        """Whether it is a stuck goal that matters more than any unpromised property."""
-        return self.word in STUCK and not (self.given_up or self.is_mild)
-
-    @property
     def tag(self) -> str:
         if self.waived or (self.optional and self.word in STUCK):
             return "dim"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from playground.session.state import BrokenProperty, State
+from playground.text.verdict import STUCK
 from playground.values import replace
 from playground.views.property_rows import PropertyRow
 
@@ -28,6 +29,17 @@ def lead_with_violation(rows: Sequence[PropertyRow], state: State) -> list[Prope
         replace(row, why=violation.explain()) for row in rows if row.name == violation.property
     )
     return [*chosen, *(row for row in rows if row.name != violation.property)]
+
+
+def find_leading_goal(rows: Sequence[PropertyRow]) -> PropertyRow | None:
+    """Return a stuck goal that precedes the violations, because only it is promised. One that is a
+    mere warning does not, such as convergence during a partition.
+    """
+    alarms = [row for row in rows if row.is_alarm]
+    if not alarms or not all(row.given_up for row in alarms):
+        return None
+    stuck = (row for row in rows if row.word in STUCK)
+    return next((row for row in stuck if not (row.given_up or row.is_mild)), None)
 
 
 def find_headline_step(state: State, since: int) -> int:

@@ -15,7 +15,7 @@ instead, in a copy of the session that is moved back to it. A *move* is a step o
 
 from __future__ import annotations
 
-from collections.abc import Generator, Mapping
+from collections.abc import Generator
 from dataclasses import replace
 from typing import TypeVar
 
@@ -37,7 +37,6 @@ from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
 from playground.text.verdict import STUCK
 from playground.views.progress import list_rows
-from playground.views.property_rows import PropertyRow
 from playground.views.violation import find_violation
 from playground.why.change import ReplayChange
 from playground.why.cycles import find_cycle, find_preemptions
@@ -81,7 +80,7 @@ _Work = Generator[int | None, None, T]
 def explain(session: Session, name: str | None = None) -> Explanation | None:
     """Explain why a property has failed in the session's run so far, or return None if it has not.
 
-    Without `name`, explain the failure that the screen puts first, or else the latest block that
+    Without `name`, explain the main violation, or else a stuck goal, or else the latest block that
     has ended. Raises BadInput for an unknown property, or if the run is too long.
     """
     return run_to_end(explain_in_slices(session, name))
@@ -132,8 +131,7 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
 
 def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Status]]:
     """Return the status of each failed property, in the screen's order: the violation that the
-    banner names, other violations, stuck goals, and last the violations that are waived. If no
-    violated property is promised, a promised goal may come first.
+    banner names, other violations, stuck goals, and last the violations that are waived.
 
     Checking the goals takes a fair continuation, so it is skipped if a violation will be explained.
     """
@@ -142,24 +140,22 @@ def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Stat
     alarms = [banner, *state.list_alarms()] if banner else []
     failures: dict[str, Status] = {each.property: "violated" for each in alarms}
     violated: dict[str, Status] = {each.property: "violated" for each in state.broken}
-    is_violation = wanted in violated if wanted else any(not each.given_up for each in alarms)
-    if is_violation:
-        return failures | violated
-    verdicts = yield from session.judging()
-    stuck = yield from _list_stuck_goals(session, verdicts)
-    goals = {row.name: verdicts[row.name] for row in stuck}
-    if any(row.is_promise_missed for row in stuck):
-        return goals | failures | violated
-    return failures | goals | violated
+    is_violation = wanted in violated if wanted else bool(alarms)
+    if not is_violation:
+        failures |= yield from _list_stuck_goals(session)
+    return failures | violated
 
 
-def _list_stuck_goals(session: Session, verdicts: Mapping[str, Status]) -> _Work[list[PropertyRow]]:
+def _list_stuck_goals(session: Session) -> _Work[dict[str, Status]]:
     """Put last the goals that the banner leaves out, and before them the unpromised ones."""
-    if STUCK.isdisjoint(verdicts.values()):
-        return []
-    rows = list_rows(session, session.state, (yield from session.foresee()))
-    stuck = (row for row in rows if verdicts[row.name] in STUCK)
-    return sorted(stuck, key=lambda row: (not (row.is_news and row.has_failed), row.given_up))
+    verdicts = yield from session.judging()
+    stuck = [name for name, verdict in verdicts.items() if verdict in STUCK]
+    if len(stuck) > 1:
+        rows = list_rows(session, session.state, (yield from session.foresee()))
+        minor = {row.name for row in rows if not (row.is_news and row.has_failed)}
+        given_up = session.world.rules.model.gives_up
+        stuck.sort(key=lambda name: (name in minor, name in given_up))
+    return {name: verdicts[name] for name in stuck}
 
 
 def _examine_run(session: Session, name: str, failures: dict[str, Status]) -> _Work[Explanation]:

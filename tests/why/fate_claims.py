@@ -10,6 +10,7 @@ from collections import defaultdict
 from playground.core import Ask, Crash, Cut, Deliver, Fire, Heal, Recover, Tick
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Send
+from playground.session.live import LiveSchedule
 from playground.session.schedule import why_not_deliverable
 from playground.session.transitions import EditInFlight, MessageAction
 from playground.values import replace
@@ -264,6 +265,8 @@ class _Check:
 
     def is_at_rest(self):
         world = self.state.world
+        if LiveSchedule(self.run.session.properties).report(self.state):
+            return False
         is_stuck = all(why_not_deliverable(self.state, each) for each in self.state.in_flight())
         return is_stuck and not world.timers and world.rules.model.timing != "rounds"
 

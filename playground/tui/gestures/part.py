@@ -11,6 +11,7 @@ from textual.worker import WorkType
 from playground.text.styled_text import Line
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
+from playground.views.property_rows import PropertyRow
 from playground.views.selection import Selection
 
 
@@ -38,6 +39,9 @@ class PlayView(Protocol):
     @property
     def is_attended(self) -> bool:
         """Whether the user sees the session, and is neither typing nor in a dialog."""
+
+    def list_verdicts(self) -> list[PropertyRow]:
+        """Return the verdicts as the banner has them."""
 
     def sync(self, since: int | None = None) -> None:
         """Show the current state or the narrator's wave, marking changes after `since`."""

@@ -25,7 +25,7 @@ from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
 from playground.views.property_rows import PropertyRow
-from playground.views.violation import find_violation
+from playground.views.violation import find_leading_goal, find_violation
 
 if TYPE_CHECKING:
     from playground import why
@@ -110,7 +110,7 @@ class Why(GesturePart):
         return answer.marks.get(step) if (answer := self._current) else None
 
     def action_why(self) -> None:
-        """Explain the violation that the banner names, or else any other failure.
+        """Explain the failure that leads the banner, or else any other.
 
         From the other order of a race, if that has no violation, return to the failure.
         """
@@ -124,9 +124,8 @@ class Why(GesturePart):
             self._open(flipped.found)
         elif violation is None:
             self.report(self.explain())
-        elif violation.given_up:  # a stuck goal may come first
-            self._answer = None
-            self.report(self.explain())
+        elif goal := find_leading_goal(self.play.list_verdicts()):
+            self.report(self.explain(goal.name))
         elif answer and answer.explains(violation):
             self._open(answer.found)
         else:

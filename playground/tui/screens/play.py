@@ -61,7 +61,7 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
-from playground.views.property_rows import detector_badges
+from playground.views.property_rows import PropertyRow, detector_badges
 from playground.views.stage.captions import draw_headline
 from playground.views.step_summary import summarize_step
 
@@ -219,6 +219,9 @@ class Play(QuizScreen, CommandScreen):
 
     def add_to_log(self, *lines: Line) -> None:
         self.panes.log.add(*lines)
+
+    def list_verdicts(self) -> list[PropertyRow]:
+        return (self.lecture or self).verdicts.list_rows()
 
     def sync(self, since: int | None = None) -> None:
         """Show the current state, marking changes after step `since` (by default, the last step's).
@@ -429,7 +432,7 @@ class Play(QuizScreen, CommandScreen):
             challenge=opened.attempt is not None,
             running=bool(self.gestures.auto.running),
             demo=self.gestures.auto.has_recurring_input,
-            failed=self.gestures.why.has_answer((self.lecture or self).verdicts.list_rows()),
+            failed=self.gestures.why.has_answer(self.list_verdicts()),
             taught=narrator.taught_actions,
             edited=self.gestures.restart.has_edits,
             forbidden=narrator.find_forbidden(flight.envelope if flight else None),

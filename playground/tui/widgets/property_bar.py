@@ -36,6 +36,7 @@ from playground.tui.keys.actions import key_of
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Buttons, ScreenBar
 from playground.views.property_rows import WAIVED_VERDICT, PropertyRow, group_rows, merge_verdicts
+from playground.views.violation import find_leading_goal
 
 GAP: Cell = ("  ", "")
 
@@ -98,10 +99,7 @@ class PropertyBar(ScreenBar):
             *upper, last = trouble or [()]
             badges = self._badges if line_width(last + self._badges) < columns else ()
             trouble = [*upper, justify(last, badges, columns)]
-        is_unpromised = bool(self.violated) and self.violated[0].given_up
-        if is_unpromised and any(row.is_promise_missed for row in self._rows):
-            return trouble + lines
-        return lines + trouble
+        return trouble + lines if find_leading_goal(self._rows) else lines + trouble
 
     def _draw_trouble(self, columns: int) -> list[Line]:
         """Give each verdict on goals a line, and add the remarks to the last if they fit there."""
