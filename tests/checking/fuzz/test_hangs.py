@@ -20,6 +20,7 @@ from playground.checking.search.request import read
 from playground.checking.search.snapshot import SessionSnapshot
 from playground.checking.search.syntax import SHELL
 from playground.core import Ask, Crash, Recover
+from playground.protocol import commit
 from playground.protocol.registers import Get
 from playground.session.session import Session
 from playground.testing import fuzz, load, replay
@@ -189,7 +190,9 @@ def test_an_ignored_request_may_have_to_be_replaced_by_another():
     session = Session(load("two_phase_commit"))
     plan = make_plan(session, Scope())
     run = (Crash("c"), Recover("c"), *plan.inputs.workload)
-    assert find_acquittal(plan, session.protocol.property("decided"), run) == "turned_down"
+    assert find_acquittal(plan, commit.decided, run) == "turned_down"
+    # The protocol's own goal accepts a transaction that never began.
+    assert find_acquittal(plan, session.protocol.property("decided"), run) == "reachable"
 
 
 @pytest.mark.parametrize("has_history", [True, False], ids=["command", "screen"])
