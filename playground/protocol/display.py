@@ -49,16 +49,30 @@ class Pane:
         self.status = str(status)
         self.leads = bool(leads)
         self.rows = rows
+        self.former: dict[str, Any] = {}
 
     def plus(self, **rows: Any) -> Pane:
         """Return a copy with rows added or replaced, as in `super().__pane__().plus(lease=7)`."""
         pane = Pane(self.status, leads=self.leads)
         pane.rows = self.rows | rows
+        pane.former = self.former
         return pane
 
     def only(self, *names: str) -> Pane:
         """Return a copy with only these rows, in this order."""
-        return Pane(self.status, leads=self.leads).plus(**{name: self.rows[name] for name in names})
+        known = self.former | self.rows
+        pane = self.plus()
+        pane.rows = {name: known[name] for name in names}
+        return pane
+
+    def formerly(self, **rows: Any) -> Pane:
+        """Return a copy that remembers rows as they were before they were reworded or removed.
+
+        The card does not show them, but a condition can quote them, and `fields` can name them.
+        """
+        pane = self.plus()
+        pane.former = self.former | rows
+        return pane
 
 
 class OnDisk(Record):
@@ -138,6 +152,7 @@ def _default_pane(role: Role, clock: Instant | None) -> Pane:
             below = pane_of(layer, clock)
             pane.leads |= below.leads
             pane.rows |= {f"{name}.{row}": value for row, value in below.rows.items()}
+            pane.former |= {f"{name}.{row}": value for row, value in below.former.items()}
         else:  # instances come and go, and the number of rows must not change
             pane.rows[name] = as_log(layer)
     return _with_disk_marks(role, pane)

@@ -44,6 +44,7 @@ class NodeView(Record):
     queued   the inputs that a client has yet to be given
     cut      how a partition affects it, such as "cut off"
     cut_off  whether its side of a partition has fewer servers than another
+    former   the rows that its card once had
     """
 
     pid: Pid
@@ -67,6 +68,7 @@ class NodeView(Record):
     bug: str = ""
     drifts: bool = False
     cut_off: bool = False
+    former: tuple[VariableRow, ...] = ()
 
     @property
     def full_role(self) -> str:
@@ -82,6 +84,11 @@ class NodeView(Record):
         if self.node.__hidden__ and not rows:  # its pane is all that it shows of its state
             return [*self.rows, *queued]
         return [*rows, *queued]
+
+    @property
+    def extra_rows(self) -> list[VariableRow]:
+        """What a script's `fields` can name besides the headline rows."""
+        return [*self.fields, *self.former]
 
     @property
     def constants(self) -> list[VariableRow]:
@@ -142,11 +149,12 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
         before=old_node,
         bug=bug,
         drifts=world.time is not None and world.time.clocks[pid].rate != 1,
+        former=tuple(headline_rows(Pane().plus(**pane.former), Pane().plus(**old_pane.former))),
     )
 
 
 def add_variables(views: Sequence[NodeView], names: frozenset[str]) -> Sequence[NodeView]:
-    """Add a row for each of these variables that no card has."""
+    """Add a row for each of these variables or former rows that no card has."""
     missing = names - {row.name for view in views for row in view.rows}
 
     def make_pane(node: Role) -> Pane:
@@ -156,7 +164,8 @@ def add_variables(views: Sequence[NodeView], names: frozenset[str]) -> Sequence[
     def extend(view: NodeView) -> NodeView:
         assert view.node is not None and view.before is not None
         rows = headline_rows(make_pane(view.node), make_pane(view.before))
-        return replace(view, rows=(*view.rows, *label_layer_rows(rows, view.node)))
+        added = {row.name: row for row in (*rows, *view.former) if row.name in missing}
+        return replace(view, rows=(*view.rows, *label_layer_rows([*added.values()], view.node)))
 
     return [*map(extend, views)] if missing else views
 

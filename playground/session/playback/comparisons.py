@@ -100,9 +100,10 @@ class FieldTest(NamedTuple):
             return True
         if not self.shown:
             return False
-        rows = list_rows(node, clock)
+        cards = list_rows(node, clock), list_rows(node, clock, former=False)
         name = _name_row(self.field)
-        row_texts = list_row_texts(rows[name]) if name in rows else []
+        rows = [card[name] for card in cards if name in card]
+        row_texts = [each for row in rows for each in list_row_texts(row)]
         return is_among(self.shown, [*row_texts, *list_value_texts(value)])
 
     def _equals(self, value: Any) -> bool:

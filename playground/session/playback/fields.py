@@ -121,9 +121,10 @@ def read_clock(state: State, pid: Pid) -> Instant | None:
     return state.world.local_time(pid) if state.world.time else None
 
 
-def list_rows(node: Role, clock: Instant | None) -> dict[str, Any]:
-    """Return the rows of a node's card, by their names."""
-    rows = pane_of(node, clock).rows
+def list_rows(node: Role, clock: Instant | None, former: bool = True) -> dict[str, Any]:
+    """Return the rows of a node's card by their names; with `former`, in their former wording."""
+    pane = pane_of(node, clock)
+    rows = pane.rows | pane.former if former else pane.rows
     return {name: row.value if isinstance(row, OnDisk) else row for name, row in rows.items()}
 
 

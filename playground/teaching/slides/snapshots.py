@@ -169,7 +169,7 @@ class Recorder:
         # The index of the first new move. If the script has gone back, the whole track is new.
         first = known_moves if track is earlier else 0
         views = [node_view(pid, None, state) for pid in state.world.rules.pids]
-        yield from (row.name for view in views for row in view.fields)
+        yield from (row.name for view in views for row in view.extra_rows)
         if moves := track.moves[first:]:
             steps = record_run(track.get_state(track.start.step + first), moves)
             views += (event.view for step in steps for event in step.events.values())

@@ -124,7 +124,7 @@ def _list_rows(view: NodeView, run: Snapshot) -> Iterator[StageLine]:
 def _choose_fields(view: NodeView, chosen: Sequence[str] | None) -> list[VariableRow]:
     """Return the fields that the script has chosen, or else the changed and then the filled."""
     if chosen is not None:
-        rows = {row.name: row for row in (*view.fields, *view.rows)}
+        rows = {row.name: row for row in (*view.extra_rows, *view.rows)}
         named = (rows[name] for name in chosen if name in rows)
         return [*filter(_is_telling, named)][: 2 * MAX_FIELDS]
     telling = [*filter(_is_telling, view.rows)]

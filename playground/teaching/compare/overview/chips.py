@@ -130,7 +130,7 @@ def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[Vari
     if not rows.keys() >= {*names}:
         cards = (_view(lane, other) for other in lane.run.state.world.rules.pids)
         on_cards = {row.name for card in cards for row in card.rows}
-        rows |= {row.name: row for row in view.fields if row.name not in on_cards}
+        rows |= {row.name: row for row in view.extra_rows if row.name not in on_cards}
     return [rows[name] for name in names if name in rows]
 
 

@@ -80,7 +80,7 @@ class FieldRanks:
         """Return a node's rows with these names. A name that no card has is that of a variable."""
         rows = {row.name: row for row in view.rows}
         if not self._card_rows.issuperset(names):
-            rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
+            rows |= {row.name: row for row in view.extra_rows if row.name not in self._card_rows}
         return [rows[name] for name in names if name in rows]
 
 
