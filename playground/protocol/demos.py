@@ -1,6 +1,6 @@
 """Demos: what the screen adds in free play, so that a protocol soon shows what it is for.
 
-A protocol file may define `demo = Demo(...)`. Only the screen reads it, and records what it adds
+A protocol file may define `demo = Demo(...)`. Only the screen follows it, and records what it adds
 as ordinary commands. Simulations, searches, scenarios and `run live` are not affected.
 """
 
@@ -23,6 +23,7 @@ class Demo(Record):
                the set-up is the default and the user has only let the protocol run
     requests   what the request form proposes, each once, in the default set-up
     waived     properties that the model gives up, and whose violation is noted without an alarm
+    experiment what to try in the default set-up, and a question; 73 characters fit in 80 columns
     """
 
     speed: int = 5
@@ -31,3 +32,4 @@ class Demo(Record):
     cues: Mapping[int, str] = Map()
     requests: Sequence[Ask] = ()
     waived: Sequence[str] = ()
+    experiment: str = ""

@@ -60,6 +60,7 @@ from playground.protocol import always, commit, eventually, pids, sent, upon
 from playground.protocol.aliases import former_names
 from playground.protocol.commit import Begin, Granted, Heuristic, Lock, Outcome, PrepareNow
 from playground.protocol.commit import ReadOnly, Voted
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log, tally
 from playground.protocol.pictures import Table, picture
 from protocols.commit._two_phase_commit_basic import *  # noqa: F403  # users import 2PC from here
@@ -315,6 +316,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Begin()) for node in nodes if isinstance(node, BasicCoordinator)]
 
+
+demo = Demo(experiment="deliver the three Prepares, then crash c. Can anyone decide?")
 
 agreement = commit.agreement
 irrevocable = commit.irrevocable

@@ -118,6 +118,7 @@ class Play(QuizScreen, CommandScreen):
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
         self.stage_panes.allow_travel(self.gestures.why.find_mark)
         self.stage_panes.stage.describe_idle = opened.why_idle
+        self.stage_panes.stage.experiment = opened.experiment
 
     def __getattr__(self, name: str) -> Any:
         """Look up an `action_` method in the screen's parts.

@@ -32,7 +32,7 @@ from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.settings import create_nodes, format_settings
 from playground.protocol.detector import Detector
 from playground.session.branch import Branch
-from playground.session.demo import start_free_play
+from playground.session.demo import demo_of, start_free_play
 from playground.session.journal.journal import Journal, ResumedSession
 from playground.session.long_run import LongTask
 from playground.session.playback.expectations import Expectation
@@ -313,6 +313,15 @@ class OpenSession:
         state = self.session.state
         properties = self.session.properties
         return why_idle(state, properties, _find_remedy_key)
+
+    @property
+    def experiment(self) -> str:
+        """What to try, if this is free play in the set-up and model that it was written for."""
+        session = self.session
+        if self.playback or self.is_lane or session.setup:
+            return ""
+        has_own_model = session.world.rules.model == session.protocol.model(session.nodes)
+        return demo_of(session.protocol).experiment if has_own_model else ""
 
     @cached_property
     def is_about_detectors(self) -> bool:

@@ -19,6 +19,7 @@ from textual.message import Message
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
+from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width, make_visible, style_prose, wrap
 from playground.tui.timers import TimerSlot
 from playground.tui.widgets.ascii_filter import AsciiFilter
@@ -83,6 +84,8 @@ class Stage(Lines):
         """Whether a click on the history goes to its step."""
         self.describe_idle: Callable[[], str] = lambda: ""
         """Returns what the nodes are waiting for, while there is nothing to select."""
+        self.experiment = ""
+        """What to try. It stands above the nodes, unless a partition needs that row."""
         self.wave: Sequence[int] = ()
         """The steps that the caption describes instead of the selection, while a script moves."""
         self._cache = NodeViews()
@@ -169,6 +172,10 @@ class Stage(Lines):
             self.drawing = None
             return
         self.drawing = self.choose_layout(columns).draw(max(rows - self.caption_rows, 0))
+        if self.experiment and self.drawing.surface.is_blank(0):
+            advice = style_prose(f"Try: {self.experiment}")
+            quiet = tuple((text, tag or "dim") for text, tag in advice)
+            self.drawing.surface.put(1, 0, elide_line(quiet, columns - 2))
         caption = self._draw_caption(columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)

@@ -21,6 +21,7 @@ from playground.protocol import Event, Input, Message, Model, Output, Role, Sign
 from playground.protocol.accidents.sources import parse_python
 from playground.protocol.model import Assumption
 from playground.protocol.typed_values import choices_of, fields_of, parameters_of
+from playground.session.demo import demo_of
 from playground.session.session import Session
 from playground.session.simulate import Plan, run
 from playground.text.errors import BadInput
@@ -119,6 +120,7 @@ class ProtocolPage:
     showpieces: list[dict[str, Any]]
     scenarios: dict[str, str]
     source: str
+    experiment: str = ""
 
     def report(self) -> dict[str, Any]:
         """Return the page as a JSON object."""
@@ -165,6 +167,7 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
         ],
         scenarios=_scenario_titles(protocol.name),
         source=str(module.__file__),
+        experiment=demo_of(protocol).experiment,
     )
 
 

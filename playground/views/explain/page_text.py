@@ -19,6 +19,7 @@ def render_markdown(page: ProtocolPage) -> str:
     parts = [
         *_render_doc(page),
         *_render_section(RULES_LABEL, _render_rules(page)),
+        *_render_section("Experiment", _render_experiment(page)),
         "## Model",
         " ".join(model_sentences(page.model)),
         *_render_section("Messages", _render_messages(page)),
@@ -56,6 +57,11 @@ def _render_rules(page: ProtocolPage) -> Iterator[str]:
         if rules.preamble:
             yield _escape(rules.preamble)
         yield "\n".join(f"{n}. {_escape(rule)}" for n, rule in enumerate(rules.items, 1))
+
+
+def _render_experiment(page: ProtocolPage) -> Iterator[str]:
+    if page.experiment:
+        yield f"Open `playground {quote(page.name)}` and try: {_escape(page.experiment)}"
 
 
 def split_sections(doc: str) -> Iterator[tuple[str, list[str]]]:

@@ -54,7 +54,7 @@ from playground.views.stage.surface import PastLine, StageDrawing, Surface
 from playground.views.stage.wires import Wires
 
 TOP_ROW = 1
-"""The row above the cards, which names the sides of a partition."""
+"""The row above the cards, which names the sides of a partition or proposes an experiment."""
 
 NAMES_ROW = 1
 """The row with the nodes' names on their lifelines: the now line, or the top of the past."""

@@ -77,6 +77,9 @@ class Surface:
                 self._chars[y][x] = char
                 self._tags[y][x] = tag
 
+    def is_blank(self, y: int) -> bool:
+        return y < self.rows and not "".join(self._chars[y]).strip()
+
     def lines(self, chips: Iterable[Chip] = ()) -> list[Line]:
         """Return the rows with `chips` on top, leaving the surface unchanged."""
         copy = Surface(self.columns, 0, self.plain)
