@@ -8,10 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from playground.protocol.detector import Detector, Leader, Opinions, Scene
+from playground.protocol.detector import (
+    CLASSES,
+    Detector,
+    Leader,
+    Opinions,
+    Scene,
+    Suspect,
+    accuracy,
+)
 from playground.protocol.events import Emit, Indicate
 from playground.session.history import History
 from playground.session.state import State
+from playground.text.verdict import Word
 
 MAX_STEPS = 2_000
 """The maximum number of steps to process in one call."""
@@ -61,8 +70,35 @@ class DetectorChecker:
         """Whether the protocol has a failure detector."""
         return bool(self._history.state.world.all(Detector))
 
-    def classes(self) -> tuple[str, ...] | None:
-        """Return the classes that fit the run so far, or None if that would take too long."""
+    def judge_classes(self) -> dict[str, Word]:
+        """Return a verdict on each class that concerns the detectors' kinds of output.
+
+        Only a false suspicion rules a class out. A class that waits for an output is open.
+        """
+        opinions = self.collect_opinions()
+        if opinions is None:
+            return {}
+        state = self._history.state
+        claims = opinions.claims()
+        # The property also covers a false report of a restart, which is no suspicion.
+        if any(each.property == accuracy.name for each in state.broken):
+            claims -= {"accurate"}
+        detectors = state.world.all(Detector)
+        kinds = {kind for each in detectors for kind in each.__outputs__ or (Suspect, Leader)}
+        verdicts: dict[str, Word] = {}
+        for name, needed in CLASSES.items():
+            is_relevant = Leader in kinds if name == "Omega" else kinds != {Leader}
+            if not is_relevant:
+                continue
+            missing = needed - claims
+            if missing & {"accurate", "weakly accurate"}:
+                verdicts[name] = "violated"
+            else:
+                verdicts[name] = "open" if missing else "holds"
+        return verdicts
+
+    def collect_opinions(self) -> Opinions | None:
+        """Return what the detectors have output so far, or None if that would take too long."""
         step = self._history.step
         state = self._history.state
         known, opinions = self._nearest_result(step)
@@ -78,7 +114,7 @@ class DetectorChecker:
         self._known[step] = state, opinions
         if len(self._known) > MAX_CACHED_RESULTS:
             del self._known[next(iter(self._known))]
-        return opinions.classes()
+        return opinions
 
     def _nearest_result(self, step: int) -> tuple[int, Opinions]:
         """Return the latest cached result on the current branch, up to `step`."""

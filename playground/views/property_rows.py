@@ -155,10 +155,9 @@ def merge_violations(rows: Iterable[PropertyRow]) -> list[Verdict]:
     return [merge_verdicts(group)._replace(scope="") for group in group_rows(bare)]
 
 
-def detector_badges(possible: Sequence[str]) -> Line:
+def detector_badges(verdicts: dict[str, Word]) -> Line:
     """Show which failure detector classes are consistent with the outputs so far: "✓P ✗S"."""
     cells: list[Cell] = [("detector so far ", "dim")]
-    for name, letter in LETTERS.items():
-        sign, tag = ("✓", "good") if name in possible else ("✗", "dim")
-        cells.append((f"{sign}{letter} ", tag))
+    for name, word in verdicts.items():
+        cells.append((f"{SIGNS[word]}{LETTERS[name]} ", WORD_TAGS.get(word, "dim")))
     return tuple(cells)

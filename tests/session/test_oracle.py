@@ -15,9 +15,9 @@ def leaders(*lines: str) -> list[str | None]:
 
 def test_a_client_without_a_detector_does_not_rule_out_omega() -> None:
     run = played("replication/state_machine", "leader * p1", setup={"clients": 1})
-    assert "Omega" in DetectorChecker(run.history).classes()
+    assert "Omega" in DetectorChecker(run.history).collect_opinions().classes()
     run.say("leader p2 p2")
-    assert "Omega" not in DetectorChecker(run.history).classes()
+    assert "Omega" not in DetectorChecker(run.history).collect_opinions().classes()
 
 
 def test_a_leader_that_all_follow_stays_if_it_is_up() -> None:

@@ -83,7 +83,7 @@ async def test_badges_show_the_detector_classes_that_fit_the_outputs() -> None:
         await d.command("leader * p1")
         assert "detector so far ✓P ✓S ✓◇P ✓◇S ✓Ω" in d.text()
         await d.command("suspect p1 p2")
-        assert "detector so far ✗P ✓S ✗◇P ✓◇S ✓Ω" in d.text()
+        assert "detector so far ✗P ✓S …◇P ✓◇S ✓Ω" in d.text()
         await d.press("u")
         assert "detector so far ✓P" in d.text()
 

@@ -35,17 +35,17 @@ def test_a_checker_follows_every_step_and_undo(lines: list[str]) -> None:
     for line in lines:
         with suppress(BadInput):
             run.say(line)
-        assert witness.classes() == whole(run)
+        assert witness.collect_opinions().classes() == whole(run)
 
 
 def test_a_false_suspicion_leaves_only_the_classes_that_allow_it() -> None:
     run = played("detectors/scripted", "leader * p1")
     witness = DetectorChecker(run.history)
-    assert plain_text(detector_badges(witness.classes() or ())).endswith("✓P ✓S ✓◇P ✓◇S ✓Ω ")
+    assert plain_text(detector_badges(witness.judge_classes())).endswith("✓P ✓S ✓◇P ✓◇S ✓Ω ")
     run.say("suspect p1 p2")
-    assert plain_text(detector_badges(witness.classes() or ())).endswith("✗P ✓S ✗◇P ✓◇S ✓Ω ")
+    assert plain_text(detector_badges(witness.judge_classes())).endswith("✗P ✓S …◇P ✓◇S ✓Ω ")
     run.say("trust p1 p2")
-    assert plain_text(detector_badges(witness.classes() or ())).endswith("✗P ✓S ✓◇P ✓◇S ✓Ω ")
+    assert plain_text(detector_badges(witness.judge_classes())).endswith("✗P ✓S ✓◇P ✓◇S ✓Ω ")
 
 
 def test_a_checker_gives_up_on_a_run_that_is_too_long(
@@ -53,9 +53,22 @@ def test_a_checker_gives_up_on_a_run_that_is_too_long(
 ) -> None:
     run = played("detectors/scripted", "leader * p1", "leader * p2", "crash p3")
     monkeypatch.setattr(oracle, "MAX_STEPS", 3)
-    assert DetectorChecker(run.history).classes() is None
+    assert DetectorChecker(run.history).judge_classes() == {}
 
 
 def test_a_protocol_without_a_detector_needs_no_checker() -> None:
     assert not DetectorChecker(played("consensus/paxos").history).needed
     assert DetectorChecker(played("consensus/omega_consensus").history).needed
+
+
+@pytest.mark.parametrize(
+    ("protocol", "moves", "badges"),
+    [
+        ("omega", "crash p1; run live 30", "✓Ω"),
+        ("heartbeat", "crash p3", "…P …S …◇P …◇S"),
+        ("heartbeat", "forge Heartbeat p1>p2 incarnation=1 seq=1; deliver m7", "✗P ✓S ✓◇P ✓◇S"),
+    ],
+)
+def test_a_class_is_shown_if_it_applies_and_fails_only_if_it_is_ruled_out(protocol, moves, badges):
+    verdicts = DetectorChecker(played(protocol, *moves.split("; ")).history).judge_classes()
+    assert plain_text(detector_badges(verdicts)) == f"detector so far {badges} "

@@ -317,8 +317,8 @@ class Play(QuizScreen, CommandScreen):
         """Return the classes that the failure detector may still be in, if they are of interest."""
         if not (self._detectors.needed and (self.panes.details or self.opened.is_about_detectors)):
             return ()
-        possible = self._detectors.classes()
-        return () if possible is None else detector_badges(possible)
+        verdicts = self._detectors.judge_classes()
+        return detector_badges(verdicts) if verdicts else ()
 
     # ---- drawing
 
