@@ -89,10 +89,11 @@ class Frame(NamedTuple):
             text = SIGNS.sub("", " ".join(map(plain_text, chip.lines))).strip()
             if text and not re.fullmatch(r"[\d,]+( blocked)?", text):
                 envelope = state.flights[chip.keys[0]].envelope
-                # Its wire names the sender, so a chip can go without a final "via l1".
+                # Its wire names the sender, so a chip can go without a final "path c>l1".
                 last_term = TERM.findall(event_text(envelope.message))[-1]
                 row = plain_text(self.drawing.lines()[chip.y])
-                is_implied = f"({envelope.src})" in row and last_term.endswith(f" {envelope.src}")
+                names_sender = last_term.endswith((f" {envelope.src}", f">{envelope.src}"))
+                is_implied = f"({envelope.src})" in row and names_sender
                 if is_implied and last_term not in text:
                     text += f" {last_term}"
                 yield text, Payload.of(envelope, state.world)

@@ -9,7 +9,7 @@ from playground.core import World
 from playground.core.client_programs import required_inputs
 from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Input, Pid, Property
-from playground.protocol.detector import Oracle
+from playground.protocol.detector import Detector, Oracle
 from playground.protocol.replies import expects_reply
 from playground.protocol.roles import stack
 from playground.session.live import LiveSchedule
@@ -18,7 +18,9 @@ from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
 from playground.values import naturally
 
-Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask", "goto 0"]
+Remedy = Literal[
+    "run live 100", "release", "heal", "crash", "recover", "drop", "undo", "ask", "goto 0"
+]
 """A command that lets an idle run continue."""
 
 Key = Callable[[Remedy], str]
@@ -142,6 +144,8 @@ def _explain_unobstructed(state: State, key: Key) -> str:
     idle = f"{_format_subject(clients)} waiting for a result" if clients else "the nodes are idle"
     if world.down and (clients or not can_ask):
         return f"{idle}, and {_format_subject(world.down)} down: `{key('recover')}` recovers a node"
+    if not can_ask and world.up(Detector):
+        return f"all nodes are up: `{key('crash')}` crashes one"
     if not can_ask:
         return f"the run is over: `{key('undo')}` undoes an event"
     if clients:

@@ -1,7 +1,7 @@
 """The plain name of a layer, and of its timers and variables, for players.
 
 Commands and the details address a layer by its whole path, such as `ic.led_by.p1`. A player needs
-only what the layer is and which instance of it is meant: "led by p1".
+only what the layer is and which instance of it is meant: "entry p1".
 """
 
 from __future__ import annotations
@@ -15,8 +15,9 @@ from playground.text.styled_text import make_visible
 
 
 def name_layer(node: Role, path: Path) -> str:
-    """Name a layer by its field, after the instances that it lies in: "omega", "slots 3 omega".
+    """Name a layer by its field, after the instances that it lies in: "omega", "slots 3, omega".
 
+    A role's `__layer_labels__` may give another name for a field, with `{}` for an instance's key.
     The empty path, which is that of the node itself, gives "".
     """
     words: list[str] = []
@@ -25,9 +26,11 @@ def name_layer(node: Role, path: Path) -> str:
         place, path = place_of(holder, path)
         field, *key = place
         if key or not path:
-            words += [name_field(str(field)), *map(describe, key)]
+            labels = getattr(holder, "__layer_labels__", {})
+            label = labels.get(field, name_field(str(field)) + " {}")
+            words.append(label.replace("{}", " ".join(map(describe, key))).strip())
         holder = layer_at(holder, place) if path else None
-    return make_visible(" ".join(words))
+    return make_visible(", ".join(words))
 
 
 def name_field(name: str) -> str:

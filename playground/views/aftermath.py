@@ -125,7 +125,8 @@ def _compare_cards(pid: Pid, before: State, now: State) -> Iterator[Line]:
     for row in new.rows:
         has_appeared = row.name not in known and not row.is_empty
         if has_appeared or row.was not in (None, row.whole):
-            yield line((f"{row.title} ", "dim"), fit_value(row, MAX_VALUE_COLUMNS))
+            title = f"{row.title} from" if row.lists_supporters else row.title
+            yield line((f"{title} ", "dim"), fit_value(row, MAX_VALUE_COLUMNS))
     kept = {row.name for row in new.rows}
     for row in old.rows:
         if row.name not in kept and not row.is_empty:

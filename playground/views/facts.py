@@ -198,7 +198,7 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
     for part in filter(None, (role, *others)):
         if part.lower() in was:
             continue
-        if re.fullmatch(r"\w+ \d+", part):
+        if re.fullmatch(r"\w+ \d+( of \d+)?", part):
             yield StepFact(ROW, "entered", _spell([part]))
         elif part != role:
             yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
@@ -236,7 +236,7 @@ def _describe_entry(row: VariableRow, name: str) -> StepFact | None:
         return StepFact(ROW, "set", line(f"{name} for {pair[1]} to ", (pair[2], "strong")))
     if not row.grew:
         return None
-    if re.fullmatch("[A-Z]{4,}", name):  # a value such as ATTACK, with those who support it
+    if row.lists_supporters:
         return StepFact(ROW, "counted", line((entry, "strong"), f" for {name}"))
     return StepFact(
         ROW, "added", line((entry, "strong"), f" to {name}"), line(f"an entry to {name}")

@@ -110,23 +110,23 @@ class Labels:
         return self.find(payload)
 
     def find(self, payload: Payload, sender: str = "") -> Label:
-        """Return a label. If its `sender` is drawn too, "via l1" need not tell it from "via l2"."""
-        name, parts = _split_label(payload.message)
+        """Return a label. If its `sender` is drawn too, "c>l1" need not tell it from "c>l2"."""
+        name = _split_label(payload.message)[0]
         family = self._families.get(name, frozenset())
         if payload not in family:
             family |= {payload}
-        is_extended = _list_family_parts(family)[payload] != parts  # as by a layer, after "via l1"
-        if sender and _ends_with(payload, sender) and not is_extended:
+        parts = _list_family_parts(family)
+        if sender and _ends_with(parts[payload], sender):
             numbers = NUMBER.findall(event_text(payload.message))
             twins = (each for each in family if NUMBER.findall(event_text(each.message)) == numbers)
-            family -= {twin for twin in twins if not _ends_with(twin, sender)}
+            family -= {twin for twin in twins if not _ends_with(parts[twin], sender)}
         other_names = (other for other in self._families if other != name)
         shared_letters = max((count_common(name, other) for other in other_names), default=0)
         return _make_label(payload, family, shared_letters)
 
 
-def _ends_with(payload: Payload, word: str) -> bool:
-    return " ".join(_split_label(payload.message)[1]).endswith(f" {word}")
+def _ends_with(parts: Parts, word: str) -> bool:
+    return " ".join(parts).endswith((f" {word}", f">{word}"))
 
 
 @lru_cache(maxsize=1024)

@@ -69,6 +69,12 @@ class VariableRow(Record):
         return self.label or name_field(self.name)
 
     @property
+    def lists_supporters(self) -> bool:
+        """Whether the row is named after a value, such as ATTACK, and lists who has sent that."""
+        is_value = len(self.name) > 3 and self.name.isalpha() and self.name.isupper()
+        return is_value and self.listing is not None and not self.is_empty
+
+    @property
     def whole(self) -> str:
         """The value, with up to `MAX_ITEMS` entries of a collection."""
         return make_visible(self.listing.shortened(MAX_ITEMS)) if self.listing else self.now

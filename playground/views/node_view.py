@@ -9,6 +9,7 @@ from playground.catalog.changes import list_applied
 from playground.core import World
 from playground.core.clocks import Time
 from playground.protocol import Pid, Role, Timer
+from playground.protocol.detector import Leader, Suspect, Trust
 from playground.protocol.display import OnDisk, Pane, pane_of
 from playground.protocol.replies import reply_rule
 from playground.protocol.roles import kinds, variables
@@ -178,6 +179,8 @@ def _describe_decision(pid: Pid, state: State) -> tuple[str, bool, str]:
     rule = reply_rule(decision.output)
     last = state.told.get(pid)
     since = event_text(last.output) if last and last.step > decision.step else ""
+    if rule and rule.final and last and isinstance(last.output, Suspect | Trust | Leader):
+        since = ""  # a detector's report takes no such decision back
     return event_text(decision.output), bool(rule and rule.refusal), since
 
 

@@ -39,8 +39,9 @@ from playground.protocol import Verdict, between, detector, pids, showpiece, sta
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
-from playground.protocol.display import Pane, as_pairs, label_as
+from playground.protocol.display import Pane, as_pairs, label_as, phrase
 from protocols.detectors import _mechanisms
+from protocols.detectors._display import describe_incarnation, describe_number
 
 NEVER: Sign = (0, 0)  # older than every heartbeat
 
@@ -117,14 +118,14 @@ class Process(Detector):
 
     def __pane__(self) -> Pane:
         return Pane(
+            phrase("process", describe_incarnation(self.incarnation)),
             suspected=self.suspected,
             timeout=as_pairs({pid: self.patience(pid) for pid in self.others}),
             heard=as_pairs(self.last, lambda sign: str(sign[1])),
-            incarnation=self.incarnation,
-        )
+        ).formerly(incarnation=self.incarnation)
 
 
-label_as(Heartbeat, "#{seq} · incarnation {incarnation}")
+label_as(Heartbeat, lambda beat: describe_number(beat.incarnation, beat.seq))
 
 
 def setup(
@@ -152,7 +153,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(cues={6: "crash p3"})
+demo = Demo(
+    cues={6: "crash p3"},
+    experiment="hold (`h`) p1's Heartbeat #2 to p2. What does #3 do to p2's timeout?",
+)
 
 
 accuracy = detector.accuracy

@@ -38,6 +38,8 @@ from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as, phrase
 from protocols.detectors import _reports as _reports  # importable in earlier releases
+from protocols.detectors._display import describe_incarnation as _describe_incarnation
+from protocols.detectors._display import describe_number
 
 NEVER: Sign = (0, 0)  # older than every heartbeat
 WINDOW = 4  # number of recent gaps used for tuning
@@ -162,12 +164,7 @@ class Tuned(Process):
         return mean + max(self.grain, 4 * deviation)
 
 
-def _describe_incarnation(incarnation: int) -> str:
-    """Name any incarnation but the first: the number matters only after a restart."""
-    return "" if incarnation == 0 else f"incarnation {incarnation}"
-
-
-label_as(Heartbeat, lambda beat: phrase(f"#{beat.seq}", _describe_incarnation(beat.incarnation)))
+label_as(Heartbeat, lambda beat: describe_number(beat.incarnation, beat.seq))
 
 
 def setup(
@@ -197,7 +194,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(cues={6: "crash p3"})
+demo = Demo(
+    cues={6: "crash p3"},
+    experiment="hold (`h`) p1's Heartbeat #2 to p2, and go on. Can p2 tell slow from dead?",
+)
 
 
 withdrawals = outputs(Trust)

@@ -35,7 +35,8 @@ from playground.protocol import detector, pids, stable, upon
 from playground.protocol.demos import Demo
 from playground.protocol.model import Link
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
-from playground.protocol.display import Pane, as_pairs, label_as
+from playground.protocol.display import Pane, as_pairs, label_as, phrase
+from protocols.detectors._display import describe_incarnation, describe_number
 
 NEVER: Sign = (0, 0)  # older than every heartbeat
 
@@ -104,13 +105,13 @@ class Process(Detector):
 
     def __pane__(self) -> Pane:
         return Pane(
+            phrase("process", describe_incarnation(self.incarnation)),
             suspected=self.suspected,
             heard=as_pairs(self.last, lambda sign: str(sign[1])),
-            incarnation=self.incarnation,
-        )
+        ).formerly(incarnation=self.incarnation)
 
 
-label_as(Heartbeat, "#{seq} · incarnation {incarnation}")
+label_as(Heartbeat, lambda beat: describe_number(beat.incarnation, beat.seq))
 
 
 def setup(
@@ -152,7 +153,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(cues={6: "crash p3"})
+demo = Demo(
+    cues={6: "crash p3"},
+    experiment="crash p3, then keep delivering. At what time do the others suspect it?",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -44,8 +44,9 @@ from playground.protocol import detector, pids, showpiece, stable, upon
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Leader, Seq, Sign
-from playground.protocol.display import Pane, as_pairs, label_as
+from playground.protocol.display import Pane, as_pairs, label_as, phrase
 from protocols.detectors import _mechanisms
+from protocols.detectors._display import describe_incarnation, describe_number
 
 NEVER: Sign = (0, 0)  # older than every heartbeat
 
@@ -136,13 +137,12 @@ class Process(Detector):
     def __pane__(self) -> Pane:
         leads = self.leader == self.pid
         return Pane(
-            "leader" if leads else "",
+            phrase("leader" if leads else "follower", describe_incarnation(self.incarnation)),
             leads=leads,
             leader=self.leader,
             suspected=self.suspected,
             timeout=as_pairs({pid: self.patience(pid) for pid in self.others}),
-            incarnation=self.incarnation,
-        )
+        ).formerly(incarnation=self.incarnation)
 
 
 class Beacon(Process):
@@ -179,7 +179,7 @@ class Beacon(Process):
             super().expect(who)
 
 
-label_as(Heartbeat, "#{seq} · incarnation {incarnation}")
+label_as(Heartbeat, lambda beat: describe_number(beat.incarnation, beat.seq))
 
 
 def setup(
@@ -208,7 +208,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(cues={6: "crash p1"})
+demo = Demo(
+    cues={6: "crash p1"},
+    experiment="hold (`h`) p1's Heartbeat #2 to p2, and go on. Can there be two leaders?",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -31,6 +31,7 @@ from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
 from playground.protocol.model import Link
+from protocols.detectors._display import describe_number
 
 
 # fmt: off
@@ -107,12 +108,12 @@ class Process(Detector):
             suspected=self.suspected,
             ping=self.k,
             acked=as_pairs(self.answered),
-            missed=as_pairs(self.missed),
-        )
+            unanswered=as_pairs(self.missed),
+        ).formerly(missed=as_pairs(self.missed))
 
 
-label_as(Ping, "#{k[1]} · incarnation {k[0]}")
-label_as(Pong, "#{k[1]} · incarnation {incarnation}")
+label_as(Ping, lambda ping: describe_number(*ping.k))
+label_as(Pong, lambda pong: describe_number(pong.incarnation, pong.k[1]))
 
 
 def setup(
@@ -140,7 +141,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(cues={12: "crash p3"})
+demo = Demo(
+    cues={12: "crash p3"}, experiment="drop p1's first Ping to p2, and go on. Who suspects whom?"
+)
 
 
 accuracy = detector.accuracy

@@ -99,7 +99,11 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(speed=1, cues={0: "crash p3", 1: "recover p3"})
+demo = Demo(
+    speed=1,
+    cues={0: "crash p3", 1: "recover p3"},
+    experiment="crash p3, then recover it (`v`). When do the others learn of the crash?",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -89,7 +89,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Appoint("p1")) for node in nodes]
 
 
-demo = Demo(speed=1, cues={3: "crash p1"}, requests=[("p2", Accuse("p3"))])
+demo = Demo(
+    speed=1,
+    cues={3: "crash p1"},
+    requests=[("p2", Accuse("p3"))],
+    experiment="ask (`a`) p2 to Accuse p3. Can this still be a perfect detector, P?",
+)
 
 
 accuracy = detector.accuracy

@@ -34,6 +34,7 @@ Aliases  ATM, cash machine, idempotence, idempotency
 from collections import Counter
 from typing import Literal
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import between, outputs, showpiece, stable, trace, traces, upon
@@ -109,7 +110,8 @@ class Machine(Role):
         self.ask()
 
     def __pane__(self) -> Pane:
-        return Pane(tx=self.tx, open=as_pairs(self.open))
+        debits = as_log(self.open.items(), _describe_debit)
+        return Pane(tx=self.tx, open=debits).formerly(open=as_pairs(self.open))
 
 
 class Bank(Role):
@@ -143,10 +145,15 @@ class Bank(Role):
     def __pane__(self) -> Pane:
         return Pane(
             balance=self.balance,
-            ledger=as_log(self.ledger, lambda debit: f"{debit[0]}:{debit[1]}"),
+            ledger=as_log(self.ledger, _describe_debit),
             unpaid=as_set(self.unpaid),
             refused=as_set(self.refused),
-        )
+        ).formerly(ledger=as_log(self.ledger, lambda debit: f"{debit[0]}:{debit[1]}"))
+
+
+def _describe_debit(debit: tuple[Number, int]) -> str:
+    tx, amount = debit
+    return f"{amount} (tx {tx})"
 
 
 label_as(Debit, "{amount} · tx {tx}")
@@ -177,6 +184,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("atm", Withdraw(300))]
 
+
+demo = Demo(experiment="drop the bank's Ok, so that atm retries. Is the account debited twice?")
 
 payments = trace(Cash)
 cash = outputs(Cash)

@@ -42,12 +42,13 @@ Aliases  randomized consensus, Ben-Or consensus, probabilistic consensus
 
 from typing import Annotated, Literal
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Choice, Event, Map, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Verdict, always, at_most_one_per, consensus, majority, measure
 from playground.protocol import Clash, pids, ranked, sent, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value, decisions
 from playground.protocol.diaries import diary
-from playground.protocol.display import Pane, as_list, label_as, tally
+from playground.protocol.display import Pane, as_list, label_as, phrase, tally
 from playground.protocol.pictures import Cell, Table, grid, picture
 
 Round = Annotated[int, ranked]
@@ -155,17 +156,24 @@ class Process(Role):
         self.begin(value)
 
     def __pane__(self) -> Pane:
+        received = self.heard_in(min(self.step, 2))
+        early = [r for r, _, _ in self.heard if r > self.r]
+        status = "stopped" if self.step == 3 else f"round {self.r}"
         return Pane(
-            f"process · round {self.r}",
+            phrase(status, f"{len(early)} buffered" if early else ""),
             value=self.value,
             reports=tally(self.heard_in(1), self.enough()),
             proposals=tally(self.heard_in(2), self.enough()),
-            received=as_list(self.heard_in(min(self.step, 2))),
-        )
+            received=as_list(received, _show_value),
+        ).formerly(received=as_list(received))
 
 
-label_as(Report, "round {r} · {value}")
-label_as(Proposal, "round {r} · {value}")
+def _show_value(value: Value | None) -> str:
+    return "?" if value is None else str(value)
+
+
+label_as(Report, lambda m: f"{_show_value(m.value)} · round {m.r}")
+label_as(Proposal, lambda m: f"{_show_value(m.value)} · round {m.r}")
 
 
 def setup(n: int = 3, f: int = 1, coin: Luck = "random", rounds: int | None = None) -> Nodes:
@@ -201,6 +209,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     *others, last = nodes
     return [*((node.pid, Propose("0")) for node in others), (last.pid, Propose("1"))]
 
+
+demo = Demo(experiment="deliver both of p3's Reports first, then go on. What breaks the tie?")
 
 reported = sent(Report)
 proposed = sent(Proposal)
@@ -250,15 +260,15 @@ def rounds_and_coins(system: System) -> Table:
     """What each process reported and proposed in each round, and how that round ended for it."""
     said = {(m.r, pid): str(m.value) for pid, m in sorted(system.seen(reported), key=repr)}
     for pid, (r, value) in sorted(system.seen(proposed), key=repr):
-        said[r, pid] = f"{said.get((r, pid), '')}, {'?' if value is None else value}"
+        said[r, pid] = f"{said.get((r, pid), '')} → {_show_value(value)}"
     cells: dict[tuple[Round, Pid], object] = {**said}
     for pid, (r, value) in system.told(tosses):
-        cells[r, pid] = Cell(f"{said.get((r, pid), '')} coin {value}", "warn")
+        cells[r, pid] = Cell(f"{said.get((r, pid), '')} → coin {value}", "warn")
     told = {pid: decided.value for pid, decided in sorted(system.seen(decisions), key=repr)}
     for p in system.all(Process):
         if p.pid in told and (p.r - 1, p.pid) in said:
-            cells[p.r - 1, p.pid] = Cell(f"{said[p.r - 1, p.pid]} decides {told[p.pid]}", "good")
-    legend = Cell("report, proposal (? for none), coin or decision", "dim")
+            cells[p.r - 1, p.pid] = Cell(f"{said[p.r - 1, p.pid]} → decides {told[p.pid]}", "good")
+    legend = Cell("report → proposal (? if empty) → coin or decision", "dim")
     rounds = sorted({r for r, _ in cells})
     return grid("round", rounds, [p.pid for p in system.all(Process)], cells, legend)
 

@@ -25,6 +25,7 @@ Source   Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus wi
 Aliases  critical configuration
 """
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
@@ -84,6 +85,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     voters = [node.pid for node in nodes if isinstance(node, Voter)]
     return [(pid, Propose("1" if i else "0")) for i, pid in enumerate(voters)]
 
+
+demo = Demo(experiment="deliver q2's Vote before q1's. Does the order change the decision?")
 
 agreement = consensus.agreement
 validity = consensus.validity

@@ -31,6 +31,7 @@ Aliases  coordinated attack, two armies, Two Generals paradox
 from collections.abc import Iterable
 from typing import Literal
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Decision, Input, Message, Model, Nodes, Pid, Role, Timer
 from playground.protocol import System, Verdict
 from playground.protocol.pictures import Table, grid, picture
@@ -88,7 +89,8 @@ class General(Role):
 
     def __pane__(self) -> Pane:
         got = _name_message(self.got)
-        return Pane(got=got, needs=_name_message(self.threshold), decision=self.decision)
+        needs = _name_message(self.threshold)
+        return Pane(received=got, needs=needs, decision=self.decision).formerly(got=got)
 
 
 class Planner(General):
@@ -141,6 +143,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("A", Start("dawn"))]
 
+
+demo = Demo(experiment="drop M #3, the last message, and go on. Do both generals attack?")
 
 plans = inputs(Start)
 decisions = outputs(Decided)

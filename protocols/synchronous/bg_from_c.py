@@ -24,12 +24,13 @@ Aliases  Byzantine generals from consensus
 
 from collections.abc import Mapping
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, Tick, byzantine
 from playground.protocol import consensus, layers, upon
 from playground.protocol.agreement import order
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.consensus import Propose
-from playground.protocol.display import Pane
+from playground.protocol.display import Pane, pane_of
 from playground.protocol.roles import rename_nodes, renamed as renamed
 from protocols.synchronous import ic_from_bg, om
 from protocols.synchronous._checks import require_given_order
@@ -42,6 +43,8 @@ class Order(Message, label="ORDER"): value: Value
 
 
 class General(Role):
+    __layer_labels__ = Map({"c": "consensus"})
+
     generals: tuple[Pid, ...]  # the commander first
     process: Role | None  # its role in consensus, if it takes part
     c: Map[int, Role] = layers(lambda self, _: self.process, on_message=False)
@@ -69,8 +72,16 @@ class General(Role):
     def decide(self, _: int, value: str) -> None:
         self.output(Decided(order(value)))
 
+    def _show_progress(self) -> str:
+        """Return the initial of its proposal, for the card of a reduction."""
+        return self.told[0] if self.r else ""
+
     def __pane__(self) -> Pane:
-        return Pane(order=self.told, consensus="started" if self.c else "")
+        process = self.c.get(1, self.process)
+        rows = pane_of(process).rows if process else {}
+        is_unset = self.r == 0 and self.told == RETREAT  # the default counts from round 1
+        pane = Pane(proposal=None if is_unset else self.told).plus(**rows)
+        return pane.formerly(order=self.told, consensus="started" if self.c else "")
 
 
 class Commander(General, byzantine.Commander):
@@ -131,6 +142,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Command("ATTACK"))]
+
+
+demo = Demo(experiment="drop p1's first Order to p2, then run (`r`). Does p2 still attack?")
 
 
 def _is_early(commander: Commander) -> bool:

@@ -13,6 +13,7 @@ Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faul
 Aliases  Byzantine generals from IC
 """
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, byzantine, layer, upon
 from playground.protocol.agreement import Learned
 from playground.protocol.byzantine import Command, Decided, Value
@@ -34,7 +35,7 @@ class General(Role):
         self.output(Decided(values[self.commander]))
 
     def __pane__(self) -> Pane:
-        return Pane(**layer_pane(self, "ic").rows)
+        return layer_pane(self, "ic")
 
 
 class Commander(General, byzantine.Commander):
@@ -60,6 +61,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Command("ATTACK"))]
+
+
+demo = Demo(experiment="crash p1 before round 1, then run (`r`). What do the lieutenants decide?")
 
 
 def _is_early(commander: Commander) -> bool:

@@ -17,6 +17,7 @@ Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faul
 Aliases  consensus from BG
 """
 
+from playground.protocol.demos import Demo
 from playground.protocol import Layers, Nodes
 from protocols.synchronous import c_from_ic
 from protocols.synchronous.c_from_ic import Process
@@ -30,6 +31,8 @@ def setup(n: int = 4, m: int = 1, bg: Layers = Layers("synchronous/om")) -> Node
 
 model = c_from_ic.model
 workload = c_from_ic.workload
+
+demo = Demo(experiment="crash p1 before round 1, then run (`r`). Does ATTACK still win?")
 
 agreed = c_from_ic.agreed
 unanimity = c_from_ic.unanimity

@@ -21,6 +21,7 @@ Aliases  consensus from interactive consistency
 from collections.abc import Mapping
 from typing import get_args
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, System, agreement
 from playground.protocol import layer, upon
 from playground.protocol.agreement import Learned
@@ -49,7 +50,7 @@ class Process(Role):
         return next((v for v in get_args(Value) if 2 * values.count(v) > len(values)), RETREAT)
 
     def __pane__(self) -> Pane:
-        return Pane(**layer_pane(self, "ic").rows)
+        return layer_pane(self, "ic")
 
 
 def setup(n: int = 4, m: int = 1, ic: Layers = Layers("synchronous/ic_from_bg")) -> Nodes:
@@ -71,6 +72,12 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose("RETREAT" if i == 1 else "ATTACK")) for i, node in enumerate(nodes)]
+
+
+demo = Demo(
+    requests=[("p1", Propose("RETREAT"))],
+    experiment="first ask (`a`) p1 to propose RETREAT, then run (`r`). Which wins the tie?",
+)
 
 
 def _is_early(process: Process) -> bool:

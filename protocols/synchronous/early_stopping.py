@@ -37,6 +37,7 @@ Aliases  early-stopping consensus, early-deciding consensus
 
 from typing import Literal
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
@@ -117,13 +118,14 @@ class Process(Role):
             self.heard |= {src}
 
     def __pane__(self) -> Pane:
+        is_running = 0 < self.r <= self.f + 1
         return Pane(
-            f"process · round {self.r}",
+            f"round {self.r}" if is_running else "",
             W=self.W,
-            heard=as_list(self.heard),
+            heard=as_list(self.heard if is_running else ()),
             before=as_list(self.before),
             decision=self.decision,
-        )
+        ).formerly(heard=as_list(self.heard))
 
 
 label_as(Vals, "round {r} · {W}")
@@ -151,6 +153,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     first, *others = nodes
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
+
+demo = Demo(experiment="crash p1 before round 1. Do the others still decide after two rounds?")
 
 agreement = consensus.agreement.known_as("uniform agreement", needs=LOCK_STEP)
 plain_agreement = consensus.plain_agreement.known_as(needs=LOCK_STEP)

@@ -31,6 +31,7 @@ Source   Lynch, "Distributed Algorithms" (1996), chapter 6; Chase, "Distributed 
 Aliases  flooding, flooding consensus, synchronous consensus, f+1 rounds
 """
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
@@ -90,11 +91,13 @@ class Process(Role):
             self.W |= W
 
     def __pane__(self) -> Pane:
+        is_over = self.r > self.rounds()
+        progress = f"{self.r} of {self.rounds()}"
         return Pane(
-            round=f"{self.r} of {self.rounds()}" if self.r <= self.rounds() else "done",
+            f"round {progress}" if self.r and not is_over else "",
             W=self.W,
             decision=self.decision,
-        )
+        ).formerly(round="done" if is_over else progress)
 
 
 class Thrifty(Process):
@@ -135,6 +138,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     first, *others = nodes
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
+
+demo = Demo(experiment="start round 1, crash p1 and drop its Vals to p2. Does p2 still learn A?")
 
 agreement = consensus.agreement.known_as("uniform agreement", needs=LOCK_STEP)
 plain_agreement = consensus.plain_agreement.known_as(needs=LOCK_STEP)

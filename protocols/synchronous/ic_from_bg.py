@@ -11,6 +11,8 @@ Rules    1. There is one instance of Byzantine generals (BG) for each general. T
          3. The n instances run in parallel, and each message belongs to one of them.
          4. A general enters each instance's decision in its vector, as the entry of that instance's
             commander. It outputs the vector once all n have decided.
+Cards    Until an instance decides, its entry lists the orders received in it: A for ATTACK, and R
+         for RETREAT.
 Why      V1 is IC1 of every instance, and V2 is IC2 of the instances whose commander is loyal.
 Cost     n times the messages of the inner protocol, in the same number of rounds: 36 messages for
          OM(1) with 4 generals.
@@ -21,17 +23,21 @@ Aliases  interactive consistency, IC, vector consensus
 
 from collections.abc import Mapping
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, agreement, layers, pids
 from playground.protocol import upon
 from playground.protocol.agreement import Learned, order
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
 from playground.protocol.display import Listing, Pane, as_list, tally
-from playground.protocol.roles import rename_nodes, renamed as renamed
+from playground.protocol.roles import rename_nodes, renamed as renamed, stack
+from protocols.synchronous import om
 from protocols.synchronous._checks import require_given_proposal
 
 
 class General(agreement.Proposer):
+    __layer_labels__ = Map({"led_by": "entry {}"})
+
     part: Map[Pid, Role]  # its role in the instance that each general leads
     led_by: Map[Pid, Role] = layers(lambda self, leader: self.part.get(leader))
     heard: Map[Pid, Value] = Map()  # the decision of each general's instance
@@ -64,12 +70,33 @@ class General(agreement.Proposer):
         def leaders(order: Value) -> Listing:
             return as_list(pid for pid, value in self.heard.items() if value == order)
 
-        return Pane(
+        pane = Pane().plus(**{f"entry_{pid}": self._show_entry(pid) for pid in self.part})
+        if any(role.layers for role in self.part.values()):  # too deep to show in an entry
+            pane = pane.plus(orders=_count_orders(self))
+        return pane.formerly(
             proposal=self.proposal,
             heard=tally(self.heard, len(self.part)),
             ATTACK=leaders("ATTACK"),
             RETREAT=leaders("RETREAT"),
         )
+
+    def _show_entry(self, leader: Pid) -> object:
+        """Return an entry of the vector or, until its instance decides, that one's progress."""
+        if leader in self.heard:
+            return self.heard[leader]
+        if leader == self.pid:
+            return self.proposal
+        instance = self.led_by.get(leader, self.part[leader])
+        show_progress = getattr(instance, "_show_progress", None)
+        return show_progress() if show_progress else None
+
+
+def _count_orders(general: General) -> str:
+    """Count the orders that have arrived in this round, over all of a general's instances of OM."""
+    lieutenants = [role for _, role in stack(general) if isinstance(role, om.Lieutenant)]
+    running = [each for each in lieutenants if each.decision is None]
+    arrived = [path in each.heard for each in running for path in each.paths()]
+    return tally(sum(arrived), len(arrived)) if arrived else ""
 
 
 def setup(n: int = 4, m: int = 1, bg: Layers = Layers("synchronous/om")) -> Nodes:
@@ -95,6 +122,11 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose("RETREAT" if i == 1 else "ATTACK")) for i, node in enumerate(nodes)]
+
+
+demo = Demo(
+    experiment="make p1 a traitor (`C`) who sends p2 RETREAT; run (`r`). Do vectors differ?"
+)
 
 
 def is_before_round_one(general: Role) -> bool:

@@ -15,6 +15,7 @@ Rules    1. In round 1, each general sends its proposal to all others in an Orde
             received none.
          4. It takes the decisions of those other instances as the other entries, and outputs the
             vector once it is complete.
+Cards    Until an instance decides, its entry is the initial of the general's proposal to it.
 Cost     For each of the n generals, n-1 messages and one run of the inner protocol; one round more
          than the inner protocol.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
@@ -42,4 +43,6 @@ truth = ic_from_bg.truth
 learned = ic_from_bg.learned
 knowledge = ic_from_bg.knowledge
 
-demo = Demo(speed=20)
+demo = Demo(
+    speed=20, experiment="drop p1's first Order to p2, then run (`r`). What does p2 learn about p1?"
+)

@@ -38,6 +38,7 @@ Aliases  Byzantine generals, BG, BGP, Byzantine agreement, Byzantine broadcast, 
 from itertools import permutations
 from typing import get_args
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
@@ -141,6 +142,10 @@ class Lieutenant(byzantine.Lieutenant):
         votes = [own, *others]
         return next((v for v in get_args(Value) if 2 * votes.count(v) > len(votes)), RETREAT)
 
+    def _show_progress(self) -> Listing:
+        """List the initials of the orders received, for the card of a reduction."""
+        return as_list(self.heard[path][0] for path in sorted(self.heard, key=len))
+
     def __pane__(self) -> Pane:
         def sources(order: Value) -> Listing:
             paths = sorted((path for path, value in self.heard.items() if value == order), key=len)
@@ -157,11 +162,11 @@ class Lieutenant(byzantine.Lieutenant):
 
 
 def _describe_order(order: Order) -> str:
-    """Name the value and its route: "ATTACK · by c", or "ATTACK · by c via l1>l2"."""
-    origin = "".join(order.path[:1]) or "nobody"  # a forged path may be empty
-    relays = ">".join(order.path[1:])
-    route = f"{origin} via {relays}" if relays else origin
-    return f"{order.value} · by {route}"
+    """Name the value and its route: "ATTACK", or if it is relayed "ATTACK · path c>l1"."""
+    if len(order.path) == 1:
+        return order.value
+    route = ">".join(order.path) or "none"  # a forged path may be empty
+    return f"{order.value} · path {route}"
 
 
 label_as(Order, _describe_order)
@@ -183,6 +188,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Command("ATTACK"))]
+
+
+demo = Demo(experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l1 retreat?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

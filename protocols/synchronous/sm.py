@@ -41,10 +41,11 @@ from collections.abc import Iterable
 from itertools import product
 from typing import Literal, get_args
 
+from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Signed, System, Tagged, Tick
-from playground.protocol import Verdict, byzantine, pids, showpiece, signatures, upon
-from playground.protocol.byzantine import RETREAT, Command, Decided, Value
-from playground.protocol.display import Pane, as_list
+from playground.protocol import Verdict, attack, byzantine, pids, showpiece, signatures, upon
+from playground.protocol.byzantine import ATTACK, RETREAT, Command, Decided, Value
+from playground.protocol.display import Listing, Pane, as_list
 from playground.protocol.pictures import Cell, Table, grid, picture
 from protocols.synchronous._checks import require_decision, require_given_order
 
@@ -83,6 +84,12 @@ class Commander(byzantine.Commander):
 
     def vouch(self) -> Signed:
         return self.sign(self.order)
+
+    def __pane__(self) -> Pane:
+        rows = {name: getattr(self, name) for name in self.variables()}
+        if self.decision is None and self.order == RETREAT:  # the default is no order until sent
+            rows["order"] = None
+        return Pane(**rows)
 
 
 class Lieutenant(byzantine.Lieutenant):
@@ -142,13 +149,19 @@ class Lieutenant(byzantine.Lieutenant):
         """
         return next(iter(self.V)) if len(self.V) == 1 else RETREAT
 
+    def _show_progress(self) -> Listing:
+        """List the initials of the orders received, for the card of a reduction."""
+        return as_list(value[0] for value in sorted(self.V))
+
     def __pane__(self) -> Pane:
+        fresh = as_list(opened(order)[0] for order in self.fresh)
+        is_over = self.r > self.m + 1
         return Pane(
+            f"round {self.r}" if self.r and not is_over else "",
             V=self.V,
-            relays=as_list(opened(order)[0] for order in self.fresh),
-            round=self.r if self.r <= self.m + 1 else "done",
+            relays=fresh if self.r <= self.m else None,  # nothing is relayed after the last round
             decision=self.decision,
-        )
+        ).formerly(round="done" if is_over else self.r, relays=fresh)
 
 
 class TaggingCommander(Commander):
@@ -200,6 +213,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Command("ATTACK"))]
 
 
+demo = Demo(experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l2 find out?")
+
+
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     """A traitor may try to send either value, with any chain of at most m+1 signatures."""
     generals = [node.pid for node in nodes]
@@ -232,6 +248,14 @@ def tagged(value: Value, chain: Iterable[Pid], reader: Pid) -> Signed:
     for pid in rest:
         order = Tagged(order, pid, frozenset({reader}))
     return order
+
+
+@attack("Sign the opposite order", Order)
+def _sign_opposite(message: Order, lieutenant: Lieutenant) -> Order:
+    value, chain = opened(message.order)
+    opposite = RETREAT if value == ATTACK else ATTACK
+    proof = tagged if isinstance(message.order, Tagged) else signed
+    return Order(proof(opposite, chain, lieutenant.pid))
 
 
 def _is_early(commander: Commander) -> bool:

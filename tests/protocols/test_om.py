@@ -381,7 +381,7 @@ def test_an_ignored_command_or_a_late_decision_is_noticed(wrong: Any, name: str)
 
 @pytest.mark.parametrize(
     ("path", "route"),
-    [(("c",), "c"), (("c", "l2"), "c via l2"), (("c", "l2", "l1"), "c via l2>l1"), ((), "nobody")],
+    [(("c",), ""), (("c", "l2", "l1"), " · path c>l2>l1"), ((), " · path none")],
 )
 def test_an_order_names_its_route(path, route):
-    assert describe(Order(path, "ATTACK")).endswith(f"ATTACK · by {route}")
+    assert describe(Order(path, "ATTACK")).endswith(f"ATTACK{route}")

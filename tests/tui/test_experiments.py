@@ -12,8 +12,10 @@ import tomli
 
 from playground.catalog import catalog
 from playground.session.demo import demo_of
-from playground.text.commands import EditCommand, MessageCommand
+from playground.text.commands import EditCommand, ForgeCommand, MessageCommand
 from playground.text.grammar import parse
+from playground.views.explain.page import build_page
+from playground.views.explain.page_text import render_markdown
 from tests.tui.driver import on_screen, playing
 
 TABLES = sorted(Path(__file__).with_name("experiments").glob("*.toml"))
@@ -33,6 +35,8 @@ async def make_move(d, move):
     before = d.step
     await d.command(move)
     assert d.step > before, d.text()
+    if isinstance(command, ForgeCommand):  # as the sheet does
+        d.play.selection.select(max(d.session.state.flights))
 
 
 @pytest.mark.parametrize("name", EXPERIMENTS)
@@ -61,3 +65,27 @@ async def test_enter_alone_does_not_answer(name):
 def test_every_experiment_is_in_the_table():
     proposed = [name for name in catalog.names() if demo_of(catalog.load(name)).experiment]
     assert {Path(name).name for name in proposed} == set(EXPERIMENTS)
+
+
+@pytest.mark.parametrize("command", ["setup n=4", "cut {p1} | {p2,p3}"])
+@on_screen
+async def test_another_setup_or_a_partition_hides_the_line(command):
+    async with playing("omega", SIZE) as d:
+        await d.command(command)
+        assert "Try:" not in d.text()
+
+
+@on_screen
+async def test_a_lesson_proposes_none():
+    async with playing("om1_n4_commander", SIZE) as d:
+        assert "Try:" not in d.text()
+
+
+@on_screen
+async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tmp_path):
+    path = tmp_path / "mine.py"
+    source = Path(catalog.load("first_vote").module.__file__).read_text("utf-8")
+    path.write_text(f'{source}\ndemo = Demo(experiment="drop [b]it. Why?")\n', "utf-8")
+    async with playing(str(path), SIZE) as d:
+        assert "Try: drop [b]it. Why?" in d.text()
+        assert "it. Why?" in render_markdown(build_page(d.session.protocol))

@@ -87,7 +87,7 @@ def test_a_lieutenant_has_the_same_row_in_two_worlds_that_look_alike(world: str)
         ("gc_pause_no_fencing", "├ x=2 ┤ ├ ✗ x=1, late ┤"),
         ("cl_money", "├ 10 crosses the cut ┤\np2's snapshot: 190 + 10 in channels = 200"),
         ("cl_non_fifo", "✗ p1's snapshot: 190 + 0 in channels = 190"),
-        ("flp_random", "1 0, ? coin 1"),
+        ("flp_random", "1 0 → ? → coin 1"),
         ("mk_deadlock", "p1 ━━ ✗ p2's vote ━▶ p2"),
         ("tok_dup", "p2 [token]"),
         ("ring_cut", "p1 ┄┄ broken ┄┄ p2"),

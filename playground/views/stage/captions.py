@@ -110,6 +110,8 @@ def _find_cause(step: StepRecord) -> StepFact | None:
             spelt = brief = line(who)
         case Ask() if width(label) <= MAX_VALUE_COLUMNS:  # no preview has shown its content
             brief = spelt
+        case Fire() if is_choice(step.done):  # its name alone does not say what was chosen
+            brief = spelt
         case Ask() | Fire() | Recover():
             pass
         case _:

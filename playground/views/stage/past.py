@@ -367,7 +367,10 @@ def _write_caption(logged: DiagramStep) -> str:
     """Say what a rule stands for: a new round, the time, or the command that cut or healed."""
     event = logged.event
     if isinstance(event.done, Tick):
-        return f"round {logged.round}" + (f" · {event.note}" if event.note else "")
+        # The tick at which the nodes decide begins no round of theirs.
+        is_end = logged.round > 1 and event.told and not event.sent
+        name = f"round {logged.round - 1} ends" if is_end else f"round {logged.round}"
+        return name + (f" · {event.note}" if event.note else "")
     if isinstance(event.done, Elapse) and event.note:
         return make_visible(event.note)
     return make_visible(event.command)

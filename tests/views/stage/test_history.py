@@ -73,8 +73,8 @@ def test_an_edited_message_stays_marked_with_what_it_was():
     commands = "ask c Command value=ATTACK", "corrupt c", "tick", "edit m3 value=RETREAT"
     rows = history(play("om", *commands, "deliver Order c>*"))
     assert rows[-2:] == [
-        "6 c Order ATTACK · by c ▶● ●",
-        "7 c ☠ Order RETREAT · by c (was ATTACK) ▶●",
+        "6 c Order ATTACK ▶● ●",
+        "7 c ☠ Order RETREAT (was ATTACK) ▶●",
     ]
 
 

@@ -1,0 +1,63 @@
+"""Stepping through a protocol shows what its deliveries do."""
+
+import pytest
+
+from playground.catalog import catalog
+from playground.session.demo import demo_of
+from playground.session.spelling import spell
+from playground.text.styled_text import plain_text
+from playground.views.node_view import node_view
+from playground.views.selection import Selection
+from playground.views.stage.captions import describe_selection
+from tests.helpers import with_workload
+
+
+def list_previews(name):
+    session = with_workload(catalog.load(name))
+    selection = Selection(session.state)
+    for _ in range(60):
+        selection.follow(session.state)
+        selection.find_due(session.properties)
+        action = selection.action
+        if not (action or selection.flight):
+            return
+        yield plain_text(describe_selection(session, selection, 78)[1])
+        session.say(spell(session.state, action) if action else f"deliver {selection.flight.name}")
+
+
+@pytest.mark.parametrize(
+    "name", [name for name in catalog.names() if demo_of(catalog.load(name)).experiment]
+)
+def test_at_most_a_tenth_of_the_previews_say_nothing(name):
+    previews = [*list_previews(name)]
+    assert sum("local state" in each for each in previews) <= len(previews) / 10
+
+
+@pytest.mark.parametrize(
+    ("name", "preview"),
+    [
+        ("c_from_ic", "p3 would add R to entry p2."),
+        ("ic_from_c", "p2 would have 1 of 12 orders."),
+        ("flood_set", "p1,p2,p3 would decide A."),
+        ("sm", "l1,l2 would decide ATTACK."),
+        ("heartbeat", "p1 would send Heartbeat #2 to p2,p3."),
+        ("two_generals", "B would set received to message 3."),
+    ],
+)
+def test_a_preview_has_the_point_of_its_step(name, preview):
+    assert preview in list_previews(name)
+
+
+@pytest.mark.parametrize(("name", "pid"), [("om", "c"), ("sm", "c"), ("bg_from_c", "p1")])
+def test_a_crashed_commander_shows_no_order_that_it_never_gave(name, pid):
+    session = with_workload(catalog.load(name))
+    session.say(f"crash {pid}")
+    assert all(row.is_empty for row in node_view(pid, None, session.state).rows)
+
+
+def test_a_suspicion_does_not_displace_a_decision():
+    session = with_workload(catalog.load("omega_consensus"))
+    for line in ("finish", "crash p1", "run live 60"):
+        session.say(line)
+    assert type(session.state.told["p2"].output).__name__ != "Decided"
+    assert node_view("p2", None, session.state).outcome == "★ Decided v1"
