@@ -89,14 +89,16 @@ class Frame(NamedTuple):
             text = SIGNS.sub("", " ".join(map(plain_text, chip.lines))).strip()
             if text and not re.fullmatch(r"[\d,]+( blocked)?", text):
                 envelope = state.flights[chip.keys[0]].envelope
-                # Its wire names the sender, so a chip can go without a final "path c>l1".
+                # Its wire names the sender, so a chip can go without a final "path c>l1" or
+                # "entry p1".
+                payload = Payload.of(envelope, state.world)
                 last_term = TERM.findall(event_text(envelope.message))[-1]
-                row = plain_text(self.drawing.lines()[chip.y])
-                names_sender = last_term.endswith((f" {envelope.src}", f">{envelope.src}"))
-                is_implied = f"({envelope.src})" in row and names_sender
-                if is_implied and last_term not in text:
-                    text += f" {last_term}"
-                yield text, Payload.of(envelope, state.world)
+                has_wire = f"({envelope.src})" in plain_text(self.drawing.lines()[chip.y])
+                for term in last_term, payload.layer:
+                    names_sender = term.endswith((f" {envelope.src}", f">{envelope.src}"))
+                    if has_wire and names_sender and term not in text:
+                        text += f" {term}"
+                yield text, payload
         lines = self.drawing.lines()
         for steps, own in group_by(lambda each: each.steps, self.drawing.past).items():
             moment = log[steps[-1]]
