@@ -23,6 +23,7 @@ Aliases  consensus from leader election
 from playground.protocol import Ask, Layers, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import consensus, layer, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 
@@ -100,6 +101,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """p1 proposes A and p2 proposes B."""
     return [(node.pid, Propose(value)) for node, value in zip(nodes, "AB", strict=False)]
+
+
+demo = Demo(experiment="crash p3 as soon as it becomes the leader. Can p1 and p2 decide?")
 
 
 agreement = consensus.agreement

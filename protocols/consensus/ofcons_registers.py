@@ -42,6 +42,7 @@ from playground.protocol import Ask, Layers, Map, Model, Nodes, Output, Pid, Rec
 from playground.protocol import System, Verdict, consensus, eventually, layers, outputs
 from playground.protocol import pids, ranked, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
 from playground.protocol.memory import Host, client_of, hosts, register_of
 from playground.protocol.model import Link
@@ -175,6 +176,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Propose("A"))]
+
+
+demo = Demo(experiment="at the start, ask (`a`) p2 to propose B. Do both proposals succeed?")
 
 
 agreement = consensus.agreement.known_as("OF.S2")

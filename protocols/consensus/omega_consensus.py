@@ -37,6 +37,7 @@ from playground.protocol import Ask, Clash, Instant, Layers, Message, Model, Nod
 from playground.protocol import System, Timer, Verdict, between, layer, showpiece, stable, upon
 from playground.protocol import consensus, detector, eventually
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Appoint, Detector, Leader
 from playground.protocol.display import OnDisk, Pane, layer_pane
 from playground.protocol.roles import stack
@@ -151,6 +152,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     proposals: list[Ask] = [(node.pid, Propose(f"v{i}")) for i, node in enumerate(nodes, start=1)]
     told = [node.pid for node in nodes if any(Appoint in p.handlers for _, p in stack(node))]
     return proposals + [(pid, Appoint("p1")) for pid in told]
+
+
+demo = Demo(experiment="crash the leader p1 at the start. Who takes over, and what is decided?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

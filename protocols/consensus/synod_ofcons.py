@@ -51,6 +51,7 @@ from playground.protocol import System, Verdict, always, between, breaks, eventu
 from playground.protocol import at_most_one, majority, pids, ranked, sent, showpiece, stable, upon
 from playground.protocol import consensus
 from playground.protocol.consensus import Decided, Propose, Value, ballot_table
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers
@@ -311,6 +312,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Propose("v1"))]
+
+
+demo = Demo(experiment="duplicate a Read at the start. Is v1 still chosen? Does p1 decide it?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

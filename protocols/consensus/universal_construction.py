@@ -40,6 +40,7 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Record, System, Verdict
 from playground.protocol import always, initially, pids, services, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.memory import Memory
 from playground.protocol.services import OBJECTS, Call, Executed, Kind, Returned, Value
@@ -225,6 +226,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """Each process updates the object and then observes it."""
     return [(node.pid, *EXAMPLES[node.object]) for node in nodes if isinstance(node, Process)]
+
+
+demo = Demo(experiment="deliver p1's first Announce, then crash p1. Does its add take effect?")
 
 
 linearizable = services.linearizable

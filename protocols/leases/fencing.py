@@ -52,6 +52,7 @@ from playground.protocol import Decision as Decision  # importable in earlier re
 from playground.protocol import Input as Input  # importable in earlier releases
 from playground.protocol.aliases import former_names
 from playground.protocol.counters import require_incarnations
+from playground.protocol.demos import Demo
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, describe, expiry_label, label_as, phrase
 from playground.protocol.model import TRUST, Link
@@ -408,6 +409,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     """The first client writes, and the others read."""
     writer, *readers = [node.pid for node in nodes if isinstance(node, Client)]
     return [(writer, Store("A")), *((pid, Read()) for pid in readers)]
+
+
+demo = Demo(experiment="hold (`h`) c1's first Write until c2 has read. Does s still accept it?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -44,6 +44,7 @@ from playground.protocol import Ask, Clash, Crashed, Deadline, Decision, Event, 
 from playground.protocol import Message, Model, Moment, Nodes, Output, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, between, eventually, outputs, pids, ranked
 from playground.protocol import showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, expiry_label, label_as
 from playground.protocol.model import TRUST, Assumption, Link
@@ -288,6 +289,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Acquire()) for node in nodes if isinstance(node, Holder)]
+
+
+demo = Demo(experiment="first slow h1's clock: type `:clock h1 rate=0.5`. Can two own the lease?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -41,6 +41,7 @@ from playground.protocol import Moment, Nodes, Pid, Record, Role, System, Timer,
 from playground.protocol import between, eventually, inputs, majority, pids, projection, ranked
 from playground.protocol import stable, upon
 from playground.protocol.counters import require_incarnations
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, expiry_label, label_as, tally
 from playground.protocol.model import TRUST, Link
 from playground.protocol.offers import offer
@@ -243,6 +244,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """Every client acquires the lock once."""
     return [(node.pid, Acquire()) for node in nodes if isinstance(node, Client)]
+
+
+demo = Demo(experiment="deliver c1's first Set and drop its other two. Who gets the lock first?")
 
 
 @offer

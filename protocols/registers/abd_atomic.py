@@ -40,6 +40,7 @@ from playground.protocol import Verdict, always, at_most_one_per, eventually, ma
 from playground.protocol import pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.counters import require_incarnations
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
@@ -229,6 +230,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
+
+
+demo = Demo(experiment="deliver w1's first Store and drop its other two. Who brings A to S2?")
 
 
 atomic = registers.atomic.known_as("RG.S5")

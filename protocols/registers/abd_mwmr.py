@@ -37,6 +37,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, registers, showpiece, stable, upon
 from playground.protocol.counters import require_incarnations
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
@@ -216,6 +217,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("w2", Write("B")), ("r1", Read())])
+
+
+demo = Demo(experiment="at the start, drop w1's three Query messages. Does A or B win in the end?")
 
 
 atomic = registers.atomic.known_as("RG.S5")

@@ -43,6 +43,7 @@ from playground.protocol import Verdict, always, at_most_one_per, eventually, ma
 from playground.protocol import outputs, pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.counters import require_incarnations
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
@@ -234,6 +235,9 @@ def _those(nodes: Nodes, role: type[Role]) -> Nodes:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
+
+
+demo = Demo(experiment="at the start, drop the Store to S1. Does r1 still read A?")
 
 
 regular = registers.regular.known_as("RG.S1")

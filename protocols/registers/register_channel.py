@@ -40,6 +40,7 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Record, Role, Timer
 from playground.protocol import System, Verdict, eventually, layers, outputs, pids, transports, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log, as_pairs, label_as
 from playground.protocol.memory import Host, Memory, client_of, hosts, register_of
 from playground.protocol.model import Link
@@ -254,6 +255,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b"))]
+
+
+demo = Demo(experiment="deliver the first Store, then crash p1. Which of a and b reaches p2?")
 
 
 @offer

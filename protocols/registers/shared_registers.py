@@ -37,6 +37,7 @@ from typing import Literal
 from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Choice, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import pids, registers, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.memory import Memory
 from playground.protocol.registers import Read, Returned, Value, Write, Written
@@ -197,6 +198,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read(), Read())])
+
+
+demo = Demo(experiment="deliver r1's Load before w1's Store. What do r1's two reads return?")
 
 
 atomic = registers.atomic

@@ -38,6 +38,7 @@ from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Map, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, at_most_one_per, eventually, pids, registers, stable, upon
 from playground.protocol.counters import require_incarnations
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, NodeStep, StepCheck, keeps_design
@@ -207,6 +208,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
+
+
+demo = Demo(experiment="crash S1 and S2 at the start. Is S3's one vote enough to read or write?")
 
 
 atomic = registers.atomic
