@@ -41,9 +41,10 @@ from playground.protocol import pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
-from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
+from playground.protocol.display import OnDisk, Pane, describe, label_as, phrase, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
+from protocols.registers._labels import describe_operation
 
 Timestamp = int  # the write's sequence number; 0 is the initial value
 Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes
@@ -194,11 +195,17 @@ class Reader(Role):
 
     def __pane__(self) -> Pane:
         needed = majority(self.servers)
+        phase = "storing" if self.phase == "writing back" else self.phase  # fits a narrow card
+        has_quorum = self.count > 0 and self.phase != "asking"
+        so_far = max(self.answers.values(), key=lambda pair: pair[0], default=None)
+        newest = self.newest if has_quorum else so_far
         return Pane(
-            phase=self.phase,
-            replies=tally(self.answers, needed),
-            newest=_version(self.newest),
+            f"reader · {phase}",
+            replies=tally(needed if has_quorum else self.answers, needed),
+            newest=newest and _version(newest),
             acks=tally(self.acks, needed),
+        ).formerly(
+            phase=self.phase, replies=tally(self.answers, needed), newest=_version(self.newest)
         )
 
 
@@ -208,8 +215,8 @@ def _version(pair: Pair) -> str:
 
 label_as(Store, "{v} · t {t}")
 label_as(Stored, "t {t}")
-label_as(Query, "op {r}")
-label_as(Present, "{v} · t {t} · op {r}")
+label_as(Query, lambda m: describe_operation(m.r))
+label_as(Present, lambda m: phrase(_version((m.t, m.v)), describe_operation(m.r)))
 
 
 def setup(servers: int = 3, readers: int = 2, skip_unanimous: bool = False) -> Nodes:

@@ -38,9 +38,10 @@ from playground.protocol import Verdict, always, at_most_one_per, eventually, ma
 from playground.protocol import pids, registers, showpiece, stable, upon
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
-from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
+from playground.protocol.display import OnDisk, Pane, describe, label_as, phrase, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
+from protocols.registers._labels import describe_operation
 
 Timestamp = tuple[int, Pid]  # the number of the write, and its writer
 Nonce = tuple[int, int]  # (incarnation, counter): identifies an operation across crashes
@@ -124,11 +125,18 @@ class Client(Role):
         """Output the result of the operation."""
 
     def __pane__(self) -> Pane:
-        replies = self.answers if self.phase == "asking" else self.acks
+        role = "writer" if isinstance(self, Writer) else "reader"
+        is_asking = self.phase == "asking"
+        quorum = tally(self.answers if is_asking else self.acks, majority(self.servers))
+        counted = "replies" if is_asking else "acks"
         t, value = self.pair
         return Pane(
+            f"{role} · {self.phase}",
+            quorum=f"{quorum} {counted}" if self.count else "",
+            stores=_version(self.pair) if self.count and not is_asking else "",
+        ).formerly(
             phase=self.phase,
-            quorum="" if self.phase == "idle" else tally(replies, majority(self.servers)),
+            quorum="" if self.phase == "idle" else quorum,
             stores=f"{describe(value)} · t {describe(t)}" if t != ZERO else "",
         )
 
@@ -193,10 +201,19 @@ class Reader(Client):
         self.output(Returned(self.pair[1]))
 
 
-label_as(Store, "{v} · t {t}")
-label_as(Stored, "t {t}")
-label_as(Query, "op {r}")
-label_as(Present, "{v} · t {t} · op {r}")
+def _timestamp(t: Timestamp) -> str:
+    return "t 0" if t == ZERO else f"t {describe(t)}"
+
+
+def _version(pair: Pair) -> str:
+    t, value = pair
+    return phrase("none" if value is None else describe(value), _timestamp(t))
+
+
+label_as(Store, lambda m: _version((m.t, m.v)))
+label_as(Stored, lambda m: _timestamp(m.t))
+label_as(Query, lambda m: describe_operation(m.r))
+label_as(Present, lambda m: phrase(_version((m.t, m.v)), describe_operation(m.r)))
 
 
 def setup(servers: int = 3, writers: int = 2, readers: int = 2) -> Nodes:

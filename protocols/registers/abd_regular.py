@@ -44,9 +44,10 @@ from playground.protocol import outputs, pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
-from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
+from playground.protocol.display import OnDisk, Pane, describe, label_as, phrase, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from playground.protocol.steps import DroppedRequests, seen_if_listed
+from protocols.registers._labels import describe_operation
 
 Timestamp = int  # the write's sequence number; 0 is the initial value
 Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes
@@ -172,11 +173,11 @@ class Reader(Role):
 
     def __pane__(self) -> Pane:
         newest = max(self.answers.values(), key=lambda pair: pair[0], default=None)
-        return Pane(
-            phase="reading" if self.r else "idle",
-            replies=self.r and tally(self.answers, self.enough()),
-            newest=newest and _version(newest),
-        )
+        phase = "reading" if self.r else "idle"
+        has_returned = self.count > 0 and self.r is None
+        replies = tally(self.enough() if has_returned else self.answers, self.enough())
+        pane = Pane(f"reader · {phase}", replies=replies, newest=newest and _version(newest))
+        return pane.formerly(phase=phase, replies=self.r and replies)
 
 
 class RememberingReader(Reader):
@@ -199,8 +200,8 @@ def _version(pair: Pair) -> str:
 
 label_as(Store, "{v} · t {t}")
 label_as(Stored, "t {t}")
-label_as(Query, "op {r}")
-label_as(Present, "{v} · t {t} · op {r}")
+label_as(Query, lambda m: describe_operation(m.r))
+label_as(Present, lambda m: phrase(_version((m.t, m.v)), describe_operation(m.r)))
 
 
 def setup(servers: int = 3, writers: int = 1, readers: int = 2, remember: bool = False) -> Nodes:

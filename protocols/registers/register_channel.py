@@ -120,11 +120,12 @@ class Process(Role):
         self.set_timer(Poll(owner))
 
     def __pane__(self) -> Pane:
+        bodies = [body for _, body in self.sent]
         return Pane(
-            sent=as_log(body for _, body in self.sent),
-            written=f"{self.written} of {len(self.sent)}",
+            sent=as_log(bodies),
+            writing=as_log(bodies[: self.written] if self.writing else ()),
             taken=as_pairs(self.taken),
-        )
+        ).formerly(written=f"{self.written} of {len(self.sent)}")
 
 
 class Sender(Role):

@@ -105,12 +105,11 @@ class Client(Role):
         """
 
     def __pane__(self) -> Pane:
-        return Pane(
-            phase=self.phase,
-            read_votes=tally(self.count_votes(self.answers), self.r)
-            if self.phase == "asking"
-            else "",
-        )
+        if self.phase == "asking":
+            return Pane(phase=self.phase, read_votes=tally(self.count_votes(self.answers), self.r))
+        # The replies are not kept, so their votes can no longer be counted.
+        pane = Pane(phase=self.phase, read_votes="done" if self.count else "")
+        return pane.formerly(read_votes="")
 
 
 class Writer(Client):
@@ -156,12 +155,11 @@ class Writer(Client):
 
     def __pane__(self) -> Pane:
         pane = super().__pane__()
-        return pane.plus(
-            write_votes=tally(self.count_votes(self.acks), self.w)
-            if self.phase == "storing"
-            else "",
-            value=self.value,
-        )
+        votes = self.count_votes(self.acks)
+        if self.phase == "storing":
+            return pane.plus(write_votes=tally(votes, self.w), value=self.value)
+        reached = f"{votes} ✓" if self.phase == "idle" and votes >= self.w else ""
+        return pane.plus(write_votes=reached, value=self.value).formerly(write_votes="")
 
 
 class Reader(Client):
