@@ -347,7 +347,8 @@ class Storage(Role):
         return epoch < self.epoch
 
     def __pane__(self) -> Pane:
-        return Pane(value=self.value, epoch=self.epoch, writer=self.writer)
+        pane = Pane(value=self.value, epoch=self.epoch, client=self.writer)
+        return pane.formerly(writer=self.writer)
 
 
 class Gate(Storage):
@@ -373,10 +374,11 @@ class Gate(Storage):
         return super().__pane__().plus(killed=self.killed)
 
 
-label_as(LeaseReq, "nonce {nonce}")
-label_as(Deny, "nonce {nonce}")
-label_as(Written, "nonce {nonce}")
-label_as(LeaseGrant, "epoch {epoch} · nonce {nonce}")
+label_as(LeaseReq, "")
+label_as(Deny, "")
+label_as(Written, "")
+label_as(LeaseGrant, "epoch {epoch}")
+label_as(Fetch, "epoch {epoch}")
 label_as(Write, "{value} · epoch {epoch}")
 label_as(Fetched, "{value} · epoch {epoch}")
 label_as(Loaded, "{value} · epoch {epoch}")
@@ -560,7 +562,8 @@ def owners_and_writes(system: System) -> Timeline:
 
 def leases(system: System, client: Client) -> Iterator[Bar]:
     """Yield a timeline bar for each period in which the client holds the lease. Once a later epoch
-    appears, the rest of the bar shows that the client has not noticed losing it.
+    appears, the rest of the bar shows that the client has not noticed losing it, unless the
+    lease has expired and the client makes no further use of it.
     """
     told = system.told(deeds)
     over = client.expiry is not None and system.local_time(client.pid) >= client.expiry
@@ -570,7 +573,10 @@ def leases(system: System, client: Client) -> Iterator[Bar]:
         newer = (at for at, (_, (other, _)) in enumerate(told[start:end], start) if other > epoch)
         text = f"epoch {epoch} {until}"
         if (lost := next(newer, None)) is not None:
-            yield from (Bar(start, lost, text), Bar(lost, end, "has not noticed", "dim"))
+            is_used = client.busy() or any(other == epoch for _, (other, _) in told[lost:])
+            has_lapsed = end is None and over and not is_used
+            yield Bar(start, lost, text)
+            yield Bar(lost, end, "expired" if has_lapsed else "has not noticed", "dim")
         elif end is None and over:
             yield Bar(start, end, f"{text}, expired", "dim")
         else:

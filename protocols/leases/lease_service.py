@@ -46,7 +46,7 @@ from playground.protocol import Verdict, always, between, eventually, outputs, p
 from playground.protocol import showpiece, stable, upon
 from playground.protocol.demos import Demo
 from playground.protocol.diaries import diary
-from playground.protocol.display import Pane, expiry_label, label_as
+from playground.protocol.display import Pane, describe, expiry_label, label_as
 from playground.protocol.model import TRUST, Assumption, Link
 from playground.protocol.pictures import Bar, Timeline, on_the_clock, own_clocks, periods, picture
 from playground.protocol.replies import answers, no_reply
@@ -259,9 +259,15 @@ class Grantor(Role):
         )
 
 
-label_as(LeaseReq, "term {term} · nonce {nonce}")
-label_as(LeaseGrant, "epoch {epoch} · term {term} · nonce {nonce}")
-label_as(Deny, "nonce {nonce}")
+def _request(nonce: Nonce) -> str:
+    incarnation, count = nonce
+    return f"request {count} after restart {incarnation}" if incarnation else f"request {count}"
+
+
+label_as(LeaseReq, lambda m: f"term {describe(m.term)} · {_request(m.nonce)}")
+label_as(LeaseGrant, lambda m: f"epoch {m.epoch} · term {describe(m.term)} · {_request(m.nonce)}")
+label_as(Renew, lambda m: f"epoch {m.epoch} · {_request(m.nonce)}")
+label_as(Deny, lambda m: _request(m.nonce))
 label_as(Acquired, "epoch {epoch}")
 label_as(Lost, "epoch {epoch}")
 
@@ -291,7 +297,7 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Acquire()) for node in nodes if isinstance(node, Holder)]
 
 
-demo = Demo(experiment="first slow h1's clock: type `:clock h1 rate=0.5`. Can two own the lease?")
+demo = Demo(experiment="at the start, slow h1's clock (`K`) to 0.5. Can two nodes own the lease?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -42,7 +42,7 @@ from playground.protocol import between, eventually, inputs, majority, pids, pro
 from playground.protocol import stable, upon
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, expiry_label, label_as, tally
+from playground.protocol.display import Pane, as_list, expiry_label, label_as, tally
 from playground.protocol.model import TRUST, Link
 from playground.protocol.offers import offer
 from playground.protocol.pictures import Cell, Table, grid, on_the_clock, picture
@@ -205,6 +205,7 @@ class Client(Role):
             leads=holds,
             lock=expiry_label(self.validity, self.local_time()),
             granted=tally(self.granted, majority(self.masters)) if self.value else "",
+            refused=as_list(sorted(self.refused)),
         )
 
 
