@@ -202,11 +202,21 @@ def decided(system: System) -> Verdict:
     return bool(system.seen(decisions))
 
 
+def _find_stored(system: System, owner: Pid) -> Entry:
+    """Return the newest entry that a host stores for a register, which outlives its owner."""
+    copies = [host.registers[owner] for host in system.all(Host) if owner in host.registers]
+    values = [getattr(copy, name) for copy in copies for name in copy.variables()]
+    entries = [value for value in values if isinstance(value, Entry)]
+    return max(entries, key=lambda entry: (entry.entered, entry.imposed), default=NOTHING)
+
+
 @picture(sees=[decisions])
 def memory(system: System) -> Table:
     """Each process's register, including a write in progress, and its decision."""
     decided = {pid: told.value for pid, told in system.seen(decisions)}
-    rows = [[p.pid, *p.own, Cell(decided.get(p.pid), "good")] for p in system.all(Process)]
+    entries = {p.pid: _find_stored(system, p.pid) for p in system.all(Process)}
+    entries |= {p.pid: p.own for p in system.up(Process)}
+    rows = [[pid, *entry, Cell(decided.get(pid), "good")] for pid, entry in entries.items()]
     return Table(["register of", "entered", "imposed", "value", "decided"], rows)
 
 

@@ -112,10 +112,10 @@ class Process(Role):
     def __pane__(self) -> Pane:
         leads = self.leader == self.pid
         status = "leader" if leads else f"follows {self.leader}" if self.leader else ""
-        rows = layer_pane(self, "ofcons").rows | {"proposal": OnDisk(self.mine, "mine")}
-        if isinstance(self.ofcons, synod.Process) and self.ofcons.ballot <= 0:
-            rows["ballot"] = OnDisk(None)  # Synod counts from one step before its first ballot
-        return Pane(status, leads=leads, **rows)
+        below = layer_pane(self, "ofcons")
+        rows = below.rows | {"proposal": OnDisk(self.mine, "mine")}
+        former = {name: row for name, row in below.former.items() if name != "ballot"}
+        return Pane(status, leads=leads, **rows).formerly(**former)
 
 
 def setup(

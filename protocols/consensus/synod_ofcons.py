@@ -213,14 +213,17 @@ class Process(Role):
 
     def __pane__(self) -> Pane:
         replies = self.states if self.phase == "reading" else self.acks
+        quorum = tally(replies, majority(self.all))
+        has_proposed = self.ballot > 0 or self.proposal is not None
+        is_open = self.phase != "idle"
         return Pane(
             f"process · {self.phase}",
-            ballot=self.ballot,
+            ballot=self.ballot if has_proposed else None,
             read_ballot=self.read_ballot,
             estimate=_estimate(self.estimate, self.impose_ballot),
-            quorum="" if self.phase == "idle" else tally(replies, majority(self.all)),
+            quorum=quorum if is_open or len(self.acks) >= majority(self.all) else "",
             proposal=self.proposal,
-        )
+        ).formerly(ballot=self.ballot, quorum=quorum if is_open else "")
 
 
 @breaks(

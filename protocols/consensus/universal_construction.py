@@ -190,6 +190,7 @@ class SharedMemory(Memory):
 
 label_as(Operation, lambda op: f"{services.call_label(op.f, op.value)} by {op.owner}")
 label_as(Announce, "{operation}")
+label_as(Announced, "")
 label_as(Load, "register of {owner}")
 label_as(Loaded, "{operation}")
 label_as(Propose, "#{slot} {operation}")
