@@ -31,9 +31,10 @@ def show_replica(replica: "BaseReplica") -> Pane:
     unexecuted = [n for n in current if n > replica.executed]
     p = current.get(min(unexecuted, default=replica.executed))
     slot = prepares = commits = ""
+    view = f"view {replica.v}"
+    changes = tally([*replica.views.values()].count(replica.v), replica.quorum())
     if replica.changing:
-        votes = tally([*replica.views.values()].count(replica.v), replica.quorum())
-        slot = f"{votes} view changes"  # shortened, "view 4" would read as the view's number
+        view = f"{changes.removesuffix(' ✓')} for {view}"  # a narrow card has no room for the mark
     elif p is not None:
         slot = f"#{p.n} {describe(p.m.body) if p.m else p.d}"
         backups = replica.signers(replica.log, Prepare(p.v, p.n, p.d)) - {replica.primary()}
@@ -41,16 +42,18 @@ def show_replica(replica: "BaseReplica") -> Pane:
         commits = tally(replica.signers(replica.log, Commit(p.v, p.n, p.d)), replica.quorum())
     leads = replica.primary() == replica.pid and not replica.changing
     role = "primary" if leads else "changing" if replica.changing else "backup"
+    state = describe(replica.state)
     return Pane(
-        f"{role} · view {replica.v}",
+        f"{role} · {view}",
         leads=leads,
         slot=slot,
         prepares=prepares,
         commits=commits,
-        state=f"{describe(replica.state)} · after #{replica.executed}"
-        if replica.executed
-        else replica.state,
+        state=f"{state} at #{replica.executed}" if replica.executed else replica.state,
         waiting=as_list(m.body for m in replica.waiting.values()),
+    ).formerly(
+        slot=f"{changes} view changes" if replica.changing else slot,
+        state=f"{state} · after #{replica.executed}" if replica.executed else replica.state,
     )
 
 
@@ -81,6 +84,11 @@ def _describe_phase(message: PrePrepare | Prepare | Commit) -> str:
     return phrase(f"view {message.v}", f"#{message.n} {operation}", *client)
 
 
+def _describe_reply(v: int, t: int, result: services.Value) -> str:
+    """Label a reply. Like a request, it omits a client's first timestamp."""
+    return phrase(f"view {v}", t != 1 and f"request {t}", services.result_label(result))
+
+
 def _operation_label(call: str, t: str) -> str:
     return call if t == "1" else f"{call} (t{t})"
 
@@ -97,7 +105,7 @@ label_as(Operation, lambda op: _operation_label(services.call_label(op.f, op.val
 label_as(PrePrepare, _describe_phase)
 label_as(Prepare, _describe_phase)
 label_as(Commit, _describe_phase)
-label_as(Reply, lambda m: f"view {m.v} · request {m.t} · {services.result_label(m.result)}")
+label_as(Reply, lambda m: _describe_reply(m.v, m.t, m.result))
 label_as(Checkpoint, "#{n} · {d}")
 label_as(ViewChange, lambda m: f"view {m.v} · prepared {_numbers(m.P)} · stable {_numbers(m.C)}")
 label_as(NewView, lambda m: f"view {m.v} · reissues {_numbers(m.O)} · {len(m.V)} view changes")

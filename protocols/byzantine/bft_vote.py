@@ -26,6 +26,7 @@ Aliases  N-version programming, triple modular redundancy, TMR
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import Crashed, System, Verdict, always, eventually, inputs, outputs, pids
 from playground.protocol import traces, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, label_as, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import one_at_a_time
@@ -87,6 +88,7 @@ class Replica(Role):
         return Pane(version=self.version)
 
 
+label_as(Request, "{x}²")
 label_as(Answer, "{x}² = {y}")
 label_as(Result, "{x}² = {y}")
 
@@ -110,6 +112,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Compute(3))]
+
+
+demo = Demo(experiment="deliver the Requests, forge an Answer of 10, duplicate it. Is c fooled?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
@@ -143,14 +148,14 @@ def answered(system: System) -> Verdict:
     return bool(system.seen(questions)) and not waiting
 
 
-@picture()
+@picture(sees=[questions])
 def ballot(system: System) -> Table:
     """Each replica's program version and answer."""
     [client] = system.all(Client)
-    wrong = {p.pid for p in system.all(Replica)} - {p.pid for p in system.correct(Replica)}
+    squares = {question.x**2 for _, question in system.seen(questions)}
     rows = []
     for p in system.all(Replica):
         answer = client.answers.get(p.pid, "")
-        lie = p.pid in wrong and answer != ""
+        lie = answer != "" and answer not in squares
         rows.append([p.pid, p.version, Cell(f"{answer} wrong", "bad") if lie else answer])
     return Table(["", "version", "answer"], rows)

@@ -39,6 +39,7 @@ from typing import Literal, get_args
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Verdict, always, at_most_one, eventually, inputs, outputs
 from playground.protocol import pids, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Listing, Pane, as_list, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers
@@ -117,13 +118,21 @@ class Process(Role):
             values = sorted({*said.values()})
             return as_list(f"{value}:{tally(count(said, value), needed)}" for value in values)
 
+        def tallies(said: Map[Pid, Value], needed: int) -> str:
+            values = {*said.values()}
+            if len(values) > 1:
+                return ", ".join(f"{count(said, value)} {value}" for value in sorted(values))
+            return f"{tally(said, needed)} for {min(values)}" if values else tally(0, needed)
+
+        needed = self.ready_quorum()
         return Pane(
-            echo=votes(self.echoes, self.echo_quorum()),
-            ready=votes(self.readies, self.ready_quorum()),
+            # No full tally: by rule 4, a node can be ready without a quorum of ECHOs.
+            echoes="done" if self.readied else tallies(self.echoes, self.echo_quorum()),
+            readies=tally(needed, needed) if self.delivered else tallies(self.readies, needed),
             echoed=self.echoed,
             readied=self.readied,
             delivered=self.delivered,
-        )
+        ).formerly(echo=votes(self.echoes, self.echo_quorum()), ready=votes(self.readies, needed))
 
 
 class Sender(Process):
@@ -174,6 +183,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("s", Broadcast("X"))]
+
+
+demo = Demo(experiment="forge a Send of Y to p1, and deliver it first. Do all nodes still agree?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

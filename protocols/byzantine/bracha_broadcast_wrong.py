@@ -1,6 +1,7 @@
 """Known bugs of Bracha's broadcast: each lowers a threshold or omits a rule."""
 
 from playground.protocol import breaks, majority
+from playground.protocol.display import Pane
 from protocols.byzantine.bracha_broadcast import Delivered, Process, Value
 
 
@@ -30,6 +31,10 @@ class DeliverOnEcho(Process):
         super().get_ready(value)
         self.delivered = value
         self.output(Delivered(value))
+
+    def __pane__(self) -> Pane:
+        pane = super().__pane__()
+        return pane.plus(readies="skipped") if self.delivered else pane
 
 
 @breaks("BB.S2", search="--corrupt p3 --forgeries 3")

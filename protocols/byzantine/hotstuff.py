@@ -47,8 +47,8 @@ from typing import Literal
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, Signed, System, Timer, Verdict, always, at_most_one_per, ever
 from playground.protocol import initially, name_fields, outputs, pids, upon
-from playground.protocol.display import Pane, as_log, as_set, describe, label_as, tally
-from playground.protocol.display import as_list as as_list  # importable in earlier releases
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, as_list, as_log, as_set, describe, label_as, tally
 from playground.protocol.logs import by_slot
 from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import OBJECTS, Kind, Value, applied
@@ -190,11 +190,17 @@ class Orderer(Role):
 
     def __pane__(self) -> Pane:
         leads = self.leader(self.v) == self.pid
+        requests = [m.body for m in self.waiting.values()]
         return Pane(
             f"{'leader' if leads else 'replica'} · view {self.v}",
             leads=leads,
-            waiting=as_set(m.body for m in self.waiting.values()),
-        )
+            waiting=as_set(requests) if len(requests) > 1 else as_list(requests),
+        ).formerly(waiting=as_set(requests))
+
+    def _tally_new_views(self, voted: View) -> str:
+        """Count the NEW-VIEWs for the latest announced view, until this replica votes in it."""
+        views = [v for v in self.views.values() if v >= self.v and v > voted]
+        return f"{tally(views.count(max(views)), self.quorum())} NewViews" if views else ""
 
 
 class Replica(Orderer):
@@ -330,14 +336,21 @@ class Replica(Orderer):
     def __pane__(self) -> Pane:
         phases = [vote.body.phase for vote in self.votes]
         phase = max(phases, key=PHASES.index, default=None)
+        votes = phase and tally(phases.count(phase), self.quorum())
         pane = super().__pane__()
+        is_starting = pane.leads and self.v > 1
         pane = pane.plus(
             log=as_log(m.body for m in self.chain),
+            highQC=_qc_view(self.prepared),
+            locked=_qc_view(self.lock),
+            phase=phase or ("new-view" if is_starting else ""),
+            votes=votes or self._tally_new_views(self.voted[0]),
+        ).formerly(
             highQC=_qc_label(self.prepared),
             locked=_qc_label(self.lock),
-            votes=phase and f"{tally(phases.count(phase), self.quorum())} {phase}",
+            votes=phase and f"{votes} {phase}",
         )
-        return pane.only("log", "highQC", "locked", "votes", "waiting")
+        return pane.only("log", "highQC", "locked", "phase", "votes")
 
 
 def certified(qc: QC) -> Vote:
@@ -352,6 +365,10 @@ def extends(chain: Chain, other: Chain) -> bool:
 def _tip(chain: Chain) -> str:
     """Describe a chain by its height and last request."""
     return f"#{len(chain)} {describe(chain[-1].body)}" if chain else "empty chain"
+
+
+def _qc_view(qc: QC) -> str:
+    return f"view {certified(qc).v}" if qc else ""
 
 
 def _qc_label(qc: QC) -> str:
@@ -395,6 +412,7 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = pbft.workload
+demo = Demo(experiment="drop r1's Prepare, PreCommit and Commit to r0. Can r0 still execute A?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

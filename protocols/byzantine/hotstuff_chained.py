@@ -37,6 +37,7 @@ from dataclasses import replace
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Signed, System, upon
 from playground.protocol import name_fields
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, describe, label_as, tally
 from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import Kind
@@ -175,13 +176,14 @@ class Replica(Orderer):
     def __pane__(self) -> Pane:
         chains = [vote.body.chain for vote in self.votes]
         best = max(chains, key=lambda chain: (view(chain), chains.count(chain)), default=None)
+        votes = best and tally(chains.count(best), self.quorum())
         pane = super().__pane__()
         pane = pane.plus(
             log=as_log(block.m.body for block in self.chain if block.m),
             highQC=_tip(certified(self.high)),
             locked=_tip(self.lock),
-            votes=best and f"{tally(chains.count(best), self.quorum())} for {_tip(best)}",
-        )
+            votes=f"{votes} ({_tip(best)})" if best else self._tally_new_views(view(self.voted)),
+        ).formerly(votes=best and f"{votes} for {_tip(best)}")
         if not pane.leads and self.proposed == self.v - 1 > 0:  # proposing ends a leader's view
             pane.status = f"proposed B{self.proposed} · view {self.v}"
         return pane.only("log", "highQC", "locked", "votes", "waiting")
@@ -230,6 +232,7 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = pbft.workload
+demo = Demo(experiment="crash r2, the next leader, at the start. Does block B1 still get a QC?")
 
 one_order = hotstuff.one_order
 true_results = hotstuff.true_results

@@ -60,6 +60,7 @@ from playground.protocol import Clash, Instant, Message, Model, Nodes, Pid, Role
 from playground.protocol import Verdict, always, at_most_one_per, attack, eventually, ever, outputs
 from playground.protocol import pids, sent, services
 from playground.protocol.aliases import former_names
+from playground.protocol.demos import Demo
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.services import Call, Kind, Returned
 from playground.protocol.steps import seen_if_listed
@@ -120,6 +121,9 @@ def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
     """Each client writes a different value: A, B, ..."""
     clients = [node.pid for node in nodes if isinstance(node, Client)]
     return [(pid, Call("write", value)) for pid, value in zip(clients, "ABCDEFGH", strict=False)]
+
+
+demo = Demo(experiment="deliver the Request; make r0 a traitor (`C`), send r1 null. Is A written?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

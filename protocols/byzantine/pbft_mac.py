@@ -39,13 +39,15 @@ Source   Castro and Liskov, "Practical Byzantine Fault Tolerance and Proactive R
 Aliases  PBFT authenticators, message authentication codes
 """
 
+from collections import Counter
 from collections.abc import Collection
 from dataclasses import replace
 
 from playground.protocol import Digest, Instant, Map, Message, Model, Nodes, Pid, Signed, Tagged
 from playground.protocol import digest, pids, upon
 from playground.protocol.aliases import former_names
-from playground.protocol.display import as_log, label_as
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.services import Kind
 from protocols.byzantine import pbft
 from protocols.byzantine.pbft import NULL, BaseReplica, Operation, PrePrepare, Snapshot, Stable
@@ -228,11 +230,20 @@ class Replica(BaseReplica):
             self.install_checkpoint(self.base, self.C, snapshot)
             self.send(self.base, to=self.replicas)
 
+    def __pane__(self) -> Pane:
+        """Add how many ACKs each replica's VIEW-CHANGE has, for the latest view that is sought."""
+        v = max((change.v for change in self.heard.values()), default=0)
+        acks = Counter(of for (src, of), c in self.heard.items() if src != of and c.v == v)
+        counts = as_list(f"{of}:{acks[of]}" for of in sorted(acks))
+        pane = super().__pane__().plus(acks=counts if self.is_unstarted(v) else "")
+        pane = pane.formerly(waiting=pane.rows["waiting"])
+        return pane.only("slot", "prepares", "commits", "state", "acks")
+
 
 label_as(
     ViewChange, lambda m: f"view {m.v} · prepared {as_log(f'#{n}' for n, _, _ in sorted(m.P))}"
 )
-label_as(Ack, "view {change.v} · of {of}")
+label_as(Ack, "view {change.v} · confirms {of}")
 label_as(NewView, lambda m: f"view {m.v} · reissues {as_log(f'#{p.n}' for p in m.O)}")
 
 
@@ -257,6 +268,7 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = pbft.workload
+demo = Demo(experiment="crash r0 at the start. Without signatures, what confirms a ViewChange?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
@@ -283,6 +295,7 @@ true_results = pbft.true_results
 state_survives = pbft.state_survives
 answered = pbft.answered
 order = pbft.order
+propose_null = pbft.propose_null
 
 
 # ---- former names, which users' files may call and override

@@ -33,11 +33,13 @@ Aliases  PBFT optimizations, PBFT fast reads
 from dataclasses import replace
 
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Pid, Signed
-from playground.protocol import System, Verdict, always, sent, services, upon
+from playground.protocol import System, Verdict, always, name_fields, sent, services, upon
 from playground.protocol.aliases import former_names
-from playground.protocol.display import Pane, label_as, tally
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, describe, label_as, tally
 from playground.protocol.services import Call, Kind, Value, applied
 from protocols.byzantine import pbft
+from protocols.byzantine._pbft_display import _describe_reply
 from protocols.byzantine.pbft import Commit, Operation, Prepare, Reply, View
 
 
@@ -142,7 +144,9 @@ class Replica(pbft.Replica):
         self.answer_reads()
 
 
-label_as(Early, lambda m: f"view {m.v} · request {m.t} · {services.result_label(m.result)}")
+label_as(Early, lambda m: _describe_reply(m.v, m.t, m.result))
+label_as(Read, lambda read: describe(read.m).removeprefix("read "))
+name_fields(Read, Early, m="request", t="timestamp")
 
 
 def setup(
@@ -170,6 +174,9 @@ def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
     """The first client writes, and the others read."""
     first, *others = [node.pid for node in nodes if isinstance(node, Client)]
     return [(first, Call("write", "A")), *((pid, Call("read")) for pid in others)]
+
+
+demo = Demo(experiment="drop each Commit when it is selected. Does c1's write still return?")
 
 
 forgeries = pbft.forgeries
