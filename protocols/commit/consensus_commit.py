@@ -39,6 +39,7 @@ from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Ro
 from playground.protocol import commit, consensus, layer, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.consensus import Propose
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, tally
 from playground.protocol.pictures import Table, picture
 
@@ -155,6 +156,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
+
+
+demo = Demo(experiment="deliver both Prepares, then crash p1. All voted yes: what is decided?")
 
 
 agreement = commit.agreement

@@ -44,6 +44,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, commit, ever, majority, pids, ranked, stable, upon
 from playground.protocol.commit import Begin, Decided, Granted, LocalAbort, Lock, Outcome
 from playground.protocol.commit import PrepareNow, Refuse, Voted
+from playground.protocol.demos import Demo
 from playground.protocol.display import (
     Listing,
     OnDisk,
@@ -480,6 +481,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
 
 
+demo = Demo(experiment="crash the leader l1 at the start. Can the transaction still commit?")
+
+
 votes = ever(Acceptor, "votes")
 
 agreement = commit.agreement
@@ -505,6 +509,7 @@ def instances(system: System) -> Table:
     """Each acceptor's last accepted value and ballot per participant, and the outcome."""
     cells: dict[tuple[Pid, str], object] = {}
     for a in system.all(Acceptor):
+        cells |= {(i, a.pid): "buffered" for i in a.fresh}
         for i, ((n, leader), value) in a.votes.items():
             ballot = f" ({n},{leader})" if leader else ""
             cells[i, a.pid] = Cell(f"{value}{ballot}", "good" if value == "prepared" else "bad")

@@ -171,7 +171,7 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
 
 
-demo = Demo(speed=10)
+demo = Demo(speed=10, experiment="crash p1 once it has 3/3 yes votes. Can the others still commit?")
 
 
 agreement = commit.agreement

@@ -50,7 +50,8 @@ from playground.protocol import Verdict, always, commit, majority, pids, ranked,
 from playground.protocol import upon
 from playground.protocol.commit import Begin, Decided, Granted, LocalAbort, Lock, Outcome, Refuse
 from playground.protocol.commit import Voted
-from playground.protocol.display import Pane, describe, label_as, tally
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, as_list, describe, label_as, tally
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Table, picture
 
@@ -200,13 +201,14 @@ class Coordinator(Site, commit.TransactionManager):
         self.decide("commit")
 
     def __pane__(self) -> Pane:
+        votes = tally(self.votes, len(self.participants))
         return Pane(
             "coordinator",
             leads=not self.away,
-            state=_STATE_NAMES[self.state],
-            yes_votes=tally(self.votes, len(self.participants)),
+            state=_name_state(self.state),
+            yes_votes="" if self.state == "a" else votes,  # the last vote may have been a "no"
             acks=tally(self.acks - {self.pid}, len(self.participants)),
-        )
+        ).formerly(state=_STATE_NAMES[self.state], yes_votes=votes)
 
 
 class Voter(Site, commit.ResourceManager):
@@ -256,9 +258,9 @@ class Voter(Site, commit.ResourceManager):
         return Pane(
             "new coordinator" if self.leads else status,
             leads=bool(self.leads),
-            state=_STATE_NAMES[self.state],
+            state=_name_state(self.state),
             silent_ticks=self.silence,
-        )
+        ).formerly(state=_STATE_NAMES[self.state])
 
 
 class Participant(Voter):
@@ -323,6 +325,11 @@ class Participant(Voter):
             self.decide("abort")
         else:
             self.precommit_all()
+
+    def __pane__(self) -> Pane:
+        acks = tally(self.acks - {self.pid}, len(self.participants) - 1)
+        pane = super().__pane__()
+        return pane.plus(states_seen=as_list(self.states), acks=acks if self.acks else "")
 
 
 class QuorumCoordinator(Coordinator):
@@ -437,6 +444,11 @@ _STATE_NAMES: dict[State, str] = {
 }
 
 
+def _name_state(state: State) -> str:
+    """Name a state without its letter, for which a narrow card has no room."""
+    return _STATE_NAMES[state].removesuffix(f" ({state})")
+
+
 label_as(StateIs, lambda m: _STATE_NAMES[m.state])
 label_as(Elected, lambda m: f"{describe(m.n)} · {_STATE_NAMES[m.state]} in {describe(m.moved)}")
 label_as(Move, lambda m: f"{describe(m.n)} · to {_STATE_NAMES[m.state]}")
@@ -460,6 +472,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Begin())]
+
+
+demo = Demo(experiment="deliver the three CanCommits, then crash c. Can the others decide?")
 
 
 agreement = commit.agreement.known_as("AC.S1", needs=SILENCE)

@@ -35,6 +35,7 @@ Aliases  hierarchical 2PC, tree 2PC, nested 2PC, hierarchical two-phase commit
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
 from playground.protocol import always, commit, pids, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, tally
 from playground.protocol.pictures import Arrow, Network, network, picture
 
@@ -199,6 +200,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
+
+
+demo = Demo(experiment="crash p2 as soon as it has voted yes. Who commits, and who must wait?")
 
 
 agreement = commit.agreement

@@ -144,14 +144,16 @@ class Coordinator(BasicCoordinator, _CoordinatorOptions):
     def __pane__(self) -> Pane:
         against = [pid for pid, vote in self.votes.items() if vote == "no"]
         votes = tally(self.votes, len(self.participants))
+        if against:
+            votes = f"no from {as_list(against)}"
         return Pane(
             "coordinator",
             leads=True,
             phase=self.phase,
             log=as_log(self.log),
-            votes=f"no from {as_list(against)}" if against else votes,
+            votes="" if self.phase == "forgotten" else votes,
             acks=tally(self.acks, len(self.may_be_prepared())) if self.acks else "",
-        )
+        ).formerly(votes=votes)
 
 
 class Participant(BasicParticipant, _ParticipantOptions):
