@@ -49,9 +49,12 @@ class Host(Role):
     def __pane__(self) -> Pane:
         """Show each register by the first row of that register's own pane."""
         panes = {owner: pane_of(register) for owner, register in self.registers.items()}
-        return Pane(
-            registers=as_pairs(panes, lambda pane: describe(next(iter(pane.rows.values()), None)))
-        )
+        shown = {
+            owner: describe(next(iter(pane.rows.values()), None)) for owner, pane in panes.items()
+        }
+        # A read creates a register's layer too, which must not look like a write.
+        written = {owner: value for owner, value in shown.items() if value not in ("-", "none")}
+        return Pane(registers=as_pairs(written, str)).formerly(registers=as_pairs(shown, str))
 
 
 class MemoryHost(Memory, Host):

@@ -103,8 +103,8 @@ def _rank_beside_outputs(fact: StepFact, facts: Sequence[StepFact]) -> StepFact:
     """Rank a row lower that repeats an output: after "decided A", a phase or the value A."""
     if fact.verb != "set":
         return fact
-    is_decision = any(each.verb == "decided" and each.rest == fact.rest[-1:] for each in facts)
-    return fact._replace(rank=MINOR if is_decision else max(fact.rank, ROW))
+    results = [each.rest for each in facts if each.verb in ("decided", "delivered")]
+    return fact._replace(rank=MINOR if fact.rest[-1:] in results else max(fact.rank, ROW))
 
 
 def _name_nodes(pids: Iterable[Pid]) -> str:
@@ -200,6 +200,8 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
             continue
         if re.fullmatch(r"\w+ \d+( of \d+)?", part):
             yield StepFact(ROW, "entered", _spell([part]))
+        elif votes := re.fullmatch(r"(\d+)(?:/(\d+))?( for view \d+)", part):
+            yield _describe_tally("votes", *votes.groups(""))
         elif part != role:
             yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
         elif _ROLE_NAME.fullmatch(part):
@@ -220,7 +222,9 @@ def _describe_row(row: VariableRow) -> StepFact:
         return StepFact(ROW, "changed", line(f"its {name}"))
     if row.title == "voted for":  # Raft's name for it, which many protocols have taken over
         return StepFact(ROW, "voted", line("for ", (row.now, "strong")))
-    first, *others = row.now.split(SEPARATOR)
+    if row.now.startswith("until "):  # what `expiry_label` writes
+        return StepFact(ROW, "set", line(f"{name} ", (row.now, "strong")))
+    first, *others = [row.now] if row.listing else row.now.split(SEPARATOR)
     is_role = name in ("role", "state", "phase") and re.fullmatch("[a-z -]+", row.now)
     return StepFact(ROLE if is_role else ROW, "set", line(f"{name} to ", *_spell([first], others)))
 

@@ -31,7 +31,7 @@ from itertools import chain, islice
 from typing import NamedTuple
 
 from playground.core import Envelope, World
-from playground.protocol import Event
+from playground.protocol import Event, Signed
 from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR, describe
 from playground.text.elision import clip_ballots, clip_middle, count_common, elide, elide_or_clip
@@ -175,7 +175,7 @@ def _describe_differences(
     Records of one type are compared field by field, recursively. Each yielded list has one text for
     each of `values`, in their order.
     """
-    if len(set(values)) == 1:
+    if len({*map(_drop_signers, values)}) == 1:
         return
     records = [parts_of(value) or {} for value in values]
     fields = records[0].keys()
@@ -186,6 +186,13 @@ def _describe_differences(
         title = f"{name} {field}" if field in outer_fields else field
         contents = [record[field] for record in records]
         yield from _describe_differences(title, contents, {*outer_fields, *fields})
+
+
+def _drop_signers(value: object) -> object:
+    """Reduce a certificate to its statements and size. Which quorum has signed is no difference."""
+    if isinstance(value, frozenset) and all(isinstance(each, Signed) for each in value):
+        return frozenset(each.body for each in value), len(value)
+    return value
 
 
 def _name_values(name: str, values: Sequence[object]) -> list[str]:

@@ -339,12 +339,15 @@ class Replica(Orderer):
         votes = phase and tally(phases.count(phase), self.quorum())
         pane = super().__pane__()
         is_starting = pane.leads and self.v > 1
+        new_views = self._tally_new_views(self.voted[0])
+        if is_starting:  # the phase says what is counted
+            new_views = new_views.removesuffix(" NewViews")
         pane = pane.plus(
             log=as_log(m.body for m in self.chain),
             highQC=_qc_view(self.prepared),
             locked=_qc_view(self.lock),
             phase=phase or ("new-view" if is_starting else ""),
-            votes=votes or self._tally_new_views(self.voted[0]),
+            votes=votes or new_views,
         ).formerly(
             highQC=_qc_label(self.prepared),
             locked=_qc_label(self.lock),

@@ -26,7 +26,7 @@ NARROW = 15  # a card's width with five nodes at 80x24
             f"{BROADCAST}; forge Echo p1>s value=Y; deliver Echo p1>s",
             "echoes +1 X, 1 Y",
         ),
-        ("hotstuff", f"{WRITE}; run live 24", "2/3 NewViews"),
+        ("hotstuff", f"{WRITE}; run live 24", "votes +2/3"),
         ("hotstuff_chained", f"{WRITE}; step; fire r1 Timeout", "1/3 NewViews"),
         ("pbft", f"{WRITE}; run live 20", "Reply view 0 · ok"),
         ("pbft_mac", f"{WRITE}; step; fire r0 Timeout; deliver ViewChange r0>r1", "acks +r0:1"),

@@ -89,3 +89,19 @@ async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tm
     async with playing(str(path), SIZE) as d:
         assert "Try: drop [b]it. Why?" in d.text()
         assert "it. Why?" in render_markdown(build_page(d.session.protocol))
+
+
+@pytest.mark.parametrize(
+    ("name", "moves", "shown"),
+    [
+        ("weighted_voting", [11], "✓ got nothing"),
+        ("fencing", [2], "lease until 10."),
+        ("pbft", [13, "drop Commit *>*", 16], "r0 would have 3 of 3 votes for view 1."),
+    ],
+)
+@on_screen
+async def test_a_frame_reads_as_plain_words(name, moves, shown):
+    async with playing(name, SIZE) as d:
+        for move in moves:
+            await make_move(d, move)
+        assert shown in d.text() and "variant" not in d.text()

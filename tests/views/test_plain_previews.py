@@ -41,6 +41,8 @@ def test_at_most_a_tenth_of_the_previews_say_nothing(name):
         ("flood_set", "p1,p2,p3 would decide A."),
         ("sm", "l1,l2 would decide ATTACK."),
         ("heartbeat", "p1 would send Heartbeat #2 to p2,p3."),
+        ("bracha_broadcast", "p1 would deliver X and have 3 of 3 readies."),
+        ("ofcons_registers", "R would send Stored to p1 and set registers to p1:ballot 1 · A₁."),
         ("two_generals", "B would set received to message 3."),
     ],
 )

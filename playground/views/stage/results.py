@@ -80,6 +80,8 @@ def _choose_mark(refused: bool, violation: BrokenProperty | None) -> tuple[str, 
 def _shorten(sign: str, event: str, columns: int) -> str:
     """Shorten "✓ Delivered A · from p1". If name and value do not both fit, the value stays."""
     if text := fit_event(event, columns - width(f"{sign} ")):
+        if text == "nothing" and columns >= width(f"{sign} got {text}"):  # or it seems no result
+            return f"{sign} got {text}"
         return f"{sign} {text}"
     first = event.partition(SEPARATOR)[0]
     return elide_or_clip(f"{sign} {first}", columns, too_few=width(f"{sign} …"))
