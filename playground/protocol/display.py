@@ -55,7 +55,7 @@ class Pane:
         """Return a copy with rows added or replaced, as in `super().__pane__().plus(lease=7)`."""
         pane = Pane(self.status, leads=self.leads)
         pane.rows = self.rows | rows
-        pane.former = self.former
+        pane.former = {name: row for name, row in self.former.items() if name not in rows}
         return pane
 
     def only(self, *names: str) -> Pane:

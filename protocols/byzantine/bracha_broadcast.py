@@ -127,7 +127,7 @@ class Process(Role):
         needed = self.ready_quorum()
         return Pane(
             # No full tally: by rule 4, a node can be ready without a quorum of ECHOs.
-            echoes="done" if self.readied else tallies(self.echoes, self.echo_quorum()),
+            echoes="closed" if self.readied else tallies(self.echoes, self.echo_quorum()),
             readies=tally(needed, needed) if self.delivered else tallies(self.readies, needed),
             echoed=self.echoed,
             readied=self.readied,

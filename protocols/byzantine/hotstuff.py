@@ -353,7 +353,7 @@ class Replica(Orderer):
             locked=_qc_label(self.lock),
             votes=phase and f"{votes} {phase}",
         )
-        return pane.only("log", "highQC", "locked", "phase", "votes")
+        return pane.only("log", "highQC", "locked", "votes", "phase")
 
 
 def certified(qc: QC) -> Vote:
@@ -371,7 +371,7 @@ def _tip(chain: Chain) -> str:
 
 
 def _qc_view(qc: QC) -> str:
-    return f"view {certified(qc).v}" if qc else ""
+    return f"v{certified(qc).v}" if qc else ""
 
 
 def _qc_label(qc: QC) -> str:

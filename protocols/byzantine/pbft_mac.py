@@ -243,7 +243,7 @@ class Replica(BaseReplica):
 label_as(
     ViewChange, lambda m: f"view {m.v} · prepared {as_log(f'#{n}' for n, _, _ in sorted(m.P))}"
 )
-label_as(Ack, "view {change.v} · confirms {of}")
+label_as(Ack, "view {change.v} · of {of}")
 label_as(NewView, lambda m: f"view {m.v} · reissues {as_log(f'#{p.n}' for p in m.O)}")
 
 

@@ -327,9 +327,7 @@ class Participant(Voter):
             self.precommit_all()
 
     def __pane__(self) -> Pane:
-        acks = tally(self.acks - {self.pid}, len(self.participants) - 1)
-        pane = super().__pane__()
-        return pane.plus(states_seen=as_list(self.states), acks=acks if self.acks else "")
+        return super().__pane__().plus(seen=as_list(self.states, _name_state))
 
 
 class QuorumCoordinator(Coordinator):

@@ -195,15 +195,14 @@ class Reader(Role):
 
     def __pane__(self) -> Pane:
         needed = majority(self.servers)
-        phase = "storing" if self.phase == "writing back" else self.phase  # fits a narrow card
         has_quorum = self.count > 0 and self.phase != "asking"
         so_far = max(self.answers.values(), key=lambda pair: pair[0], default=None)
         newest = self.newest if has_quorum else so_far
         return Pane(
-            f"reader · {phase}",
+            {"idle": "", "writing back": "write-back"}.get(self.phase, self.phase),
+            acks=tally(self.acks, needed),
             replies=tally(needed if has_quorum else self.answers, needed),
             newest=newest and _version(newest),
-            acks=tally(self.acks, needed),
         ).formerly(
             phase=self.phase, replies=tally(self.answers, needed), newest=_version(self.newest)
         )

@@ -74,10 +74,11 @@ class General(Role):
 
     def _show_progress(self) -> str:
         """Return the initial of its proposal, for the card of a reduction."""
-        return self.told[0] if self.r else ""
+        may_be_default = self.r < 2 and self.told == RETREAT  # the order may still come
+        return "" if may_be_default else self.told[0]
 
     def __pane__(self) -> Pane:
-        process = self.c.get(1, self.process)
+        process = self.c.get(1) if self.r > 1 else self.process  # consensus starts in round 2
         rows = pane_of(process).rows if process else {}
         is_unset = self.r == 0 and self.told == RETREAT  # the default counts from round 1
         pane = Pane(proposal=None if is_unset else self.told).plus(**rows)
@@ -144,7 +145,7 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Command("ATTACK"))]
 
 
-demo = Demo(experiment="drop p1's first Order to p2, then run (`r`). Does p2 still attack?")
+demo = Demo(experiment="in round 1, drop p1's Order to p2, then run (`r`). Does p2 still attack?")
 
 
 def _is_early(commander: Commander) -> bool:

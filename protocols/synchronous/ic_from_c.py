@@ -44,5 +44,5 @@ learned = ic_from_bg.learned
 knowledge = ic_from_bg.knowledge
 
 demo = Demo(
-    speed=20, experiment="drop p1's first Order to p2, then run (`r`). What does p2 learn about p1?"
+    speed=20, experiment="in round 1, drop p1's Order to p2; run (`r`). Does p2 learn p1's value?"
 )

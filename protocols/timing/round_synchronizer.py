@@ -203,8 +203,9 @@ class Process(Role):
         self.request("rounds", CatchUp())
 
     def __pane__(self) -> Pane:
-        app = list(layer_pane(self, "app").rows.items())
-        return layer_pane(self, "rounds").plus(**dict(app[:3]))
+        app = layer_pane(self, "app")
+        rows = list(app.rows.items())
+        return layer_pane(self, "rounds").plus(**dict(rows[:3])).formerly(**app.former)
 
 
 label_as(Parcel, lambda m: f"round {m.r} · {as_list(m.said)}")

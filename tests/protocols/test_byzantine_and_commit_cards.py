@@ -33,7 +33,7 @@ NARROW = 15  # a card's width with five nodes at 80x24
         ("pbft_tentative", "ask c2 Call f=read", "Read by c2"),
         ("two_phase_commit", "ask c Begin; finish", "votes +-"),
         ("three_phase_commit", "ask p3 Refuse; ask c Begin; finish", "yes votes +-"),
-        ("three_phase_commit", "ask c Begin; run live 3; crash c; finish", "states seen +w"),
+        ("three_phase_commit", "ask c Begin; run live 3; crash c; finish", "seen +waiting"),
         ("paxos_commit", "ask p1 Begin; deliver Accept p1>a1", "p1 +buffered +in doubt"),
     ],
 )

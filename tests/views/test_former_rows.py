@@ -28,3 +28,7 @@ def test_a_removed_row_is_hidden_until_a_script_names_it():
 
 def test_a_subclass_can_keep_a_former_row():
     assert Pane(new=1).formerly(old=2).plus(own=3).only("old", "own").rows == {"old": 2, "own": 3}
+
+
+def test_a_subclass_that_replaces_a_row_replaces_its_former_wording_too():
+    assert Pane(votes="1/2").formerly(votes="one", old=2).plus(votes=1).former == {"old": 2}
