@@ -114,9 +114,10 @@ def phrase(*parts: object) -> str:
     return SEPARATOR.join(part for part in parts if isinstance(part, str) and part)
 
 
-def layer_pane(role: Role, name: str) -> Pane:
-    """Return the pane of one of the role's layers, for use in the role's own `__pane__`."""
-    return pane_of(getattr(role, name), getattr(role, "_clock", None))
+def layer_pane(role: Role, name: str, key: Any = None) -> Pane:
+    """Return the pane of a layer, or of its instance `key`, for the role's own `__pane__`."""
+    layer = getattr(role, name)
+    return pane_of(layer if key is None else layer[key], getattr(role, "_clock", None))
 
 
 def pane_of(role: Role, clock: Instant | None = None) -> Pane:

@@ -128,11 +128,10 @@ class Client(Role):
         role = "writer" if isinstance(self, Writer) else "reader"
         is_asking = self.phase == "asking"
         quorum = tally(self.answers if is_asking else self.acks, majority(self.servers))
-        counted = "replies" if is_asking else "acks"
         t, value = self.pair
         return Pane(
             f"{role} · {self.phase}",
-            quorum=f"{quorum} {counted}" if self.count else "",
+            quorum=quorum if self.count else "",
             stores=_version(self.pair) if self.count and not is_asking else "",
         ).formerly(
             phase=self.phase,

@@ -30,7 +30,7 @@ from playground.protocol import consensus, layers, upon
 from playground.protocol.agreement import order
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.consensus import Propose
-from playground.protocol.display import Pane, pane_of
+from playground.protocol.display import Pane, layer_pane
 from playground.protocol.roles import rename_nodes, renamed as renamed
 from protocols.synchronous import ic_from_bg, om
 from protocols.synchronous._checks import require_given_order
@@ -78,8 +78,10 @@ class General(Role):
         return "" if may_be_default else self.told[0]
 
     def __pane__(self) -> Pane:
-        process = self.c.get(1) if self.r > 1 else self.process  # consensus starts in round 2
-        rows = pane_of(process).rows if process else {}
+        if self.c and self.r > 1:  # consensus starts in round 2
+            rows = layer_pane(self, "c", 1).rows
+        else:
+            rows = layer_pane(self, "process").rows if self.process else {}
         is_unset = self.r == 0 and self.told == RETREAT  # the default counts from round 1
         pane = Pane(proposal=None if is_unset else self.told).plus(**rows)
         return pane.formerly(order=self.told, consensus="started" if self.c else "")

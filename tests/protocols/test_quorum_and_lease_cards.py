@@ -27,7 +27,7 @@ def show(name, commands, **setup):
         ("abd_regular", [READ, RUN], "replies 2/2 ✓"),
         ("abd_atomic", [READ, RUN], "replies 2/2 ✓"),
         ("abd_atomic", [WRITE, RUN, READ, RUN, READ], "asking\nacks .*\nreplies 0/2\nnewest -"),
-        ("abd_mwmr", [WRITE, RUN], "quorum 2/2 ✓ acks"),
+        ("abd_mwmr", [WRITE, RUN], "quorum 2/2 ✓"),
         ("abd_mwmr", [READ, "step"], "^Present none · t 0$"),
         ("weighted_voting", [WRITE, RUN], "read votes done\nwrite votes 2 ✓"),
         ("register_channel", ["ask p1 Transmit to=p2 body=a"], "writing a$"),

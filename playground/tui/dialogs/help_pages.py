@@ -61,7 +61,7 @@ SYMBOL_HELP = (
     ("bivalent A|B", "either can still be decided, by messages in flight and at most one timeout"),
     ("A-valent", "within the same bounds, only A can still be decided"),
     ("valence ?", "the valence was not determined within 200,000 states"),
-    ("P S ◇P ◇S Ω", "failure detectors: (eventually) perfect or strong, Omega; ✓ still possible"),
+    ("P S ◇P ◇S Ω", "detectors: (eventually) perfect, strong, Omega; ✓ fits, … not yet, ✗ no"),
 )
 
 
