@@ -75,7 +75,6 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    requests=[("p1", Propose("RETREAT"))],
     experiment="first ask (`a`) p1 to propose RETREAT, then run (`r`). Which wins the tie?",
 )
 
