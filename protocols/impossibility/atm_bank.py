@@ -34,10 +34,10 @@ Aliases  ATM, cash machine, idempotence, idempotency
 from collections import Counter
 from typing import Literal
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import between, outputs, showpiece, stable, trace, traces, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, as_pairs, as_set, describe, label_as
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
 from playground.protocol.replies import answers

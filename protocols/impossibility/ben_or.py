@@ -42,11 +42,11 @@ Aliases  randomized consensus, Ben-Or consensus, probabilistic consensus
 
 from typing import Annotated, Literal
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Choice, Event, Map, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Verdict, always, at_most_one_per, consensus, majority, measure
 from playground.protocol import Clash, pids, ranked, sent, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value, decisions
+from playground.protocol.demos import Demo
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, as_list, label_as, phrase, tally
 from playground.protocol.pictures import Cell, Table, grid, picture

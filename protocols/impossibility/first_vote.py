@@ -25,10 +25,10 @@ Source   Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus wi
 Aliases  critical configuration
 """
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.demos import Demo
 
 
 # fmt: off

@@ -31,9 +31,9 @@ Aliases  coordinated attack, two armies, Two Generals paradox
 from collections.abc import Iterable
 from typing import Literal
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Decision, Input, Message, Model, Nodes, Pid, Role, Timer
 from playground.protocol import System, Verdict
+from playground.protocol.demos import Demo
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol import always, at_most_one, eventually, inputs, outputs, showpiece, upon
 from playground.protocol.display import Pane, label_as

@@ -50,6 +50,7 @@ Aliases  Microsoft Azure, Azure Storage, Windows Azure Storage, Azure, stream la
 
 from playground.protocol import Ask, Decision, Input, Map, Message, Model, Nodes, Pid, from_setup
 from playground.protocol import pids, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs
 from playground.protocol.events import Crashed as Crashed  # importable in earlier releases
 from playground.protocol.offers import offer
@@ -256,16 +257,19 @@ class ExtentNode(_azure_stream_messages.BaseExtentNode):
 
     def __pane__(self) -> Pane:
         if not self.replicas:
-            return Pane("spare", blocks=OnDisk(""), earlier=OnDisk(""))
+            return Pane("spare", blocks=OnDisk(""), earlier=OnDisk(""), acked="")
         *earlier, number = sorted(self.replicas)
         latest = self.replicas[number]
         role = "primary" if latest.secondaries else "secondary"
         older = (f"E{n}: {format_blocks(self.replicas[n].blocks)}" for n in reversed(earlier))
+        length = len(latest.blocks)
+        acked = [pid for pid in latest.secondaries if self.stored.get((number, pid)) == length]
         return Pane(
             f"{role if latest.state == 'open' else latest.state} · E{number}",
             leads=latest.state == "open" and role == "primary",
             blocks=OnDisk(as_log(latest.blocks)),
             earlier=OnDisk(as_list(older)),
+            acked=as_list(acked),
         )
 
 
@@ -389,6 +393,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     """Each client appends a block, and reads it."""
     clients = [node.pid for node in nodes if isinstance(node, Client)]
     return [(pid, Append(chr(ord("A") + at % 26)), Read()) for at, pid in enumerate(clients)]
+
+
+demo = Demo(experiment="drop one Replicate. What becomes of extent E1, and where does A end up?")
 
 
 @offer

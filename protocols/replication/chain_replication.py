@@ -34,6 +34,7 @@ from itertools import pairwise
 
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Record, Role, System, Timer
 from playground.protocol import Verdict, always, eventually, from_setup, pids, registers, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse
 from playground.protocol.display import Pane, as_log, describe, label_as
 from playground.protocol.model import TRUST, Assumption
@@ -256,6 +257,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     first, *others = (node.pid for node in nodes if isinstance(node, Client))
     return [(first, Write("A"), Read()), *((pid, Read()) for pid in others)]
 
+
+demo = Demo(experiment="deliver the Update, then crash s2. Does A still reach the tail?")
 
 ASSUMED: frozenset[Assumption] = TRUST | {"fifo", "reliable links", "crash-stop"}
 

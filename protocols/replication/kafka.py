@@ -44,8 +44,9 @@ from typing import Annotated
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import outputs, pids, ranked, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse, Clear
-from playground.protocol.display import Pane, as_list, as_log, label_as, phrase, subscript
+from playground.protocol.display import Pane, as_list, as_log, as_pairs, label_as, phrase, subscript
 from playground.protocol.model import CrashGroup
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.replies import answers, carries
@@ -275,8 +276,15 @@ class Broker(Role):
         leads = self.leads(self.epoch)
         role = "leader" if leads else "truncating" if self.truncating else "follower"
         isr = as_list(sorted(self.isr)) if leads else ""
-        status = f"{role} · e{self.epoch}"
-        return Pane(status, leads=leads, log=as_log(self.log), hw=self.hw, isr=isr)
+        return Pane(
+            f"{role} · e{self.epoch}",
+            leads=leads,
+            log=as_log(self.log),
+            hw=self.hw,
+            isr=isr,
+            fetched=as_pairs(self.fetched),
+            waiting=as_list(self.waiting),
+        )
 
 
 label_as(Entry, lambda entry: entry.value + subscript(entry.epoch))
@@ -319,6 +327,9 @@ def find_crash_groups(system: System) -> list[CrashGroup]:
 def workload(nodes: Nodes) -> list[Ask]:
     """The first leader receives two records."""
     return [("b1", Produce("A")), ("b1", Produce("B"))]
+
+
+demo = Demo(experiment="crash b3. What must change before the other two brokers can commit?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
@@ -384,7 +395,7 @@ def caught_up(system: System) -> Verdict:
 
 @picture()
 def partition(system: System) -> Table:
-    """The log of each broker, with epochs: ✓ below its high watermark, ? not yet."""
+    """The log of each broker, with epochs: ✓ committed, ? not below its high watermark."""
     brokers = system.all(Broker)
     cells = {}
     for b in brokers:

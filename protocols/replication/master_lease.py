@@ -40,7 +40,7 @@ from fractions import Fraction
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, System, Timer, Verdict, always, logs, majority, upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, expiry_label, label_as
+from playground.protocol.display import Pane, as_pairs, expiry_label, label_as
 from playground.protocol.logs import Confirm, Confirmed, Slot
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, lease_table, picture
@@ -130,7 +130,8 @@ class Server(multi_paxos.Server):
         now = self.local_time()
         granted = self.master and f"{self.master} {expiry_label(self.until, now)}"
         pane = super().__pane__().plus(lease="held" if self.owns_at(now) else granted)
-        return pane.only("log", "accepted", "promised", "quorum", "lease")
+        pane = pane.plus(expiry=as_pairs(self.leases if self.phase == "leading" else {}))
+        return pane.only("log", "accepted", "promised", "quorum", "lease", "expiry", "queued")
 
 
 label_as(Renew, "{ballot} · asked at {asked}")
@@ -162,7 +163,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*multi_paxos.workload(nodes), ("p1", Confirm(1))]
 
 
-demo = Demo(cues={30: "ask p1 Confirm number=2"})  # a read while the lease is held
+demo = Demo(
+    cues={30: "ask p1 Confirm number=2"},  # a read while the lease is held
+    experiment="once B is committed, crash p1. How long must p2 wait to lead?",
+)
 
 
 same_log = multi_paxos.same_log

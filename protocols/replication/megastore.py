@@ -60,6 +60,7 @@ from playground.protocol import Ask, Clash, Deadline, Instant, Map, Model, Momen
 from playground.protocol import System, Verdict, always, from_setup, in_flight, majority, pids
 from playground.protocol import projection, registers, stable, upon
 from playground.protocol.counters import require_incarnations, require_numbering
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, describe, expiry_label, tally
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
@@ -476,6 +477,8 @@ def workload(nodes: Nodes) -> list[Ask]:
         return [(replicas[0], Write("A"), Read())]
     return [(replicas[0], Write("A")), (replicas[-1], Read())]
 
+
+demo = Demo(experiment="drop the Accept to r3. What must happen to c3 before A is written?")
 
 CLOCKS: set[Assumption] = {*TRUST, "drift"}
 

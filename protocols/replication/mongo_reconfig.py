@@ -45,7 +45,9 @@ from typing import Annotated, Literal
 from playground.protocol import Ask, Clash, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Timer, Verdict, always, eventually
 from playground.protocol import from_setup, logs, outputs, pids, ranked, stable, upon
-from playground.protocol.display import OnDisk, Pane, as_list, as_log, label_as, phrase, subscript
+from playground.protocol.demos import Demo
+from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as, phrase
+from playground.protocol.display import subscript
 from playground.protocol.logs import command_label
 from playground.protocol.model import CrashGroup, Link, minority_of
 from playground.protocol.pictures import Table, of_nodes, picture
@@ -292,8 +294,11 @@ class Server(Role):
             leads=self.state == "primary",
             log=as_log(self.log),
             cfg=OnDisk(as_list(sorted(members))),
-            ver=OnDisk(phrase(str(self.config.version), pending and f"next {pending}")),
-        )
+            ver=OnDisk(self.config.version),
+            next=pending,
+            match=as_pairs(self.lengths),
+            installed=as_list(self.installed),
+        ).formerly(ver=phrase(str(self.config.version), pending and f"next {pending}"))
 
 
 label_as(Entry, lambda entry: command_label(entry.command) + subscript(entry.term))
@@ -331,6 +336,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     """Write a value, and replace p2 by the last server."""
     removal: list[Ask] = [("p1", RemoveMember("p2"))] if len(nodes) > 2 else []
     return [("p1", Write("A")), ("p1", AddMember(nodes[-1].pid)), *removal]
+
+
+demo = Demo(experiment="drop the four Oplogs. Does p1 add p4 before its no-op is committed?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
@@ -389,7 +397,7 @@ def caught_up(system: System) -> Verdict:
 
 @picture(sees=[commits])
 def oplogs(system: System) -> Table:
-    """The oplog of each server: ✓ committed by some primary, ? not yet."""
+    """The oplog of each server: ✓ committed by some primary, ? not yet committed."""
     servers = system.all(Server)
     entries = {s.pid: {i: e.command for i, e in enumerate(s.log, 1)} for s in servers}
     # Each commit ends with an entry of the primary's own term, which identifies the prefix.

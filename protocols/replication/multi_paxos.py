@@ -44,6 +44,7 @@ from typing import Annotated, Literal
 from playground.protocol import Ask, Clash, Instant, Layers, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Timer, Verdict, always, between, ever, layer, logs, majority
 from playground.protocol import pids, ranked, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Appoint, Leader
 from playground.protocol.display import (
     Listing,
@@ -428,6 +429,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     asks = [("p1", Submit("A")), (nodes[:2][-1].pid, Submit("B"))]
     return [*((pid, Appoint("p1")) for pid in told), *asks]
+
+
+demo = Demo(experiment="drop both Imposes of #1 A. Can B be committed before A?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -45,6 +45,7 @@ from typing import Annotated
 from playground.protocol import Ask, Clash, Layers, Map, Message, Model, Nodes, Pid, Record, Role
 from playground.protocol import System, Timer, Verdict, always, eventually, from_setup, layer, logs
 from playground.protocol import ranked, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse, Appoint, Detector, Suspect
 from playground.protocol.display import Pane, as_list, as_log, as_pairs, label_as
 from playground.protocol.logs import Command, Committed, Slot, Submit
@@ -223,6 +224,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     """
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     return [*((pid, Appoint("p1")) for pid in told), ("p1", Submit("A"))]
+
+
+demo = Demo(experiment="crash p3. What must Paxos decide before p1 can commit A?")
 
 
 def commands(system: System) -> list[tuple[Pid, Slot, Command]]:

@@ -51,6 +51,7 @@ from typing import Annotated
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, Role, System, Timer, Verdict, always, layer, logs
 from playground.protocol import from_setup, ranked, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import PUNCTUAL, Accuse, Suspect
 from playground.protocol.display import Pane, as_list, as_log, as_pairs, expiry_label, label_as
 from playground.protocol.model import TRUST, Assumption
@@ -177,13 +178,14 @@ class Replica(Role):
             self.send(Updated(epoch, len(log)), to=src)
 
     def __pane__(self) -> Pane:
-        leads = self.primary == self.pid
+        is_next = self.primary == self.pid  # with a lease, it may still have to wait
+        role = "primary" if self.acts() else "waiting" if is_next else "backup"
         return Pane(
-            f"{'primary' if leads else 'backup'} · epoch {self.epoch}",
-            leads=leads,
+            f"{role} · epoch {self.epoch}",
+            leads=self.acts(),
             log=as_log(self.log.values(), logs.command_label),
             commit=f"{self.done} of {len(self.log)}",
-            acked=as_pairs(self.acked) if leads else "",
+            acked=as_pairs(self.acked) if is_next else "",
             suspects=as_list(self.dead),
         )
 
@@ -300,6 +302,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Submit("A")), (nodes[-1].pid, Submit("B"))]
 
 
+demo = Demo(experiment="partition p1 from the others. How many primaries are there soon?")
+
 ASSUMED: frozenset[Assumption] = PUNCTUAL | {"fifo", "crash-stop"}
 
 same_log = logs.same_log.known_as("PB.S2", needs=ASSUMED)
@@ -347,4 +351,4 @@ def logs_by_slot(system: System) -> Table:
     """The log of each replica: ✓ committed, ? not known to be committed."""
     replicas = system.all(Replica)
     table = logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.done for r in replicas})
-    return logs.of_servers(system, table, [r.pid for r in replicas if r.primary == r.pid])
+    return logs.of_servers(system, table, [r.pid for r in acting(system)])

@@ -64,6 +64,7 @@ from itertools import combinations, product
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import always, eventually, ever, logs, pids, showpiece
 from playground.protocol.aliases import former_names
+from playground.protocol.demos import Demo
 from playground.protocol.logs import Submit
 from playground.protocol.model import CrashGroup, minority_of
 from playground.protocol.pictures import Table, picture
@@ -113,6 +114,9 @@ def quorums(system: System) -> list[CrashGroup]:
 def workload(nodes: Nodes) -> list[Ask]:
     """Submit two commands.  Election timeouts determine the leader."""
     return [("p1", Submit("A")), (nodes[:2][-1].pid, Submit("B"))]
+
+
+demo = Demo(experiment="drop the first AppendEntries to p2, then crash p1. Can p2 be elected?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

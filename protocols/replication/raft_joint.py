@@ -194,12 +194,13 @@ class Server(Careful):
     def __pane__(self) -> Pane:
         groups = self.configurations()
         votes = " ".join(tally(self.votes & group, majority([*group])) for group in groups)
-        pane = super().__pane__()
+        config = frozenset(groups[0])
+        pane = super().__pane__().formerly(config=config)
         return pane.plus(
-            config=frozenset(groups[0]),
+            cfg=config,
             new=frozenset(groups[1]) if self.is_joint() else None,
             leader=votes if self.state.endswith("candidate") else self.leader,
-        ).only("log", "config", "new", "commit", "leader")
+        ).only("log", "cfg", "new", "commit", "leader", "match_index")
 
 
 def _is_quorum(servers: frozenset[Pid], *configurations: frozenset[Pid]) -> bool:
@@ -241,7 +242,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Submit("A")), ("p1", ChangeMembers(frozenset(s.pid for s in nodes[-n:])))]
 
 
-demo = Demo(speed=10)
+demo = Demo(
+    speed=10, experiment="crash p4 and p5. Can the old members alone commit the joint entry?"
+)
 
 
 same_log = raft.same_log

@@ -159,7 +159,7 @@ class Server(Careful):
     def __pane__(self) -> Pane:
         expiry = self.lease if self.state == "leader" and not self.offered else None
         pane = super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
-        return pane.only("log", "lease", "commit", "leader", "voted_for")
+        return pane.only("log", "lease", "commit", "leader", "voted_for", "match_index")
 
 
 class Eager(Server):
@@ -193,7 +193,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 # The first read earns the lease, and the second needs no message.
-demo = Demo(cues={24: "ask p1 Confirm number=2", 33: "ask p1 Confirm number=3"})
+demo = Demo(
+    cues={24: "ask p1 Confirm number=2", 33: "ask p1 Confirm number=3"},
+    requests=[("p1", Confirm(2)), ("p1", Confirm(3))],
+    experiment="once A commits, read (`a`). Read again under the lease. What is sent?",
+)
 
 
 same_log = raft.same_log

@@ -35,6 +35,7 @@ from itertools import combinations, product
 
 from playground.protocol import Clash, Input, Map, Message, Nodes, Output, Pid, Record, System
 from playground.protocol import Verdict, always, eventually, logs, outputs, pids, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, describe, label_as, subscript
 from playground.protocol.logs import Command, Slot
 from playground.protocol.pictures import Table, picture
@@ -184,7 +185,7 @@ class Server(raft.Server):
     def __pane__(self) -> Pane:
         snapshot = self.snapshot if self.snapshot.last_index else None
         pane = super().__pane__().plus(snapshot=snapshot, value=self.value)
-        return pane.only("log", "snapshot", "commit", "value", "leader")
+        return pane.only("log", "snapshot", "commit", "value", "leader", "match_index")
 
 
 class Careful(Server, raft.Careful):
@@ -212,6 +213,8 @@ def setup(n: int = 3, spare: int = 0, threshold: int = 3, prevote: bool = False)
 
 model = raft.model
 workload = raft.workload
+
+demo = Demo(experiment="drop the first two AppendEntries to p3. How does it catch up?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

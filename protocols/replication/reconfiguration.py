@@ -35,6 +35,7 @@ from dataclasses import field
 
 from playground.protocol import Ask, Instant, Layers, Map, Model, Nodes, Pid, Record, System
 from playground.protocol import logs, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, label_as
 from playground.protocol.display import as_list as as_list  # importable in earlier releases
 from playground.protocol.logs import Slot, Submit
@@ -114,7 +115,7 @@ class Server(multi_paxos.Server):
 
     def __pane__(self) -> Pane:
         pane = super().__pane__().plus(config=frozenset(self.acceptors(self.done + 1)))
-        return pane.only("log", "accepted", "promised", "quorum", "config")
+        return pane.only("log", "accepted", "promised", "quorum", "config", "queued")
 
 
 label_as(Acceptors, "{servers}")
@@ -158,6 +159,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     change = Acceptors(founders - {nodes[0].pid} | {nodes[-1].pid})
     return [*multi_paxos.workload(nodes), ("p1", Submit(change))]
 
+
+demo = Demo(experiment="crash p3 and p4. p1 and p2 can still commit A. Can they commit B?")
 
 same_log = multi_paxos.same_log
 validity = multi_paxos.validity

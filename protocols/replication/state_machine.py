@@ -41,6 +41,7 @@ from typing import Any, Literal
 from playground.protocol import Ask, Instant, Layers, Map, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Timer, Verdict, always, at_most_one_per, initially, layer, pids
 from playground.protocol import logs, outputs, services, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Appoint
 from playground.protocol.display import Pane, as_pairs, as_set, label_as, layer_pane
 from playground.protocol.display import as_list as as_list  # importable in earlier releases
@@ -235,6 +236,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     asks = [("c1", Call("add", 1)), (second, Call("add", 2))]
     return [*((pid, Appoint("p1")) for pid in told), *asks]
 
+
+demo = Demo(experiment="drop the Reply to c1. Does its retry add 1 a second time?")
 
 linearizable = services.linearizable.known_as("SM.S2")
 exactly_once = services.exactly_once.known_as("SM.S3")

@@ -55,7 +55,8 @@ from typing import Annotated, Literal
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, logs, majority, pids, ranked, showpiece, stable
 from playground.protocol import upon
-from playground.protocol.display import Pane, as_log, label_as, tally
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, as_log, as_pairs, label_as, tally
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.model import CrashGroup
 from playground.protocol.pictures import Table, picture
@@ -334,6 +335,7 @@ class Replica(Role):
             commit=f"{self.commit} of {len(self.log)}",
             status=self.status,
             quorum=quorum,
+            acked=as_pairs(self.oks),
         )
 
 
@@ -391,6 +393,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     """Submit one command at p1, the first primary, and one at the last replica."""
     return [("p1", Submit("A")), (nodes[-1].pid, Submit("B"))]
 
+
+demo = Demo(experiment="drop the Prepare to p2, then crash p1. Does the next primary get A?")
 
 same_log = logs.same_log.known_as("VR.S1")
 validity = logs.validity

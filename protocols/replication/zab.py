@@ -51,6 +51,7 @@ from typing import Annotated, Literal
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Record, Role, System
 from playground.protocol import Timer, Verdict, always, at_most_one_per, ever, logs, majority, pids
 from playground.protocol import Instant, Layers, layer, ranked, sent, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Appoint, Leader
 from playground.protocol.display import Pane, as_log, label_as, subscript, tally
 from playground.protocol.logs import Command, Committed, Submit, command_label
@@ -344,10 +345,14 @@ class Server(Role):
         )
 
 
+def _history_label(m: AckEpoch | NewLeader) -> str:
+    return str(as_log(m.history)) if m.history else "no history"
+
+
 label_as(Transaction, lambda t: command_label(t.command) + subscript(t.epoch))
 label_as(CEpoch, "promised {epoch}")
-label_as(AckEpoch, lambda m: f"epoch {m.epoch} · {as_log(m.history)} · current {m.current}")
-label_as(NewLeader, lambda m: f"epoch {m.epoch} · {as_log(m.history)}")
+label_as(AckEpoch, lambda m: f"epoch {m.epoch} · {_history_label(m)} · current {m.current}")
+label_as(NewLeader, lambda m: f"epoch {m.epoch} · {_history_label(m)}")
 label_as(AckLeader, "zxid {epoch}.{counter}")
 label_as(CommitLeader, "zxid {epoch}.{counter}")
 label_as(Propose, lambda m: f"zxid {m.epoch}.{m.counter} · {command_label(m.command)}")
@@ -373,6 +378,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     scripted = [n.pid for n in nodes if any(Appoint in part.handlers for _, part in stack(n))]
     return [*((pid, Appoint("p1")) for pid in scripted), ("p1", Submit("A")), ("p1", Submit("B"))]
 
+
+demo = Demo(experiment="once a follower has A, crash p1. Does the next leader commit A?")
 
 same_log = logs.same_log
 validity = logs.validity

@@ -40,9 +40,9 @@ from collections.abc import Collection, Mapping
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup, upon
-from playground.protocol.demos import Demo
 from playground.protocol import between as between_states
 from playground.protocol import inputs, outputs, sent
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import TRUST, Assumption

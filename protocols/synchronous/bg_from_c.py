@@ -24,12 +24,12 @@ Aliases  Byzantine generals from consensus
 
 from collections.abc import Mapping
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, Tick, byzantine
 from playground.protocol import consensus, layers, upon
 from playground.protocol.agreement import order
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.consensus import Propose
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, layer_pane
 from playground.protocol.roles import rename_nodes, renamed as renamed
 from protocols.synchronous import ic_from_bg, om

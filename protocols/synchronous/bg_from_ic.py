@@ -13,11 +13,11 @@ Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faul
 Aliases  Byzantine generals from IC
 """
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, byzantine, layer, upon
 from playground.protocol.agreement import Learned
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, layer_pane
 from protocols.synchronous import ic_from_bg
 from protocols.synchronous._checks import require_given_order

@@ -17,8 +17,8 @@ Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faul
 Aliases  consensus from BG
 """
 
-from playground.protocol.demos import Demo
 from playground.protocol import Layers, Nodes
+from playground.protocol.demos import Demo
 from protocols.synchronous import c_from_ic
 from protocols.synchronous.c_from_ic import Process
 from protocols.synchronous.ic_from_bg import generals

@@ -21,12 +21,12 @@ Aliases  consensus from interactive consistency
 from collections.abc import Mapping
 from typing import get_args
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, System, agreement
 from playground.protocol import layer, upon
 from playground.protocol.agreement import Learned
 from playground.protocol.byzantine import RETREAT, Value
 from playground.protocol.consensus import Decided, Propose
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, layer_pane
 from playground.protocol.pictures import Cell, Table, grid, picture
 from protocols.synchronous import ic_from_bg

@@ -37,10 +37,10 @@ Aliases  early-stopping consensus, early-deciding consensus
 
 from typing import Literal
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import LOCK_STEP
 from protocols.synchronous._checks import require_decision

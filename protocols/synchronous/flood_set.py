@@ -31,10 +31,10 @@ Source   Lynch, "Distributed Algorithms" (1996), chapter 6; Chase, "Distributed 
 Aliases  flooding, flooding consensus, synchronous consensus, f+1 rounds
 """
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, label_as
 from playground.protocol.model import LOCK_STEP
 from protocols.synchronous._checks import require_decision

@@ -23,12 +23,12 @@ Aliases  interactive consistency, IC, vector consensus
 
 from collections.abc import Mapping
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, agreement, layers, pids
 from playground.protocol import upon
 from playground.protocol.agreement import Learned, order
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
+from playground.protocol.demos import Demo
 from playground.protocol.display import Listing, Pane, as_list, tally
 from playground.protocol.roles import rename_nodes, renamed as renamed, stack
 from protocols.synchronous import om

@@ -38,10 +38,10 @@ Aliases  Byzantine generals, BG, BGP, Byzantine agreement, Byzantine broadcast, 
 from itertools import permutations
 from typing import get_args
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
+from playground.protocol.demos import Demo
 from playground.protocol.display import Listing, Pane, as_list, label_as
 from playground.protocol.pictures import Cell as Cell
 from playground.protocol.pictures import Table, picture

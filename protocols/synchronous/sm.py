@@ -41,10 +41,10 @@ from collections.abc import Iterable
 from itertools import product
 from typing import Literal, get_args
 
-from playground.protocol.demos import Demo
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Signed, System, Tagged, Tick
 from playground.protocol import Verdict, attack, byzantine, pids, showpiece, signatures, upon
 from playground.protocol.byzantine import ATTACK, RETREAT, Command, Decided, Value
+from playground.protocol.demos import Demo
 from playground.protocol.display import Listing, Pane, as_list
 from playground.protocol.pictures import Cell, Table, grid, picture
 from protocols.synchronous._checks import require_decision, require_given_order
