@@ -156,7 +156,11 @@ def _vary_value(forger: Forger, draft: Draft, row: DraftRow, part_name: str) -> 
     is_last_item = row.place == row.item and draft.get(next_place) is None
     if is_last_item:
         yield f"Leave out {part_name}", forger.change(draft, row.place)
+    is_member = row.kind == Pid and row.place == row.item
+    members = items_of(draft.get(row.place[:-1])) if is_member else ()
     for tree in _alternatives(forger, row):
+        if tree in members:  # a list that names a node twice is no plausible lie
+            continue
         value = forger.rows.convert(tree, row.kind)
         if value is None:
             title = f"Leave out {part_name}"

@@ -52,9 +52,11 @@ def _spell_fields(event: ProtocolEvent) -> list[str]:
 def is_refusal(event: ProtocolEvent) -> bool:
     """Return whether an event is a negative reply, such as VoteNo or PrepareNack.
 
-    Messages declare nothing of the kind, so the last word of the class's name decides. That affects
-    only how a run is shown, and no verdict.
+    Messages declare nothing of the kind, so the last word of the class's name decides, or a label
+    as in "Vote term 2 · denied". That affects only how a run is shown, and no verdict.
     """
+    if {"denied", "refused", "rejected"}.intersection(split_label(event)[1]):
+        return True
     return to_snake_case(type(event).__name__).rpartition("_")[2] in REFUSAL_WORDS
 
 

@@ -16,11 +16,11 @@ from itertools import groupby
 from typing import NamedTuple
 
 from playground.core import Fire
-from playground.protocol import Decision, Event, Message, Pid
+from playground.protocol import Choice, Decision, Event, Message, Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord
 from playground.session.state import State
-from playground.text.styled_text import Line, line, line_width, make_visible, width
+from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, width
 from playground.values import naturally
 from playground.views.event_text import REFUSALS, is_refusal, split_label
 from playground.views.grouping import group_by, list_nodes_by_fact
@@ -57,8 +57,11 @@ INFINITIVES = OUTPUT_VERBS | {
     "cleared": "clear",
     "counted": "count",
     "entered": "enter",
+    "faced": "face",
+    "followed": "follow",
     "has": "have",
     "refused": "refuse",
+    "removed": "remove",
     "reported": "report",
     "restarted": "restart",
     "sent": "send",
@@ -66,7 +69,7 @@ INFINITIVES = OUTPUT_VERBS | {
     "stopped": "stop",
 }
 
-_ROLE_NAME = re.compile(r"[a-z -]*(er|or|ary|ant|candidate|backup|replica)")
+_ROLE_NAME = re.compile(r"(?!not )[a-z -]*(er|or|ary|ant|candidate|backup|replica)")
 """A status that reads well after "became", unlike "reading" or "prevote"."""
 
 _TALLY = re.compile(r"(?P<count>\d+)(?:/(?P<needed>\d+)(?: ✓)?| ✓)(?P<rest> [^/]+)?")
@@ -101,10 +104,14 @@ def list_facts(step: StepRecord, before: State, after: State) -> list[StepFact]:
 
 def _rank_beside_outputs(fact: StepFact, facts: Sequence[StepFact]) -> StepFact:
     """Rank a row lower that repeats an output: after "decided A", a phase or the value A."""
-    if fact.verb != "set":
+    if fact.verb not in ("set", "added", "entered"):
         return fact
-    results = [each.rest for each in facts if each.verb in ("decided", "delivered")]
-    return fact._replace(rank=MINOR if fact.rest[-1:] in results else max(fact.rank, ROW))
+    outputs = [each for each in facts if each.rank == OUTPUT]
+    words = plain_text(fact.rest).split()
+    has_same_verb = any(each.verb in words for each in outputs)  # "added a to delivered"
+    results = [each.brief for each in outputs if each.verb in ("decided", "delivered", "installed")]
+    is_repetition = has_same_verb or fact.rest[-1:] in results
+    return fact._replace(rank=MINOR if is_repetition else max(fact.rank, ROW))
 
 
 def _name_nodes(pids: Iterable[Pid]) -> str:
@@ -148,17 +155,20 @@ def _list_sends(step: StepRecord) -> Iterator[StepFact]:
         spelt = _spell(words, news)
         senders = _name_nodes(each.src for each in group)
         receivers = _name_nodes(each.dst for each in group)
-        if receivers == step.src and is_refusal(first):
-            yield StepFact(SEND, "refused", line("with ", *spelt), line("with ", name), senders)
+        brief = _spell([name, *filter(REFUSALS.__contains__, parts)])
+        if receivers == step.src and is_refusal(first) and not name.startswith("Refus"):
+            yield StepFact(SEND, "refused", line("with ", *spelt), line("with ", *brief), senders)
         else:
             is_mutual = senders == receivers and senders != group[0].src
             to = line(" among themselves" if is_mutual else f" to {receivers}")
-            brief = _spell([name, *filter(REFUSALS.__contains__, parts)])
             yield StepFact(SEND, "sent", spelt + to, brief + to, senders)
 
 
 def _spell(words: Sequence[str], details: Sequence[str] = ()) -> Line:
-    return line((" ".join(words), "strong"), f" ({', '.join(details)})" if details else "")
+    aside = ", ".join(details)
+    if aside and not re.fullmatch(r"\([^()]*\)", aside):  # a ballot has its own parentheses
+        aside = f"({aside})"
+    return line((" ".join(words), "strong"), aside and f" {aside}")
 
 
 def _list_card_facts(pid: Pid, before: State, after: State) -> Iterator[StepFact]:
@@ -178,7 +188,11 @@ def _list_timer_facts(step: StepRecord, before: State, after: State) -> Iterator
         if pid != step.pid or pid in after.world.down:
             continue
         name = line(f"its {type(timer.bare).__name__} timer")
-        if key not in before.world.timers:
+        if isinstance(timer.bare, Choice):
+            if key in after.world.timers:
+                choice = line(f"the choice {type(timer.bare).__name__}")
+                yield StepFact(MINOR, "faced", choice, nodes=pid)
+        elif key not in before.world.timers:
             yield StepFact(MINOR, "started", name, nodes=pid)
         elif key not in after.world.timers:
             if timer != fired:
@@ -204,6 +218,8 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
             yield _describe_tally("votes", *votes.groups(""))
         elif part != role:
             yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
+        elif part.startswith("follows "):
+            yield StepFact(ROLE, "followed", _spell([part.removeprefix("follows ")]))
         elif _ROLE_NAME.fullmatch(part):
             yield StepFact(ROLE, "became", _spell([part]))
         else:
@@ -220,6 +236,9 @@ def _describe_row(row: VariableRow) -> StepFact:
         return fact
     if width(row.now) > MAX_VALUE_COLUMNS:
         return StepFact(ROW, "changed", line(f"its {name}"))
+    count, of, _ = row.now.partition(" of ")
+    if of and str(row.was).startswith(count + of):  # "commit 0 of 1": only the log has grown
+        return StepFact(MINOR, "set", line(f"{name} to ", (row.now, "strong")))
     if row.title == "voted for":  # Raft's name for it, which many protocols have taken over
         return StepFact(ROW, "voted", line("for ", (row.now, "strong")))
     if row.now.startswith("until "):  # what `expiry_label` writes
@@ -231,15 +250,22 @@ def _describe_row(row: VariableRow) -> StepFact:
 
 def _describe_entry(row: VariableRow, name: str) -> StepFact | None:
     """Describe the change to a collection by a single entry, if that is possible."""
+    if row.removed and not row.entry:
+        return StepFact(ROW, "removed", _spell([make_visible(row.removed)]) + line(f" from {name}"))
     if not (row.listing and row.entry):
         return None
     index, _ = row.entry
     entry = make_visible(row.listing.items[index])
     pair = re.fullmatch(r"(\w+):(\S+)", entry)
     if pair and not row.listing.keep_end:  # a log is no map
+        changed = [item for item in row.listing.items if item not in str(row.was)]
+        if len(changed) > 1 and width(row.now) <= MAX_VALUE_COLUMNS:
+            return None
         return StepFact(ROW, "set", line(f"{name} for {pair[1]} to ", (pair[2], "strong")))
     if not row.grew:
         return None
+    if entry.startswith("add "):
+        entry = f'"{entry}"'
     if row.lists_supporters:
         return StepFact(ROW, "counted", line((entry, "strong"), f" for {name}"))
     return StepFact(

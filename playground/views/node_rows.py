@@ -48,6 +48,7 @@ class VariableRow(Record):
     listing  the entries of a collection, for fitting it into a pane
     entry    the index in `listing` of the entry that has just changed, and its previous text
     grew     whether that entry is new, and the only change
+    removed  an entry that has just gone, if that is the only change
     table    for a collection of records, their field names and then a row for each record
     label    the name in words, if the row is a layer's (see `label_layer_rows`)
     """
@@ -62,6 +63,7 @@ class VariableRow(Record):
     grew: bool = False
     table: tuple[tuple[str, ...], ...] = ()
     label: str = ""
+    removed: str = ""
 
     @property
     def title(self) -> str:
@@ -131,8 +133,13 @@ def label_layer_rows(rows: Iterable[VariableRow], node: Role) -> Iterator[Variab
 
 
 def _mark_change(row: VariableRow, previous: VariableRow) -> VariableRow:
+    if row.is_empty and previous.is_empty:
+        return row
     listing = row.listing
     if listing and previous.listing:
+        gone = [item for item in previous.listing.items if item not in listing.items]
+        if len(gone) == 1 and len(listing.items) == previous.listing.total - 1:
+            row = replace(row, removed=gone[0])
         listing = listing.changed_since(previous.listing)
     entry = _find_change(previous.listing, listing)
     grew = False

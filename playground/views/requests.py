@@ -20,7 +20,7 @@ from playground.protocol import Input, Output, Pid
 from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
 from playground.protocol.roles import variables
-from playground.session.schedule import why_not_deliverable
+from playground.session.schedule import LASTING_OBSTACLES, why_not_deliverable
 from playground.session.state import State
 from playground.text.elision import elide, elide_line
 from playground.text.layer_names import name_field
@@ -348,7 +348,7 @@ def _locate_in_flight(payload: Any, state: State) -> RequestOutcome:
     if not carriers:
         return RequestOutcome("failed", "lost: no node or message holds it", stranded=True)
     reasons = [why_not_deliverable(state, flight) for flight in carriers]
-    if not all(reasons):
+    if not all(why and why.kind in LASTING_OBSTACLES for why in reasons):
         return RequestOutcome("pending", "pending: only in messages in flight")
     kind = type(carriers[0].envelope.message).__name__
     return _report_obstruction(f"stuck in {kind}, {reasons[0]}")._replace(stranded=True)

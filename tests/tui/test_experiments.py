@@ -62,9 +62,16 @@ async def test_enter_alone_does_not_answer(name):
             assert not re.search(EXPERIMENTS[name]["answer"], d.text()), d.text()
 
 
-def test_every_experiment_is_in_the_table():
-    proposed = [name for name in catalog.names() if demo_of(catalog.load(name)).experiment]
-    assert {Path(name).name for name in proposed} == set(EXPERIMENTS)
+@pytest.mark.parametrize("name", catalog.names())
+def test_every_protocol_has_a_tested_experiment(name):
+    family, _, short = name.partition("/")
+    assert demo_of(catalog.load(name)).experiment, f"add `demo = Demo(experiment=...)` to {name}"
+    assert short in EXPERIMENTS, f"add its moves and answer to tests/tui/experiments/{family}.toml"
+
+
+def test_the_readme_quotes_an_experiment():
+    readme = (Path(__file__).parents[2] / "README.md").read_text("utf-8")
+    assert f"Try: {demo_of(catalog.load('raft')).experiment}" in readme
 
 
 @pytest.mark.parametrize("command", ["setup n=4", "cut {p1} | {p2,p3}"])
@@ -95,6 +102,13 @@ async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tm
     ("name", "moves", "shown"),
     [
         ("weighted_voting", [11], "✓ got nothing"),
+        ("raft", [6], "? not known to be committed"),
+        ("raft", [5, "drop AppendEntries p1>p2", "crash p1", 2], "refuse with Vote (denied)"),
+        ("raft_joint", [], "{p1,p2,p3}"),
+        ("primary_backup", [], "pending: only in messages in flight"),
+        ("master_lease", [21, "crash p1", 3], "p3 would follow p2."),
+        ("master_lease", [21, "crash p1", 6], "✓ Committed #2 B      ▾2"),
+        ("kafka", ["crash b3", 4], "ctl is told by the failure detector to suspect b3"),
         ("fencing", [2], "lease until 10."),
         ("pbft", [13, "drop Commit *>*", 16], "r0 would have 3 of 3 votes for view 1."),
     ],

@@ -1,19 +1,30 @@
 """Stepping through a protocol shows what its deliveries do."""
 
+from itertools import groupby
+
 import pytest
 
 from playground.catalog import catalog
-from playground.session.demo import demo_of
+from playground.session.demo import start_free_play
+from playground.session.simulate import workload
 from playground.session.spelling import spell
 from playground.text.styled_text import plain_text
 from playground.views.node_view import node_view
+from playground.views.progress import judge_rows
 from playground.views.selection import Selection
 from playground.views.stage.captions import describe_selection
 from tests.helpers import with_workload
 
 
-def list_previews(name):
-    session = with_workload(catalog.load(name))
+def open_protocol(name):
+    session = start_free_play(catalog.load(name), {})
+    for line in workload(session):
+        session.say(line)
+    return session
+
+
+def press_enter(session):
+    """Take the steps that `enter` would, and yield the preview of each."""
     selection = Selection(session.state)
     for _ in range(60):
         selection.follow(session.state)
@@ -25,11 +36,22 @@ def list_previews(name):
         session.say(spell(session.state, action) if action else f"deliver {selection.flight.name}")
 
 
-@pytest.mark.parametrize(
-    "name", [name for name in catalog.names() if demo_of(catalog.load(name)).experiment]
-)
+def list_previews(name):
+    return [*press_enter(open_protocol(name))]
+
+
+@pytest.mark.parametrize("name", catalog.names())
+def test_enter_alone_raises_no_alarm(name):
+    session = open_protocol(name)
+    list(press_enter(session))
+    alarms = [row.name for row in judge_rows(session) if row.has_failed and row.tag != "dim"]
+    assert not alarms, "if the model gives these up, name them in `Demo(waived=...)`"
+    assert not session.state.outside
+
+
+@pytest.mark.parametrize("name", catalog.names())
 def test_at_most_a_tenth_of_the_previews_say_nothing(name):
-    previews = [*list_previews(name)]
+    previews = list_previews(name)
     assert sum("local state" in each for each in previews) <= len(previews) / 10
 
 
@@ -43,6 +65,10 @@ def test_at_most_a_tenth_of_the_previews_say_nothing(name):
         ("heartbeat", "p1 would send Heartbeat #2 to p2,p3."),
         ("bracha_broadcast", "p1 would deliver X and have 3 of 3 readies."),
         ("ofcons_registers", "R would send Stored to p1 and set registers to p1:ballot 1 · A₁."),
+        ("viewstamped_replication", "p2 would send PrepareOK (#1) to p1 and add A to log."),
+        ("state_machine", 'p1 would add "add 1" to pending.'),
+        ("multi_paxos", "p2 would commit #1 A, add A to log and remove #1 A from accepted."),
+        ("megastore", "r1 would send Accept #1 A (0,r1) to r2,r3 and have 1 of 3 acks."),
         ("two_generals", "B would set received to message 3."),
     ],
 )
@@ -55,6 +81,17 @@ def test_a_crashed_commander_shows_no_order_that_it_never_gave(name, pid):
     session = with_workload(catalog.load(name))
     session.say(f"crash {pid}")
     assert all(row.is_empty for row in node_view(pid, None, session.state).rows)
+
+
+def test_only_a_replica_that_would_act_is_marked_as_the_primary():
+    session = start_free_play(catalog.load("primary_backup"), {"n": 2, "lease": 20})
+    session.say("run live 4")
+    session.say("cut {p1} | {p2}")
+    marked = [
+        [pid for pid in ("p1", "p2") if node_view(pid, None, session.state).leads]
+        for _ in press_enter(session)
+    ]
+    assert [pids for pids, _ in groupby(marked)] == [["p1"], [], ["p2"]]
 
 
 def test_a_suspicion_does_not_displace_a_decision():

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from typing import ClassVar
 
 from playground.protocol.pictures import Drawing, Table
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import Line, justify, line, line_width
+from playground.text.styled_text import Line, justify, line, line_width, plain_text, width
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.views.open_question import hide_conclusions
@@ -136,7 +137,16 @@ class PicturePane(Lines):
             cut = is_too_tall or len(parts) > len(pictures) or self._is_whole_cut
             hint = f"{self.key} shows all" if cut else ""
         self.show(lines)
-        self.set_title(" · ".join(self._names[:shown]), hint)
+        title = " · ".join(self._names[:shown])
+        remark = f"{self._find_legend(lines)}   {hint}".strip()
+        self.set_title(title, remark if width(f"{title}   {remark}") <= self.columns else hint)
+
+    def _find_legend(self, lines: Sequence[Line]) -> str:
+        """Return what a caption says about "?", if that mark is in view."""
+        captions = "\n".join(picture.doc for picture in self._session.protocol.pictures)
+        legend = re.search(r"(?<= )\? [^,.]+", captions)
+        is_used = any("?" in plain_text(each) for each in lines)
+        return " ".join(legend[0].split()) if legend and is_used else ""
 
     def watch_has_focus(self, has_focus: bool) -> None:
         super().watch_has_focus(has_focus)

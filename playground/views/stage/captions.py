@@ -38,7 +38,7 @@ from playground.session.transitions import (
     SessionAction,
     is_choice,
 )
-from playground.session.verbs import StepVerb, inflect
+from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import (
     Line,
@@ -100,6 +100,7 @@ def describe_step(step: StepRecord, before: State, after: State, columns: int) -
 def _find_cause(step: StepRecord) -> StepFact | None:
     """Return what made a node act, or None if no handler was to run in this step."""
     label = event_text(step.what) if step.what else ""
+    label = label.removesuffix(f"{SEPARATOR}by {step.src}")  # "from p1" follows
     spelt = line((label, "strong"))
     brief = line((step.kind or "", "strong"))
     match step.done:
@@ -240,8 +241,12 @@ def _describe_action(
         how = "chooses" if is_choice(action) else "◷"
         what = str(timer_view(state, action.pid, action.timer))
     elif isinstance(action, Ask):
-        how = "gets the report" if isinstance(action.input, Oracle) else "gets the input"
+        how = "gets the input"
         what = event_text(action.input)
+        verb = find_verb(action)
+        if isinstance(action.input, Oracle) and verb is not StepVerb.ASK:
+            how = inflect(verb).present
+            what = action.input.who
     else:
         return line((make_visible(spell(state, action)), "key")), ()
     effect = describe_trial(try_at_node(session, state, action), columns)
