@@ -403,7 +403,8 @@ def _draw_name_and_value(
     value = draw_value(row, up, room - width(name) - 1)
     name = clip(row.title, max(room - 1 - line_width(value), width(name)))
     # The name is padded to the common width, but only as far as the value still fits.
-    margin = 1 if columns < 16 else 0  # such narrow cards stand only one column apart
+    # Narrow cards stand one column apart, so a list of words would seem to go on in the next.
+    margin = 1 if columns < 16 and " " in row.now else 0
     aligned_width = min(name_columns + 1, room - margin - line_width(value) - 1)
     name = pad(name, max(aligned_width, width(name)))
     cells = line(

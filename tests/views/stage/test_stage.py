@@ -173,7 +173,7 @@ def test_the_sentence_names_a_new_entry_and_a_new_term_but_not_the_role_that_sta
         "forge AppendEntries p1>p2 term=5 prev_index=1 prev_term=1 entries=((5, X),) commit=0"
     )
     said = plain_text(describe_effect(session, session.state, session.state.keys - 1, 200))
-    assert "enter term 5, add X₅ to log" in said and "follower" not in said
+    assert "enter term 5 and add X₅ to log" in said and "follower" not in said
 
 
 def test_wide_and_combining_characters_keep_the_columns_straight():
