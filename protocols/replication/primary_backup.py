@@ -302,7 +302,7 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Submit("A")), (nodes[-1].pid, Submit("B"))]
 
 
-demo = Demo(experiment="partition p1 from the others. How many primaries are there soon?")
+demo = Demo(experiment="partition (`p`) the replicas, and go on. Is there still only one primary?")
 
 ASSUMED: frozenset[Assumption] = PUNCTUAL | {"fifo", "crash-stop"}
 

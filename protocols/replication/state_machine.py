@@ -140,6 +140,7 @@ class Replica(Role):
 
     def __pane__(self) -> Pane:
         order = layer_pane(self, "order")
+        answered = as_pairs(self.last, lambda reply: str(reply.number))
         return Pane(
             order.status,
             leads=order.leads,
@@ -147,8 +148,8 @@ class Replica(Role):
             log=order.rows.get("log", order.rows.get("history")),
             applied=self.slot,
             pending=as_set(self.waiting, lambda m: services.call_label(m.f, m.value)),
-            answered=as_pairs(self.last, lambda reply: str(reply.number)),
-        )
+            done=answered,
+        ).formerly(answered=answered)
 
 
 class Reader(Replica):
