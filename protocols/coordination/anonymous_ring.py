@@ -32,6 +32,7 @@ from typing import Annotated
 from playground.protocol import Ask, Choice, Message, Model, Nodes, Pid, System, Tick, Verdict
 from playground.protocol import between, election, eventually, in_flight, measure, pids, ranked
 from playground.protocol import upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, label_as, phrase
 from playground.protocol.election import Elected
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
@@ -111,9 +112,13 @@ class Process(election.Candidate):
             "leader" if leads else "active" if self.active else "passive",
             leads=leads,
             phase=self.lot[0],
-            id=self.lot[1],
-            forwards=as_list(claim.lot for claim in self.outbox),
-        )
+            id=self.lot[1] or None,
+            forwards=as_list(self.outbox, _describe_id),
+        ).formerly(id=self.lot[1], forwards=as_list(claim.lot for claim in self.outbox))
+
+
+def _describe_id(claim: Claim) -> str:
+    return f"id {claim.lot[1]}" if claim.alone else f"id {claim.lot[1]} (tie)"
 
 
 label_as(
@@ -143,6 +148,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return []
 
+
+demo = Demo(experiment="at the start, select Draw 1 for all three nodes. What breaks the tie?")
 
 claims = in_flight(Claim)
 
@@ -177,7 +184,7 @@ def round_the_ring(system: System) -> Network:
     """The number that each process has drawn, and the claims in flight around the ring."""
     processes = system.all(Process)
     states: dict[Pid, str | Cell] = {p.pid: f"drew {p.lot[1]}" for p in processes if p.lot[0]}
-    states |= {p.pid: Cell("out", "dim") for p in processes if not p.active}
+    states |= {p.pid: Cell("passive", "dim") for p in processes if not p.active}
     leads = Cell("leads", "good" if one_leader(system) else "bad")
     states |= {p.pid: leads for p in processes if p.leader}
     arrows = [

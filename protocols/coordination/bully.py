@@ -31,6 +31,7 @@ Aliases  bully election, bully leader election, Garcia-Molina
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, System, Timer
 from playground.protocol import Clash, Verdict, always, election, eventually, pids, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 from playground.protocol.model import TRUST, Assumption
@@ -150,6 +151,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Elect())]
 
+
+demo = Demo(experiment="when all follow p3, crash it and ask (`a`) p1 to Elect. Who takes over?")
 
 one_leader = election.one_leader.known_as("LE.S1", needs=SYNCHRONY)
 results_correct = election.results_correct

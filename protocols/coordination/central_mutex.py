@@ -25,6 +25,7 @@ Aliases  centralized mutex, central server mutex, central lock server, lock serv
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import exclusion, pids, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 
@@ -107,6 +108,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2] if isinstance(node, Client)]
 
+
+demo = Demo(experiment="drop c1's Release when it appears. Nobody is inside: can c2 enter?")
 
 single_requests = exclusion.offer_single_requests(Client, workload)
 mutual_exclusion = exclusion.mutual_exclusion

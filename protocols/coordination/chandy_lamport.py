@@ -44,6 +44,7 @@ from math import inf
 from playground.protocol import Ask, Clash, Decision, Event, Input, Layers, Map, Message, Model
 from playground.protocol import Nodes, Pid, Record, Role, System, Verdict, always, eventually
 from playground.protocol import between, from_setup, inputs, layer, outputs, pids, upon
+from playground.protocol.demos import Demo
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, as_list, label_as, layer_pane, phrase
 from playground.protocol.model import TRUST
@@ -137,7 +138,7 @@ class Account(Role):
         awaited = {pid for recording in recordings for pid in recording.open}
         in_flight = (f"{n} from {pid}" for r in recordings for pid, n in r.channels.items())
         return Pane(
-            "recording" if awaited else "account",
+            phrase("account", bool(awaited) and "recording"),
             balance=self.balance,
             recorded=as_list(recording.balance for recording in recordings),
             channels=as_list(in_flight),
@@ -192,6 +193,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Pay("p2", 10)), ("p2", Pay("p1", 5)), ("p1", Snapshot())]
 
 
+demo = Demo(experiment="deliver the Marker to p2 before Transfer 10. Is the snapshot still 300?")
+
 UNDISTURBED = TRUST | {"fifo", "reliable links", "no duplication", "crash bound"}
 
 recorded = outputs(Recorded)
@@ -219,7 +222,7 @@ def consistent(system: System) -> Verdict:
                 if src != dst and sent != got + state.channels.get(src, 0):
                     there = state.channels.get(src, 0)
                     said = f"{src} has sent {sent} to {dst}, which has received {got}, and {there}"
-                    return Clash(f"in the snapshot of {snapshot} {said} is in the channel")
+                    return Clash(f"in the snapshot of {snapshot}, {said} is in the channel")
     return True
 
 

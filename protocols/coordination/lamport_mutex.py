@@ -33,6 +33,7 @@ from typing import Annotated
 from playground.protocol import Clash
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import always, between, exclusion, pids, ranked, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_pairs
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.model import TRUST
@@ -137,6 +138,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
 
+
+demo = Demo(experiment="deliver p2's Request, then the Ack, but not p1's Request. Who enters?")
 
 single_requests = exclusion.offer_single_requests(Process, workload)
 mutual_exclusion = exclusion.mutual_exclusion.known_as("ME.S1", needs=TRUST | {"fifo"})

@@ -23,6 +23,7 @@ Aliases  election by consensus
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import election, eventually, layer, upon
 from playground.protocol.consensus import Decided, Propose
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, layer_pane
 from playground.protocol.election import Elect, Elected
 
@@ -45,7 +46,8 @@ class Process(election.Candidate):
 
     def __pane__(self) -> Pane:
         leads = self.leader == self.pid
-        return Pane("leader" if leads else "", leads=leads, **layer_pane(self, "consensus").rows)
+        below = layer_pane(self, "consensus")
+        return Pane("leader" if leads else "", leads=leads, **below.rows).formerly(**below.former)
 
 
 def setup(n: int = 3, consensus: Layers = Layers("consensus/paxos")) -> Nodes:
@@ -62,6 +64,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     """Two processes start an election concurrently."""
     return [(node.pid, Elect()) for node in nodes[:2]]
 
+
+demo = Demo(experiment="crash p2 as soon as it becomes the leader. Do the others elect a new one?")
 
 one_leader = election.one_leader
 agreement = election.agreement

@@ -230,26 +230,30 @@ class Server(Role):
 
     def __pane__(self) -> Pane:
         leads = layer_pane(self, "order").leads
+        sessions = as_list(self.open, _session)
         return Pane(
             "master" if leads else "",
             leads=leads,
             holder=self.holder and _session(self.holder),
             token=self.token,
-            sessions=as_list(self.open, _session),
+            live=sessions,
             pending=as_set({request.session[0] for request in self.waiting}),
-        )
+        ).formerly(sessions=sessions)
 
 
 def _session(session: Session) -> str:
     return f"{session[0]}.{session[1]}"
 
 
+def _describe_alive(alive: Alive) -> str:
+    answer = f"token {alive.token}" if alive.token else "no lock"
+    return phrase(answer, f"{_session(alive.session)} #{alive.number}")
+
+
 label_as(
     KeepAlive, lambda m: phrase(f"{_session(m.session)} #{m.number}", m.wants and "wants lock")
 )
-label_as(
-    Alive, lambda m: phrase(f"{_session(m.session)} #{m.number}", m.token and f"token {m.token}")
-)
+label_as(Alive, _describe_alive)
 label_as(Closed, lambda event: _session(event.session))
 label_as(Silent, lambda event: _session(event.session))
 label_as(Close, lambda close: f"close {_session(close.session)}")
@@ -302,7 +306,12 @@ def unlocks(nodes: Nodes) -> list[Ask]:
     return [*due, *lone]
 
 
-demo = Demo(speed=10, cues={25: "ask c1 Unlock"}, requests=[("c2", Unlock())])
+demo = Demo(
+    speed=10,
+    cues={25: "ask c1 Unlock"},
+    requests=[("c2", Unlock())],
+    experiment="crash c1 once it shows token 1, then run (`r`). Does c2 ever get the lock?",
+)
 
 
 grants = outputs(Locked)

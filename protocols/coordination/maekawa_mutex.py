@@ -36,6 +36,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict, exclusion
 from playground.protocol import pids, ranked, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, tally
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.graphs import way
@@ -149,13 +150,21 @@ class Process(exclusion.Competitor):
             self.chosen = None
             self.vote()
 
+    def _describe_votes(self) -> str:
+        if self.phase == "out":  # it has released them
+            return ""
+        if not self.votes.issubset(self.committee):  # with a forged vote, no count is enough
+            return str(as_list(self.votes))
+        return tally(self.votes, len(self.committee))
+
     def __pane__(self) -> Pane:
         return Pane(
             phase=self.phase,
-            votes=tally(self.votes, len(self.committee)),
+            votes=self._describe_votes(),
             voted_for=self.chosen and f"{self.chosen[1]}@{self.chosen[0]}",
             queue=as_list(f"{pid}@{time}" for time, pid in sorted(self.waiting)),
-        )
+            voters=as_list(self.committee),
+        ).formerly(votes=tally(self.votes, len(self.committee)))
 
 
 def setup(n: int = 3, yields: bool = True) -> Nodes:
@@ -183,6 +192,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     requesters = 2 if _do_all_yield(nodes) else 3
     return [(node.pid, Enter(), Leave()) for node in nodes[:requesters]]
 
+
+demo = Demo(experiment="crash p3 at the start. Which of p1 and p2 can enter without its vote?")
 
 single_requests = exclusion.offer_single_requests(Process, workload)
 mutual_exclusion = exclusion.mutual_exclusion

@@ -29,6 +29,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import exclusion, pids, ranked, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, tally
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 
@@ -103,12 +104,15 @@ class Process(exclusion.Competitor):
         self.output(Left())
 
     def __pane__(self) -> Pane:
+        is_out = self.phase == "out"
+        replies = tally(self.replies, len(self.others))
         return Pane(
-            phase=self.phase if self.phase == "out" else f"{self.phase} @{self.wanted}",
-            clock=self.clock,
-            replies=tally(self.replies, len(self.others)),
+            phase=self.phase,
+            request="" if is_out else f"time {self.wanted}",
+            replies="" if is_out else replies,
             deferred=as_list(pid for _, pid in sorted(self.deferred)),
-        )
+            clock=self.clock,
+        ).formerly(phase="out" if is_out else f"{self.phase} @{self.wanted}", replies=replies)
 
 
 def setup(n: int = 2) -> Nodes:
@@ -126,6 +130,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
 
+
+demo = Demo(experiment="both ask at time 1. Deliver p2's Request before p1's: who enters first?")
 
 single_requests = exclusion.offer_single_requests(Process, workload)
 mutual_exclusion = exclusion.mutual_exclusion

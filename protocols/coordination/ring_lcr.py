@@ -29,6 +29,7 @@ Aliases  LCR, LeLann-Chang-Roberts, ring election, ring leader election, ring-ba
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, System, election, in_flight, pids
 from playground.protocol import Clash, Verdict, always, eventually, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
@@ -116,6 +117,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Elect())]
 
+
+demo = Demo(experiment="edit (`e`) the first Election to number 2, p2's own. Who becomes leader?")
 
 bids = in_flight(Election)
 news = in_flight(Leader)

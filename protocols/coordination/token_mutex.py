@@ -36,6 +36,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
 from playground.protocol import always, exclusion, in_flight, initially, pids, ranked, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.display import describe as describe  # importable in earlier releases
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
@@ -177,6 +178,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
 
+
+demo = Demo(experiment="duplicate the first Token, and deliver both. Are there now two tokens?")
 
 tokens = in_flight(Token)
 
