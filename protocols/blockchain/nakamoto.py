@@ -205,7 +205,11 @@ def list_lottery(system: System) -> list[Ask]:
     return [(miner.pid, Mine()) for miner in system.up(Miner)]
 
 
-demo = Demo(recurring=list_lottery, requests=[("a", Pay(coin, MERCHANT)) for coin in "yzw"])
+demo = Demo(
+    recurring=list_lottery,
+    requests=[("a", Pay(coin, MERCHANT)) for coin in "yzw"],
+    experiment="first ask (`a`) b to Mine twice, then go on. Does shop keep its payment?",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

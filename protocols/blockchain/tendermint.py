@@ -42,6 +42,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, Signed, System, Timer
 from playground.protocol import Verdict, always, at_most_one, eventually, pids, upon
 from playground.protocol.consensus import Decided, Propose, Value, decisions
+from playground.protocol.demos import Demo
 from playground.protocol.display import Listing, Pane, as_list, label_as, phrase, tally
 from playground.protocol.pictures import Cell, Table, grid, picture
 from playground.protocol.steps import is_listed
@@ -319,6 +320,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose(chr(ord("A") + at))) for at, node in enumerate(nodes)]
+
+
+demo = Demo(experiment="at the start, drop the Proposal to v2. How does v2 learn the block?")
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
