@@ -31,6 +31,7 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, from_setup, pids, transports, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
@@ -133,11 +134,12 @@ class Switch(Role):
         self.send(Credit(), to=packet.sender)
 
     def __pane__(self) -> Pane:
+        overtaken = {pid: times for pid, times in self.overtaken.items() if times}
         return Pane(
             queue=as_list(self.queue, lambda packet: f"{describe(packet.body)}>{packet.to}"),
             busy=as_list(self.busy),
-            overtaken=as_pairs(self.overtaken),
-        )
+            overtaken=as_pairs(overtaken),
+        ).formerly(overtaken=as_pairs(self.overtaken))
 
 
 def _list_heads(queue: Iterable[Packet]) -> list[Packet]:
@@ -186,6 +188,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     rivals = (Transmit(nodes[-1].pid, "x"), Transmit("r1", "y"))
     return burst + [(pid, packet) for pid in others for packet in rivals]
 
+
+demo = Demo(experiment="hold (`h`) the first Packet that sw sends to r1. Does x still reach r2?")
 
 in_order = transports.in_order.known_as(
     needs=TRUST | {"fifo", "reliable links", "no duplication", "crash bound"}

@@ -269,7 +269,7 @@ label_as(FindSuccessor, "key {key} · for {origin}")
 label_as(Found, "key {key} at {node}")
 label_as(Located, "key {key} at {node}")
 label_as(State, lambda m: f"pred {m.predecessor or 'none'} · succ {as_list(m.successors)}")
-label_as(List, lambda m: f"succ {as_list(m.successors)}")
+label_as(List, lambda m: str(as_list(m.successors)))
 
 
 def ideal_pointers(pid: Pid, members: Collection[Pid], r: int) -> tuple[tuple[Pid, ...], Pid]:
@@ -323,7 +323,11 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*joins, (first, Lookup(id_of(nodes[-1].pid)))]
 
 
-demo = Demo(speed=10, requests=[("n21", Lookup(3)), ("n40", Lookup(20)), ("n5", Lookup(50))])
+demo = Demo(
+    speed=10,
+    requests=[("n21", Lookup(3)), ("n40", Lookup(20)), ("n5", Lookup(50))],
+    experiment="as soon as n5 has joined, ask (`a`) for a Lookup of key 3. Is n5 found?",
+)
 
 
 def best_successors(system: System) -> dict[Pid, Pid | None]:

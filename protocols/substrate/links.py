@@ -32,6 +32,7 @@ from typing import Literal
 
 from playground.protocol import Ask, Clash, Instant, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Verdict, always, pids, transports, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log
 from playground.protocol.model import TRUST, Link
 from playground.protocol.transports import Arrived, Transmit, handed, streams
@@ -92,6 +93,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """Send two messages in sequence, if the link's capacity allows both."""
     return [("p1", Transmit("p2", body)) for body in ("a", "b")[: model(nodes).capacity]]
+
+
+demo = Demo(experiment="deliver Text b before Text a. Does a reliable link keep their order?")
 
 
 @always(sees=[handed], label="No creation")

@@ -48,7 +48,7 @@ from typing import Any
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Output, Pid, Role, Timer
 from playground.protocol import pids, stable, transports, upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_list, as_pairs, label_as
+from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as, phrase
 from playground.protocol.model import TRUST
 from playground.protocol.transports import Arrived, Transmit
 from protocols.substrate import links
@@ -178,16 +178,22 @@ class Endpoint(Role):
 
     def __pane__(self) -> Pane:
         return Pane(
+            f"endpoint · incarnation {self.incarnation}" if self.incarnation else "endpoint",
             unacked=as_list(body for queue in self.queue.values() for body in queue),
             acked=as_pairs(self.first),
             expects=as_pairs(self.expected),
             buffered=as_list(self.early.values()),
-            incarnation=self.incarnation,
-        )
+        ).formerly(incarnation=self.incarnation)
 
 
-label_as(Data, "#{seq} {body} · incarnation {mine}>{yours}")
-label_as(Ack, "next #{next} · incarnation {mine}>{yours}")
+def _describe_incarnations(message: Data | Ack) -> str:
+    """Name the incarnations of both ends, which matter only after a restart."""
+    has_restarted = message.mine or message.yours
+    return f"incarnation {message.mine}>{message.yours}" if has_restarted else ""
+
+
+label_as(Data, lambda m: phrase(f"#{m.seq} {describe(m.body)}", _describe_incarnations(m)))
+label_as(Ack, lambda m: phrase(f"next #{m.next}", _describe_incarnations(m)))
 label_as(Reset, "incarnation {mine}>{yours}")
 label_as(Unsure, "{bodies} · to {to}")
 
@@ -221,7 +227,11 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b")), ("p1", Transmit("p2", "c"))]
 
 
-demo = Demo(speed=2, cues={3: "drop m1"})
+demo = Demo(
+    speed=2,
+    cues={3: "drop m1"},
+    experiment="drop Data #0 at the start, and go on. Does p2 accept b before a?",
+)
 
 
 no_creation = links.no_creation.known_as("RT.S1")

@@ -40,7 +40,8 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, in_flight, pids, showpiece, transports, upon
-from playground.protocol.display import label_as
+from playground.protocol.demos import Demo
+from playground.protocol.display import describe, label_as, phrase
 from playground.protocol.graphs import Edge, Graph, cycle, hypercube, ring
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Arrow, Cell, Mark, Network, network, picture
@@ -100,7 +101,13 @@ class Router(Role):
         return packet
 
 
-label_as(Packet, "{body} · {sender} to {to}")
+def _describe_packet(packet: Packet) -> str:
+    """Leave out a body that only repeats the destination, as those of the workload do."""
+    body = "" if packet.body == f"to {packet.to}" else describe(packet.body)
+    return phrase(body, f"{packet.sender}→{packet.to}")
+
+
+label_as(Packet, _describe_packet)
 
 
 def setup(rule: Rule = "dateline", n: int = 4, room: int = 1) -> Nodes:
@@ -136,6 +143,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     across = [p[(i + n // 2) % n if round_a_ring else i ^ n - 1] for i in range(n)]
     return [(pid, Transmit(to, f"to {to}")) for pid, to in zip(p, across, strict=True)]
 
+
+demo = Demo(experiment="at the start, hold (`h`) Crossed, on lane 2. Can any Packet still move?")
 
 packets = in_flight(Packet)
 in_order = transports.in_order.known_as(needs=TRUST | {"no duplication"})

@@ -112,7 +112,7 @@ class Client(Role):
         self.output(outcome)
 
     def __pane__(self) -> Pane:
-        return Pane(f"waits for #{self.seq}" if self.pending else "client", calls=self.seq)
+        return Pane(phrase("client", self.pending and f"waits for #{self.seq}"), calls=self.seq)
 
 
 class Server(Role):
@@ -218,7 +218,11 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Deposit(10), Deposit(5)) for node in nodes if isinstance(node, Client)]
 
 
-demo = Demo(speed=2, cues={2: "drop m2"})  # the retry must not deposit again
+demo = Demo(
+    speed=2,
+    cues={2: "drop m2"},  # the retry must not deposit again
+    experiment="drop the first Result, so that c1 calls again. Is 10 deposited twice?",
+)
 
 
 returns = outputs(Returned)

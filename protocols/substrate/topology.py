@@ -38,7 +38,8 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Input, Message, Model, Nodes, Output, Pid, Role, System
 from playground.protocol import Verdict, always, in_flight, measure, pids, transports, upon
-from playground.protocol.display import Pane, as_list, label_as
+from playground.protocol.demos import Demo
+from playground.protocol.display import Listing, Pane, as_list, describe, label_as, phrase
 from playground.protocol.graphs import Edge, Graph, complete, hypercube, line, mesh, ring, star
 from playground.protocol.graphs import tree, way, without
 from playground.protocol.model import TRUST
@@ -123,11 +124,23 @@ class Router(Role):
             self.send(Broken(self.broken), to=near)
 
     def __pane__(self) -> Pane:
-        return Pane(broken=as_list(self.broken, "-".join))
+        return Pane(broken=_list_links(self.broken)).formerly(broken=as_list(self.broken, "-".join))
 
 
-label_as(Packet, "{body} · {sender} to {to} · hops {hops}")
-label_as(Broken, lambda m: str(as_list(m.links, "-".join)))
+def _list_links(links: frozenset[Edge]) -> Listing:
+    """List a link once if it has failed in both directions."""
+    once = {(a, b) for a, b in links if a <= b or (b, a) not in links}
+    return as_list(once, "-".join)
+
+
+def _describe_packet(packet: Packet) -> str:
+    """Leave out a body that only repeats the destination, as those of the workload do."""
+    body = "" if packet.body == f"to {packet.to}" else describe(packet.body)
+    return phrase(body, f"{packet.sender}→{packet.to}", f"hop {packet.hops}")
+
+
+label_as(Packet, _describe_packet)
+label_as(Broken, lambda m: str(_list_links(m.links)))
 label_as(Unreachable, "{to} · {body}")
 
 
@@ -152,6 +165,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     first, *others = [node.pid for node in nodes]
     return [(first, Transmit(pid, f"to {pid}")) for pid in others]
 
+
+demo = Demo(experiment="at the start, ask (`a`) p2 to Unplug p3. How does the Packet reach p3?")
 
 packets = in_flight(Packet)
 genuine = transports.genuine.known_as(needs=TRUST | {"no duplication"})
