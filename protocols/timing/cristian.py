@@ -133,7 +133,10 @@ within_bound = _clock_reading.within_bound
 results_correct = _clock_reading.results_correct
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
-demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays
+demo = Demo(
+    delays=(3, 1, 1, 2, 1, 1),  # the error is half the difference of the two delays
+    experiment="at the start, advance time (`n`) by 4, then go on. How wrong is c1?",
+)
 
 
 @between(sees=[_clock_reading.readings], label="Precision")

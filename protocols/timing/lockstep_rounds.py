@@ -28,6 +28,7 @@ Aliases  lockstep, synchronous rounds, synchronous model
 from playground.protocol import Ask, Clash, Instant, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import System, Timer, Verdict, always, eventually, outputs, pids
 from playground.protocol import sent, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.model import LOCK_STEP
 from playground.protocol.pictures import Cell, Table, grid, picture
@@ -123,6 +124,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     """No inputs: the processes start on their own."""
     return []
 
+
+demo = Demo(experiment="drop p1's first Hello to p2, and go on. Can p2 tell a loss from a crash?")
 
 reports = outputs(Heard)
 _heartbeats = sent(Hello)

@@ -144,7 +144,10 @@ within_bound = _clock_reading.within_bound
 results_correct = _clock_reading.results_correct
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
-demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays
+demo = Demo(
+    delays=(3, 1, 1, 2, 1, 1),  # the error is half the difference of the two delays
+    experiment="when done, Sync again (`a`), then advance time (`n`) by 6. Is c1 less exact?",
+)
 
 
 _replies = sent(Reply)

@@ -41,8 +41,9 @@ from playground.protocol import Ask, Input, Layers, Map, Message, Model, Nodes, 
 from playground.protocol import Clash, System, Tick, Verdict, always, consensus, layer, stable, upon
 from playground.protocol.channels import Arrived, Transmit
 from playground.protocol.consensus import Propose, Value
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse, Clear
-from playground.protocol.display import Pane, as_list, label_as, layer_pane
+from playground.protocol.display import Pane, as_list, label_as, layer_pane, phrase
 from playground.protocol.roles import stack
 
 Rule = Literal["all", "all_or_suspected", "n_minus_f"]
@@ -208,7 +209,14 @@ class Process(Role):
         return layer_pane(self, "rounds").plus(**dict(rows[:3])).formerly(**app.former)
 
 
-label_as(Parcel, lambda m: f"round {m.r} · {as_list(m.said)}")
+def _describe_parcel(parcel: Parcel) -> str:
+    """Name the round once, even if the messages inside name it too."""
+    when = f"round {parcel.r}"
+    contents = str(as_list(parcel.said)).replace(f" {when} ·", " ·")
+    return phrase(when, contents if parcel.said else "empty")
+
+
+label_as(Parcel, _describe_parcel)
 label_as(Again, "round {r}")
 
 
@@ -238,6 +246,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     first, *others = nodes
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
+
+demo = Demo(experiment="crash p1 at the start. Can p2 and p3 finish round 2 without its Parcel?")
 
 agreement = consensus.agreement
 validity = consensus.validity

@@ -37,6 +37,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Decision, Input, Instant, Map, Message, Model, Nodes
 from playground.protocol import Pid, Record, Role, System, Timer, Verdict, always, eventually
 from playground.protocol import outputs, pids, stable, trace, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, describe, label_as
 from playground.protocol.model import TRUST, Link
 from playground.protocol.pictures import Bar, Timeline, own_clocks, picture
@@ -234,6 +235,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     readers = [node.pid for node in nodes if isinstance(node, Client)][1:]
     return [("c1", Write("x", 1), Write("y", 2)), *((pid, Read()) for pid in readers)]
 
+
+demo = Demo(experiment="first set s1's clock offset (`K`) to 20. Are c1's writes stamped in order?")
 
 events = trace(Write, Read, Committed, Snapshot)
 snapshots = outputs(Snapshot)
