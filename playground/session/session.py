@@ -94,7 +94,8 @@ class Session:
         try:
             first = start_nodes(self.nodes, model or protocol.model(self.nodes), observed)
             world = add_past(first.world, self.nodes, self.given)
-            excused = frozenset() if self.bug else waived & {*world.rules.model.gives_up}
+            goals = {each.name for each in self.properties if each.kind == "eventually"}
+            excused = frozenset() if self.bug else waived & {*world.rules.model.gives_up, *goals}
             self.monitor = Monitor(self.properties, world.rules.observed, excused)
             node_steps = (*first.node_steps, *list_timer_steps(self.nodes, self.given))
             self.history = History(start(world, self.monitor, node_steps), self.monitor)

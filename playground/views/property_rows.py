@@ -32,7 +32,7 @@ class PropertyRow(Record):
     is_news    false for a stuck goal that only restates who is cut off
     given_up   the model does not promise it
     waived     it is violated, but that is no failure (see `BrokenProperty`)
-    optional   it is a goal that is given up, and the lesson is not about it
+    optional   it is a goal that the lesson or the demo has waived
     """
 
     name: str

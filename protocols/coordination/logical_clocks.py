@@ -149,6 +149,7 @@ demo = Demo(
     speed=1,
     cues={3: "ask p2 Tell to=p3", 5: "ask p1 Act", 6: "ask p3 Tell to=p1"},
     requests=[("p2", Act())],
+    waived=["caused"],  # the clocks are right even if no message arrives
     experiment="deliver News; ask (`a`) p2 to Tell p3. Does p3's vector learn of p1?",
 )
 

@@ -94,6 +94,12 @@ def test_only_a_replica_that_would_act_is_marked_as_the_primary():
     assert [pids for pids, _ in groupby(marked)] == [["p1"], [], ["p2"]]
 
 
+def test_a_lost_message_raises_no_alarm_about_logical_clocks():
+    session = open_protocol("logical_clocks")
+    session.say("drop News p1>p2")
+    assert [row.tag for row in judge_rows(session) if row.has_failed] == ["dim"]
+
+
 def test_a_suspicion_does_not_displace_a_decision():
     session = with_workload(catalog.load("omega_consensus"))
     for line in ("finish", "crash p1", "run live 60"):
