@@ -69,9 +69,19 @@ def _clocks(versions: frozenset[Version]) -> list[str]:
     """Show a version with its clock. A card has room only for the clocks of siblings, so those
     stand alone, in the order of `_values`.
     """
+    return [*map(describe, versions)] if len(versions) == 1 else _bare_clocks(versions)
+
+
+def _bare_values(versions: frozenset[Version]) -> str:
+    """Show a single value without quotes, to save room on a card."""
+    if len(versions) != 1:
+        return _values(versions)
+    return str(as_list(version.value for version in versions))
+
+
+def _bare_clocks(versions: frozenset[Version]) -> list[str]:
+    """Show only the clocks, in the order of the values."""
     ordered = sorted(versions, key=lambda version: str(version.value))
-    if len(ordered) == 1:
-        return [describe(ordered[0])]
     return [describe(version.clock) for version in ordered]
 
 
@@ -85,11 +95,12 @@ label_as(Version, "{value} {clock}")
 label_as(Siblings, lambda siblings: " | ".join(map(describe, siblings.values)))
 label_as(PutKey, "{key}={version}")
 label_as(GetKey, "{key}")
-label_as(Answer, lambda m: f"#{m.op[1]} {_values(m.versions) if m.versions else 'ok'}")
+# An empty Answer acknowledges a write, or reports that a read found nothing.
+label_as(Answer, lambda m: _values(m.versions) if m.versions else "")
 label_as(Replicate, "{key}={version} · for {owner}")
-label_as(Stored, "{op[0]} #{op[1]} · for {owner}")
-label_as(Fetch, "{key} · {op[0]} #{op[1]}")
-label_as(Fetched, lambda m: f"{as_list(m.versions)} · {m.op[0]} #{m.op[1]}")
+label_as(Stored, "for {owner}")
+label_as(Fetch, "{key}")
+label_as(Fetched, lambda m: str(as_list(m.versions)))
 label_as(Repair, lambda m: f"{m.key}={as_list(m.versions)}")
 label_as(HandOff, lambda m: f"{m.key}={as_list(m.versions)}")
 label_as(Taken, lambda m: f"{m.key}={as_list(m.versions)}")

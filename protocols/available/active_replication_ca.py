@@ -36,6 +36,7 @@ from typing import Any
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Record, Role, System, Verdict
 from playground.protocol import Clash, always, at_most_one_per, initially, layer, services, upon
 from playground.protocol.broadcast import Broadcast, Delivered, all_uniform
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, describe, label_as, layer_pane
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
 
@@ -79,13 +80,14 @@ class Replica(services.Client):
 
     def __pane__(self) -> Pane:
         order = layer_pane(self, "order")
-        return Pane(
+        pane = Pane(
             order.status,
             leads=order.leads,
             state=self.state,
             applied=self.updates,
             pending=self.asked,
         )
+        return pane.plus(held=order.rows["ordered"]) if "ordered" in order.rows else pane
 
 
 label_as(Update, lambda u: u.f if u.value is None else f"{u.f} {describe(u.value)}")
@@ -116,6 +118,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Call("push", "A")), (nodes[-1].pid, Call("push", "B"), Call("pop"))]
 
+
+demo = Demo(experiment="at the start, drop both Orders and crash p1. Does its push of A survive?")
 
 sequential = services.sequential
 linearizable = services.linearizable

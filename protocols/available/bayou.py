@@ -46,7 +46,7 @@ from playground.protocol import Role, System, Timer, Verdict, always, at_most_on
 from playground.protocol import eventually, from_setup, outputs, pids, showpiece, stable, traces
 from playground.protocol import upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
+from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as, phrase
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol.replies import answers, no_reply
 from playground.protocol.results import each_result
@@ -244,13 +244,21 @@ def _operation(request: Request) -> str:
     return f"book {request.who}" if request.hours else "look"
 
 
+def _describe_push(push: Push) -> str:
+    return phrase(
+        push.committed and f"committed {as_log(push.committed)}",
+        push.tentative and f"tentative {as_log(push.tentative)}",
+    )
+
+
 label_as(Booking, "{who}")
 label_as(Book, "{who} at {hours}")
 label_as(Booked, lambda b: f"{b.who} {describe(b.hour)} · {'final' if b.final else 'tentative'}")
 label_as(Shown, lambda shown: str(as_pairs(shown.calendar)))
 label_as(Request, lambda m: f"#{m.number} {_operation(m)} · seen {describe(m.seen)}")
 label_as(Reply, lambda m: f"#{m.number} {as_pairs(m.calendar)} · known {describe(m.known)}")
-label_as(Push, lambda m: f"committed {as_log(m.committed)} · tentative {as_log(m.tentative)}")
+label_as(Pull, "known {known} · {committed} committed")
+label_as(Push, _describe_push)
 
 
 def setup(servers: int = 2, clients: int = 0, session: bool = True) -> Nodes:
@@ -280,7 +288,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(pid, Book(f"guest{i}", (10, 11, 12))) for i, pid in enumerate(servers, start=1)]
 
 
-demo = Demo(requests=[("s2", Book("guest3", (10, 11, 12))), ("s1", Book("guest4", (10, 11, 12)))])
+demo = Demo(
+    requests=[("s2", Book("guest3", (10, 11, 12))), ("s1", Book("guest4", (10, 11, 12)))],
+    experiment="at the start, ask (`a`) s2 to book guest3. Does guest3 keep hour 11?",
+)
 
 
 @always("BY.S1", label="Prefix property")

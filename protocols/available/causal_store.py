@@ -340,6 +340,7 @@ demo = Demo(  # y=D depends on x=C, overtakes it, and is held back
         11: "deliver Update p1>p3 key=y",
     },
     waived=["regular", "atomic"],
+    experiment="at the start, drop the Update to p3. Does p3 store y=B without x=A?",
 )
 
 

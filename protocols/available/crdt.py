@@ -49,7 +49,8 @@ from playground.protocol import Role, System, Timer, Verdict, always, between
 from playground.protocol import eventually, from_setup, inputs, pids, showpiece, stable, upon
 from playground.protocol import at_most_one_per as at_most_one_per  # importable in earlier releases
 from playground.protocol.demos import Demo
-from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as
+from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, describe, label_as
+from playground.protocol.display import phrase
 from playground.protocol.steps import NodeStep, StepCheck, list_outputs
 from playground.protocol.pictures import Cell, Mark, Table, picture
 from playground.protocol.replies import no_reply
@@ -161,7 +162,7 @@ class GCounter(Replica):
         return sum(done.verb == "increment" for done in self.log)
 
     def __pane__(self) -> Pane:
-        return super().__pane__().plus(counts=OnDisk(as_pairs(self.state)))
+        return Pane("G-Counter", value=self.value(), counts=OnDisk(as_pairs(self.state)))
 
 
 class PnCounter(Replica):
@@ -188,7 +189,7 @@ class PnCounter(Replica):
 
     def __pane__(self) -> Pane:
         up, down = map(as_pairs, self.state)
-        return super().__pane__().plus(P=OnDisk(up), N=OnDisk(down))
+        return Pane("PN-Counter", value=self.value(), P=OnDisk(up), N=OnDisk(down))
 
 
 class TwoPhaseSet(Replica):
@@ -220,7 +221,7 @@ class TwoPhaseSet(Replica):
 
     def __pane__(self) -> Pane:
         added, removed = map(as_list, self.state)
-        return super().__pane__().plus(added=OnDisk(added), removed=OnDisk(removed))
+        return Pane("2P-Set", value=self.value(), added=OnDisk(added), removed=OnDisk(removed))
 
 
 class OrSet(Replica):
@@ -249,6 +250,7 @@ class OrSet(Replica):
     def __pane__(self) -> Pane:
         entries, removed = self.state
         return Pane(
+            "OR-Set",
             value=self.value(),
             adds=OnDisk(as_list(entries, _tagged)),
             removed=OnDisk(as_list(removed, _dot)),
@@ -279,7 +281,8 @@ class CompactOrSet(OrSet):
 
     def __pane__(self) -> Pane:
         entries, heard = self.state
-        return Pane(value=self.value(), adds=OnDisk(as_list(entries, _tagged)), seen=OnDisk(heard))
+        adds = as_list(entries, _tagged)
+        return Pane("OR-Set", value=self.value(), adds=OnDisk(adds), seen=OnDisk(heard))
 
 
 class OptimizedOrSet(CompactOrSet):
@@ -331,7 +334,7 @@ class LwwRegister(Replica):
 
     def __pane__(self) -> Pane:
         time, writer, value = self.state
-        return Pane(value=OnDisk(value), time=OnDisk(time), writer=OnDisk(writer))
+        return Pane("LWW-Register", value=OnDisk(value), time=OnDisk(time), writer=OnDisk(writer))
 
 
 class MvRegister(Replica):
@@ -356,7 +359,8 @@ class MvRegister(Replica):
         return frozenset(done.value for done in unseen(self.log, "assign", "assign"))
 
     def __pane__(self) -> Pane:
-        return super().__pane__().plus(clocks=OnDisk(as_list(clock for clock, _ in self.state)))
+        clocks = as_list(clock for clock, _ in self.state)
+        return Pane("MV-Register", value=self.value(), clocks=OnDisk(clocks))
 
 
 def newer(one: tuple[Map[Pid, int], str], other: tuple[Map[Pid, int], str]) -> bool:
@@ -419,12 +423,33 @@ def _describe_update(update: Update | Done) -> str:
 
 
 def _describe_merge(merge: Merge) -> str:
-    """Show a G-Counter's counts. Other states are too long, so list the updates behind them."""
-    if not merge.log:
-        return "initial state"
-    if isinstance(merge.state, Map):
-        return f"counts {as_pairs(merge.state)}"
-    return f"state after {as_log(merge.log)}"
+    """Show the state, whose shape tells its type. For a user's own type, list the updates."""
+    match merge.state:
+        case Map() as counts:
+            return f"counts {as_pairs(counts)}"
+        case (Map() as up, Map() as down):
+            return f"P {as_pairs(up)} · N {as_pairs(down)}"
+        case (frozenset() as entries, Map() as seen):
+            elements = frozenset(element for element, _ in entries)
+            return f"{describe(elements)} · seen {describe(seen)}"
+        case (frozenset() as added, frozenset() as removed):
+            return _describe_set(added, removed)
+        case (int(time), str(), value):
+            return f"{describe(value)} · time {time}"
+        case frozenset() as versions if all(isinstance(each, tuple) for each in versions):
+            return str(as_list(versions, lambda each: f"{describe(each[1])} {describe(each[0])}"))
+    return f"state after {as_log(merge.log)}" if merge.log else "initial state"
+
+
+def _describe_set(added: frozenset[Any], removed: frozenset[Any]) -> str:
+    """Show the elements and the tombstones of a 2P-Set or an OR-Set."""
+    if all(isinstance(entry, str) for entry in added | removed):
+        elements = added - removed
+        tombstones = as_list(removed)
+    else:
+        elements = frozenset(element for element, dot in added if dot not in removed)
+        tombstones = as_list(removed, _dot)
+    return phrase(describe(elements), removed and f"removed {tombstones}")
 
 
 label_as(Done, _describe_update)
@@ -456,7 +481,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Update(verb, value)) for node, value in zip(nodes, two, strict=False)]
 
 
-demo = Demo(requests=[("p2", Update("remove", "milk")), ("p1", Update("add", "rice"))])
+demo = Demo(
+    requests=[("p2", Update("remove", "milk")), ("p1", Update("add", "rice"))],
+    experiment="at the start, ask (`a`) p2 to remove milk. Does the add or the remove win?",
+)
 
 
 @always("CT.S1", label="Commutative, idempotent merge")

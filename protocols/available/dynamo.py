@@ -71,6 +71,7 @@ from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Digest, Map, Model, Nodes, Pid, Record, Role, System, Verdict
 from playground.protocol import digest, from_setup, pids, showpiece, stable, upon
 from playground.protocol import Message as Message, Timer as Timer, ever as ever  # likewise
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, label_as, tally
 from playground.protocol.events import Crashed as Crashed  # likewise
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
@@ -79,6 +80,7 @@ from protocols.available._dynamo_messages import ALL, Clock, Op, Part, Version, 
 from protocols.available._dynamo_messages import Answer, Replicate, Stored, Fetch, Fetched, Repair
 from protocols.available._dynamo_messages import Compare, Exchange, HandOff, Taken, Again, Failover
 from protocols.available._dynamo_messages import Return, AntiEntropy, locate, place, shown
+from protocols.available._dynamo_messages import _bare_clocks, _bare_values
 from protocols.available._dynamo_messages import _clocks, _operation, _values
 
 # A protocol's properties and pictures are the globals of its file. Users also import their helpers.
@@ -447,22 +449,31 @@ class Node(_dynamo_messages.BaseNode):
 
     def __pane__(self) -> Pane:
         task = min(self.tasks.values(), key=self.is_done, default=None)
-        quorum = ""
+        replies = quorum = ""
         if task is not None and isinstance(task.request, GetKey):
-            quorum = f"{tally(task.answers, self.R)} read"
+            replies = tally(task.answers, self.R)
+            quorum = f"{replies} read"
         elif task is not None:
-            quorum = f"{tally({task.places[pid] for pid in task.answers}, self.W)} stored"
-        clocks = (each for versions in self.store.values() for each in _clocks(versions))
-        hints = (
-            f"{as_pairs(kept, _values, '=')} for {pid}" for pid, kept in self.hints.items() if kept
-        )
+            replies = tally({task.places[pid] for pid in task.answers}, self.W)
+            quorum = f"{replies} stored"
+        named = as_list(each for versions in self.store.values() for each in _clocks(versions))
+        clocks = as_list(_bare_clocks(*self.store.values())) if len(self.store) == 1 else named
+        hints = {pid: kept for pid, kept in self.hints.items() if kept}
+        request = task and _operation(task.request)
+        is_busy = task is not None and not self.is_done(task)
         return Pane(
-            "coordinator" if task and not self.is_done(task) else "",
+            "coordinator" if is_busy else "",
+            store=as_pairs(self.store, _bare_values, "="),
+            vc=OnDisk(clocks, "store"),
+            hints=as_list(f"{as_pairs(hints[pid], _bare_values, '=')} → {pid}" for pid in hints),
+            acks=replies,
+            request=request if is_busy else None,
+        ).formerly(
             store=as_pairs(self.store, _values, "="),
-            vc=OnDisk(as_list(clocks), "store"),
+            vc=named,
             quorum=quorum,
-            hints=as_list(hints),
-            request=task and _operation(task.request),
+            hints=as_list(f"{as_pairs(hints[pid], _values, '=')} for {pid}" for pid in hints),
+            request=request,
         )
 
 
@@ -537,6 +548,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Put("A", "x")), ("r1", Get("x"))])
+
+
+demo = Demo(experiment="crash n2 and n3, two of x's owners, at the start. Who stores A for them?")
 
 
 @showpiece(("w1", Put("A", "x")), timers=None)

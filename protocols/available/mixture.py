@@ -38,8 +38,8 @@ from playground.protocol import Ask, Clash, Decision, Input, Instant, Layers, Ma
 from playground.protocol import Nodes, Pid, Record, Role, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, eventually, layer, stable, trace, upon
 from playground.protocol.detector import Appoint
-from playground.protocol.display import Pane, as_set, label_as, layer_pane
-from playground.protocol.display import as_list as as_list  # importable in earlier releases
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, as_list, as_set, label_as, layer_pane
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import answers
@@ -183,6 +183,7 @@ class Server(Role):
             deposits=sum(self.deposits.values()),
             withdrawn=self.paid_out,
             pending=as_set(withdrawal.amount for withdrawal in self.waiting),
+            unacked=as_list(self.behind),
         )
 
 
@@ -212,6 +213,11 @@ def workload(nodes: Nodes) -> list[Ask]:
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     return [*((pid, Appoint("p1")) for pid in told), ("p1", PayIn(1), PayOut(1))]
 
+
+demo = Demo(
+    requests=[("p2", PayOut(1))],
+    experiment="once p2's balance is 1, ask (`a`) it to PayOut 1. Can p1 pay it out too?",
+)
 
 payments = trace(PaidIn, PayOut, PaidOut, Refused)
 

@@ -54,6 +54,7 @@ from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, Syst
 from playground.protocol import always, eventually, majority, pids, ranked, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.counters import require_incarnations
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, describe, label_as, phrase, tally
 from playground.protocol.display import as_pairs as as_pairs  # importable in earlier releases
 from playground.protocol.model import CrashGroup
@@ -233,9 +234,12 @@ class Client(Role):
         else:
             operation = f"write {describe(self.value)}"
             replies = tally(self.acks, max(self.least, len(self.acks.union(self.available()))))
+        written = tally(self.acks, len(self.acks)) if self.acks else ""  # a read keeps no replies
         return Pane(
-            pending=self.n and operation, replies=self.n and replies, missing=as_list(self.missing)
-        )
+            pending=self.n and operation,
+            replies=replies if self.n else written,
+            missing=as_list(self.missing),
+        ).formerly(replies=self.n and replies)
 
 
 class QuorumClient(Client):
@@ -356,9 +360,8 @@ class Server(Role):
         return Pane(
             phrase("server", self.conflict and "conflict", self.stale and "stale"),
             value=self.value,
-            vv=self.vv,
-            writer=OnDisk(self.last[0]),
-        )
+            vv=self.vv,  # as the last row, it can continue on the next line
+        ).formerly(writer=OnDisk(self.last[0]))
 
 
 class QuorumServer(Server):
@@ -380,7 +383,7 @@ class QuorumServer(Server):
             self.t = t
 
     def __pane__(self) -> Pane:
-        return super().__pane__().plus(t=number(self.t))
+        return super().__pane__().plus(t=number(self.t)).only("value", "t", "writer", "vv")
 
 
 def newest(answers: Map[Pid, Found]) -> Value | None:
@@ -411,11 +414,15 @@ def write_id(stored: tuple[WriteId, Value | None]) -> WriteId:
     return stored[0]
 
 
-label_as(ReadOne, "op {n}")
-label_as(Stored, "op {n}")
-label_as(Present, "{value} · vv {vv}")
-label_as(WriteAll, "{value} · op {n}")
-label_as(TookPart, "{who} · op {n}")
+def _describe_time(t: Time) -> str:
+    return f"t ({number(t)},{t[1][0]})" if t else ""
+
+
+label_as(ReadOne, "")
+label_as(Stored, lambda m: _describe_time(m.t))
+label_as(Present, lambda m: phrase(describe(m.value), _describe_time(m.t), f"vv {describe(m.vv)}"))
+label_as(WriteAll, lambda m: phrase(describe(m.value), _describe_time(m.t)))
+label_as(TookPart, "{who}")
 label_as(
     Here,
     lambda m: phrase(
@@ -466,6 +473,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     writer, *readers = [node.pid for node in nodes if isinstance(node, Client)]
     return [(writer, Write("A")), *((pid, Read()) for pid in readers)]
 
+
+demo = Demo(experiment="at the start, drop the WriteAll to S1. Does the write finish without S1?")
 
 regular = registers.regular.known_as("RW.S1")
 atomic = registers.atomic.known_as("RW.S2")

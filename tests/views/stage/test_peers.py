@@ -146,7 +146,7 @@ def test_every_replica_shows_its_store_in_one_column(columns):
 def test_one_line_cards_take_the_columns_of_empty_inboxes():
     run = played("dynamo", *DYNAMO_READ, "finish", setup={"writers": 2})
     lines = draw_lines(last_scene(run), 100)
-    assert not count_marked(lines) and all("quorum" in text for text in lines[:5])
+    assert not count_marked(lines) and all("acks" in text for text in lines[:5])
 
 
 def test_a_one_line_card_with_two_rows_uses_both():
