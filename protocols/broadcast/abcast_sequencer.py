@@ -37,7 +37,8 @@ from typing_extensions import override
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered
-from playground.protocol.display import Pane, label_as
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, label_as, tally
 from playground.protocol.replies import no_reply
 from protocols.broadcast._total_order import Item, Member, Place
 
@@ -176,6 +177,14 @@ class Uniform(Process):
             self.stable |= {place}
             self.deliver()
 
+    def __pane__(self) -> Pane:
+        """Count the acknowledgments of the first unstable position, or else of the last one."""
+        acks = ""
+        if self.acks:
+            place = min(self.acks.keys() - self.stable, default=max(self.acks))
+            acks = f"{tally(self.acks[place], len(self.members))} for #{place[0]}"
+        return super().__pane__().plus(acks=acks)
+
 
 label_as(Data, "{item} · view {view}")
 label_as(Order, "#{place[0]} {item} · view {view}")
@@ -208,6 +217,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
 
+
+demo = Demo(experiment="at the start, drop Order #1 to p3, and go on. Does p3 deliver b anyway?")
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

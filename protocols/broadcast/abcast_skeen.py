@@ -31,7 +31,8 @@ Aliases  ISIS ABCAST, ISIS total order, agreed timestamps
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import broadcast, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast
-from playground.protocol.display import Pane, as_list, describe, label_as, subscript
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, as_list, describe, label_as, subscript, tally
 from protocols.broadcast._total_order import Item, Member, Place
 
 
@@ -91,7 +92,16 @@ class Process(Member):
 
     def __pane__(self) -> Pane:
         proposed = (describe(item) + subscript(n) for item, (n, _) in self.proposed.items())
-        return super().__pane__().plus(proposed=as_list(proposed))
+        pane = super().__pane__().plus(proposed=as_list(proposed), proposals=self._tally())
+        pane = pane.formerly(members=pane.rows["members"])
+        return pane.only("delivered", "ordered", "proposed", "proposals", "unordered")
+
+    def _tally(self) -> str:
+        """Count the proposals for its first message that is not final, or else for its last."""
+        if not self.proposals:
+            return ""
+        item = min(self.proposals.keys() & self.open, default=max(self.proposals))
+        return f"{tally(self.proposals[item], len(self.members))} for {describe(item)}"
 
 
 label_as(Data, "{item} · view {view}")
@@ -119,6 +129,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
 
+
+demo = Demo(experiment="deliver Data b to p3 first, then go on. Which order do the nodes choose?")
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

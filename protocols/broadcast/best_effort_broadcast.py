@@ -22,6 +22,7 @@ from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, V
 from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol import eventually as eventually  # importable in earlier releases
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_set, label_as
 from playground.protocol.display import as_log as as_log  # importable in earlier releases
 
@@ -78,6 +79,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a"))]
 
+
+demo = Demo(experiment="at the start, drop the Msg to p3, and go on. Does anyone send it again?")
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

@@ -118,7 +118,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 # b overtakes a, and is held back.
-demo = Demo(speed=1, cues={3: "deliver m4"}, waived=["total_order"])
+demo = Demo(
+    speed=1,
+    cues={3: "deliver m4"},
+    waived=["total_order"],
+    requests=[("p2", Broadcast("d"))],
+    experiment="drop b to p3, deliver the rest, ask (`a`) p2 to broadcast d. Is d held?",
+)
 
 
 integrity = broadcast.integrity

@@ -22,6 +22,7 @@ Aliases  consensus from atomic broadcast
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Role, consensus, layer, upon
 from playground.protocol.broadcast import Broadcast, Delivered, all_uniform
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, layer_pane
 
 
@@ -43,12 +44,13 @@ class Process(Role):
 
     def __pane__(self) -> Pane:
         order = layer_pane(self, "order")
-        return Pane(
+        pane = Pane(
             order.status,
             leads=order.leads,
             decided=self.decided,
             delivered=order.rows.get("delivered"),
         )
+        return pane.plus(acks=order.rows["acks"]) if "acks" in order.rows else pane
 
 
 def setup(
@@ -75,6 +77,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose(f"v{i}")) for i, node in enumerate(nodes, start=1)]
 
+
+demo = Demo(experiment="at the start, drop both Orders and crash p1. Which value is decided?")
 
 agreement = consensus.agreement
 validity = consensus.validity

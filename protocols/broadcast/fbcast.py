@@ -98,7 +98,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 # b overtakes a, and is held back.
-demo = Demo(speed=1, cues={3: "deliver m4"}, waived=["total_order"])
+demo = Demo(
+    speed=1,
+    cues={3: "deliver m4"},
+    waived=["total_order"],
+    experiment="let FB b reach p3 before FB a does. What does p3 do with b?",
+)
 
 
 integrity = broadcast.integrity

@@ -27,6 +27,7 @@ Aliases  RB, RBcast, reliable multicast, R-multicast, eager reliable broadcast
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, broadcast, pids, sent, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_set, label_as
 from playground.protocol.display import as_log as as_log  # importable in earlier releases
 
@@ -101,6 +102,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a"))]
 
+
+demo = Demo(experiment="at the start, drop the RB to p3 and crash p1. Does p3 still deliver a?")
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

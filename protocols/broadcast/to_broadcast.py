@@ -34,6 +34,7 @@ from playground.protocol import broadcast, layer, layers, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.detector import Appoint
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log
 from playground.protocol.roles import stack
 from protocols.broadcast._total_order import Item
@@ -49,6 +50,8 @@ class Help(Timer): pass
 
 class Process(Role):
     """A process that agrees with the others on a sequence of message batches."""
+
+    __layer_labels__ = Map({"rounds": "instance {}"})
 
     consensus: Role  # the initial state of each instance
     spread: Role = layer()
@@ -172,6 +175,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     asks = [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
     return [*((pid, Appoint("p1")) for pid in led), *asks]
 
+
+demo = Demo(experiment="crash p1 at the start, and go on. Do the others still order its message?")
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity.known_as("TO.S1", "TO.S2")

@@ -39,6 +39,7 @@ from typing_extensions import override
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
 from playground.protocol import always, broadcast, in_flight, pids, ranked, upon
 from playground.protocol.broadcast import Broadcast
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, label_as
 from playground.protocol.pictures import Network, picture, token_ring
 from protocols.broadcast._total_order import Item, Member, Place
@@ -125,9 +126,10 @@ class Process(Member):
         return last
 
     def __pane__(self) -> Pane:
-        pane = super().__pane__()
+        pane = super().__pane__().plus(next=f"#{self.number}" if self.number else "")
+        pane = pane.only("delivered", "ordered", "unordered", "next", "members")
         if self.number and not self.paused:
-            return Pane(f"token #{self.number} · view {self.view}", leads=True, **pane.rows)
+            return Pane(f"token holder · view {self.view}", leads=True, **pane.rows)
         return pane
 
 
@@ -210,6 +212,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
 
+
+demo = Demo(experiment="drop the Token when p1 passes it to p2. Is p2's message b ever delivered?")
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 tokens = in_flight(Token)

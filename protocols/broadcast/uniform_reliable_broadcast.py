@@ -25,6 +25,7 @@ Aliases  URB, uniform broadcast, majority-ack broadcast
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, broadcast, majority, outputs, pids, sent, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_set, describe, label_as, tally
 from playground.protocol.display import as_log as as_log  # importable in earlier releases
 
@@ -66,10 +67,12 @@ class Process(Role):
     def __pane__(self) -> Pane:
         needed = majority(self.all)
         pending = [rb for rb in self.have if rb not in self.delivered]
+        counts = {rb: tally(pids, needed) for rb, pids in self.have.items()}
+        named = (f"{counts[rb]} for {describe(rb.m)}" for rb in pending or counts)
         return Pane(
-            relays=as_list(f"{describe(rb.m)} {tally(self.have[rb], needed)}" for rb in pending),
+            relays=as_list(named if len(counts) > 1 else counts.values()),
             delivered=as_set(rb.m for rb in self.delivered),
-        )
+        ).formerly(relays=as_list(f"{describe(rb.m)} {counts[rb]}" for rb in pending))
 
 
 label_as(RB, "{m} · id {sender}.{seq}")
@@ -95,6 +98,8 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a"))]
 
+
+demo = Demo(experiment="at the start, drop both RB messages. Does p1 deliver its own broadcast?")
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity
