@@ -343,18 +343,32 @@ class Member(Role):
             role = "excluded" if self.vid else "not a member"
         elif not self.enough({*trusted}):
             role = "minority"
-        change = f"led by {self.promised[1]}" if self.promised != NONE else ""
+        attempt = describe(self.promised) if self.promised != NONE else ""
+        change = f"led by {self.promised[1]}" if attempt else ""
         if self.target and self.accepts:
-            change = f"{tally(self.accepts, majority(self.members))} accepts"
+            attempt = f"{self._tally()} votes"
+            change = f"{self._tally()} accepts"
         elif self.target:
-            change = f"{tally(self.packs, len({*self.target, self.pid}))} acks"
+            attempt = change = f"{self._tally()} acks"
         return Pane(
             phrase(role, f"view {self.vid}" if self.members else "needs Join"),
             leads=role == "leader",
-            view=as_list(self.members),
+            group=as_list(self.members),
             suspects=as_list(self.suspected),
-            change=change,
-        )
+            attempt=attempt,
+            requests=as_list(self._list_requests()),
+        ).formerly(view=as_list(self.members), change=change)
+
+    def _list_requests(self) -> list[str]:
+        joining = sorted(self.still_asking(self.joining, self.joins) - {*self.members})
+        leaving = sorted(self.still_asking(self.leaving, self.leaves) & {*self.members})
+        return [f"Join {pid}" for pid in joining] + [f"Leave {pid}" for pid in leaving]
+
+    def _tally(self) -> str:
+        """Count the replies in the current phase of the attempt that it leads."""
+        if self.accepts:
+            return tally(self.accepts, majority(self.members))
+        return tally(self.packs, len({*self.target, self.pid}))
 
 
 def raised(views: Map[Pid, Vid], pid: Pid, vid: Vid) -> Map[Pid, Vid]:
@@ -429,7 +443,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Join()) for node in members if node.pid not in node.first]
 
 
-demo = Demo(requests=[("p2", Leave())])
+demo = Demo(
+    requests=[("p2", Leave())],
+    experiment="crash p2 and p3 at the start, and go on. Can p1 admit p4 on its own?",
+)
 
 
 same_members = groups.same_members

@@ -47,7 +47,8 @@ from itertools import pairwise, permutations
 from playground.protocol import Ask, Clash, Layers, Map, Message, Model, Nodes, Pid, System, Timer
 from playground.protocol import Verdict, always, broadcast, groups, pids, sent, showpiece, upon
 from playground.protocol.broadcast import CRASH_STOP, Broadcast, Delivered, Payload
-from playground.protocol.display import Pane, as_set, label_as
+from playground.protocol.demos import Demo
+from playground.protocol.display import Pane, as_set, describe, label_as, tally
 
 # Importable in earlier releases.
 from playground.protocol.display import as_list as as_list, as_log as as_log
@@ -177,8 +178,26 @@ class Process(Member):
         pane = pane.plus(
             delivered=as_set(mc.m for mc in causal),
             held=as_set([*self.waiting, *(mc.m for mc in self.early)]),
+            acks=self._describe_acks([mc for mc in causal if mc.vid == self.vid]),
         )
-        return pane.only("view", "delivered", "held", "suspects", "change")
+        if self.promised != NONE and pane.status.startswith("member"):
+            pane.status = f"flushing · view {self.vid}"
+        return pane.only("group", "delivered", "held", "suspects", "acks")
+
+    def _describe_acks(self, delivered: list[MC]) -> str:
+        """Count the replies in a view change. Otherwise count the members that have announced the
+        first unstable message.
+        """
+        if self.target:
+            subject = f"view {self.vid + 1}" if self.accepts else "flush"
+            return f"{self._tally()} for {subject}"
+        if not delivered or not self.is_open():
+            return ""
+        mc = next((mc for mc in delivered if not self.is_stable(mc)), None)
+        if mc is None:
+            return f"{tally(self.members, len(self.members))} for all"
+        acks = [p for p in self.members if self.stable.get((mc.vid, p, mc.sender), 0) >= mc.seq]
+        return f"{tally(acks, len(self.members))} for {describe(mc.m)}"
 
 
 def complete(messages: frozenset[MC]) -> list[MC]:
@@ -198,7 +217,7 @@ def is_next(mc: MC, count: Mapping[tuple[Vid, Pid], int]) -> bool:
 
 
 label_as(MC, "{m} · view {vid} · id {sender}.{seq}")
-label_as(Stab, "view {vid} · has {have}")
+label_as(Stab, "{have} · view {vid}")
 
 
 def setup(
@@ -228,6 +247,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     asks = [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
     return [*asks, *membership.workload(nodes)]
 
+
+demo = Demo(experiment="at the start, drop MC a to p3 and crash p1. Does p3 get a before view 2?")
 
 integrity = broadcast.integrity
 same_members = groups.same_members
