@@ -200,7 +200,10 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(requests=[("p1", Deviate("selfish"))])
+demo = Demo(
+    requests=[("p1", Deviate("selfish"))],
+    experiment="at the start, ask (`a`) p1 to be selfish. Who gets the highest payoff?",
+)
 
 
 fines = outputs(Fined)

@@ -31,6 +31,7 @@ Aliases  OCC, optimistic concurrency control, optimistic validation, Kung-Robins
 """
 
 from playground.protocol import pids, Model, Nodes
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane
 from protocols.transactions import _database, _serializability
 from protocols.transactions._database import BaseDatabase, Client, Transaction
@@ -65,6 +66,8 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = _database.workload
+demo = Demo(experiment="hold (`h`) t1's CommitReq until t2 commits, then release it. Who aborts?")
+
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid
 results_correct = _serializability.results_correct

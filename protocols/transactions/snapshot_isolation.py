@@ -34,6 +34,7 @@ Aliases  SI, MVCC, multiversion concurrency control, first committer wins
 from collections.abc import Iterable, Iterator
 
 from playground.protocol import pids, Clash, Model, Nodes, System, Verdict, always
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list
 from playground.protocol.events import Event
 from playground.protocol.steps import told_if_listed
@@ -149,6 +150,8 @@ def readers_commit(system: System) -> Verdict:
 
 
 workload = _database.workload
+demo = Demo(experiment="as soon as t1 has committed, ask (`a`) t2 to Read x. Does it get 50 or 60?")
+
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid
 results_correct = _serializability.results_correct

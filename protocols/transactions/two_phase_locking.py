@@ -33,6 +33,7 @@ Aliases  2PL, strict 2PL, strict two-phase locking, pessimistic concurrency cont
 from typing import Literal
 
 from playground.protocol import pids, Model, Nodes, Pid, Record, Timer, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, label_as, phrase
 from protocols.transactions import _database, _serializability
 from protocols.transactions._database import KEYS, BaseDatabase, Client, Key, find_value
@@ -139,6 +140,8 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = _database.workload
+demo = Demo(experiment="drop db's ReadOk to t2, and go on. Can t1 write x while t2 is stuck?")
+
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid
 results_correct = _serializability.results_correct
