@@ -423,33 +423,30 @@ def _describe_update(update: Update | Done) -> str:
 
 
 def _describe_merge(merge: Merge) -> str:
-    """Show the state, whose shape tells its type. For a user's own type, list the updates."""
+    """Show the counts of a G-Counter, or the elements and tombstones of an OR-Set. Other states
+    cannot be told from those of a user's type, so list the updates behind them.
+    """
+    if not merge.log:
+        return "initial state"
     match merge.state:
         case Map() as counts:
             return f"counts {as_pairs(counts)}"
-        case (Map() as up, Map() as down):
-            return f"P {as_pairs(up)} · N {as_pairs(down)}"
-        case (frozenset() as entries, Map() as seen):
-            elements = frozenset(element for element, _ in entries)
-            return f"{describe(elements)} · seen {describe(seen)}"
-        case (frozenset() as added, frozenset() as removed):
-            return _describe_set(added, removed)
-        case (int(time), str(), value):
-            return f"{describe(value)} · time {time}"
-        case frozenset() as versions if all(isinstance(each, tuple) for each in versions):
-            return str(as_list(versions, lambda each: f"{describe(each[1])} {describe(each[0])}"))
-    return f"state after {as_log(merge.log)}" if merge.log else "initial state"
+        case (frozenset() as adds, frozenset() as removed) if _is_or_set(adds, removed):
+            elements = frozenset(element for element, dot in adds if dot not in removed)
+            return phrase(describe(elements), removed and f"removed {as_list(removed, _dot)}")
+    return f"state after {as_log(merge.log)}"
 
 
-def _describe_set(added: frozenset[Any], removed: frozenset[Any]) -> str:
-    """Show the elements and the tombstones of a 2P-Set or an OR-Set."""
-    if all(isinstance(entry, str) for entry in added | removed):
-        elements = added - removed
-        tombstones = as_list(removed)
-    else:
-        elements = frozenset(element for element, dot in added if dot not in removed)
-        tombstones = as_list(removed, _dot)
-    return phrase(describe(elements), removed and f"removed {tombstones}")
+def _is_or_set(adds: frozenset[Any], removed: frozenset[Any]) -> bool:
+    """Check whether each add has a dot, and each tombstone is one of these."""
+    dots = set()
+    for entry in adds:
+        match entry:
+            case (_, (str(), int()) as dot):
+                dots.add(dot)
+            case _:
+                return False
+    return removed <= dots
 
 
 label_as(Done, _describe_update)

@@ -4,6 +4,8 @@ import re
 
 import pytest
 
+from playground.protocol.display import describe
+from playground.values import replace
 from tests.helpers import played
 from tests.readability import visible_lines
 from tests.tui.driver import on_screen, playing
@@ -58,19 +60,35 @@ def test_a_quorum_write_shows_its_timestamp_with_the_tie_breaker():
     ("kind", "verbs", "title", "label"),
     [
         ("g_counter", ["increment"], "G-Counter", "counts p1:1"),
-        ("pn_counter", ["increment", "decrement"], "PN-Counter", "P p1:1 · N p1:1"),
-        ("two_phase_set", ["add", "remove", "add"], "2P-Set", "{} · removed tea"),
+        ("pn_counter", ["increment", "decrement"], "PN-Counter", "state after"),
+        ("two_phase_set", ["add", "remove", "add"], "2P-Set", "state after"),
         ("or_set", ["add", "remove", "add"], "OR-Set", "{tea} · removed p1.1"),
-        ("compact_or_set", ["add"], "OR-Set", "{tea} · seen {p1:1}"),
-        ("lww_register", ["assign"], "LWW-Register", "tea · time 1"),
-        ("mv_register", ["assign"], "MV-Register", "tea {p1:1}"),
+        ("compact_or_set", ["add"], "OR-Set", "state after"),
+        ("lww_register", ["assign"], "LWW-Register", "state after"),
+        ("mv_register", ["assign"], "MV-Register", "state after"),
     ],
 )
 def test_a_crdt_shows_its_type_and_sends_its_state(kind, verbs, title, label):
     updates = [f"ask p1 Update verb={verb} value=tea" for verb in verbs]
     session = played("crdt", *updates, "fire p1 Gossip", setup={"type": kind})
     assert_line_ends_with(session, f"p1 {title}")
-    assert_line_ends_with(session, re.escape(f"Merge {label}"))
+    assert_line_ends_with(session, re.escape(f"Merge {label}") + ".*")
+
+
+@pytest.mark.parametrize("entry", [7, ("tea", 3), ("tea", (3, "p1"))])
+def test_the_state_of_a_users_set_is_not_read_as_an_or_set(entry):
+    session = played("crdt", "ask p1 Update verb=add value=tea", "fire p1 Gossip")
+    [flight] = session.state.in_flight()
+    merge = replace(flight.envelope.message, state=(frozenset({entry}), frozenset()))
+    assert describe(merge) == "Merge state after add tea"
+
+
+def test_a_crash_does_not_change_when_a_process_got_the_news():
+    session = played("gossip", "ask p1 Learn", "run live 30")
+    [spread] = session.protocol.pictures
+    before = spread.draw(session.world)
+    session.say("crash p2")
+    assert spread.draw(session.world) == before
 
 
 @pytest.mark.parametrize(
