@@ -55,7 +55,8 @@ def is_refusal(event: ProtocolEvent) -> bool:
     Messages declare nothing of the kind, so the last word of the class's name decides, or a label
     as in "Vote term 2 · denied". That affects only how a run is shown, and no verdict.
     """
-    if {"denied", "refused", "rejected"}.intersection(split_label(event)[1]):
+    has_false_flag = any(value is False for value in event)  # else the word may be mere data
+    if has_false_flag and {"denied", "refused", "rejected"}.intersection(split_label(event)[1]):
         return True
     return to_snake_case(type(event).__name__).rpartition("_")[2] in REFUSAL_WORDS
 

@@ -250,7 +250,7 @@ def _describe_row(row: VariableRow) -> StepFact:
 
 def _describe_entry(row: VariableRow, name: str) -> StepFact | None:
     """Describe the change to a collection by a single entry, if that is possible."""
-    if row.removed and not row.entry:
+    if row.removed:
         return StepFact(ROW, "removed", _spell([make_visible(row.removed)]) + line(f" from {name}"))
     if not (row.listing and row.entry):
         return None

@@ -137,9 +137,7 @@ def _mark_change(row: VariableRow, previous: VariableRow) -> VariableRow:
         return row
     listing = row.listing
     if listing and previous.listing:
-        gone = [item for item in previous.listing.items if item not in listing.items]
-        if len(gone) == 1 and len(listing.items) == previous.listing.total - 1:
-            row = replace(row, removed=gone[0])
+        row = replace(row, removed=_find_removed(previous.listing, listing))
         listing = listing.changed_since(previous.listing)
     entry = _find_change(previous.listing, listing)
     grew = False
@@ -149,6 +147,14 @@ def _mark_change(row: VariableRow, previous: VariableRow) -> VariableRow:
         old_size = previous.listing.total if previous.listing else 0
         grew = was_collection and not replaced and listing.total == old_size + 1
     return replace(row, was=previous.now, listing=listing, entry=entry, grew=grew)
+
+
+def _find_removed(was: Listing, now: Listing) -> str:
+    if len(was.items) == was.total == now.total + 1:
+        for index, item in enumerate(was.items):
+            if was.items[:index] + was.items[index + 1 :] == now.items:
+                return item
+    return ""
 
 
 def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | None:

@@ -179,8 +179,9 @@ def _describe_decision(pid: Pid, state: State) -> tuple[str, bool, str]:
     rule = reply_rule(decision.output)
     last = state.told.get(pid)
     since = event_text(last.output) if last and last.step > decision.step else ""
-    if last and isinstance(last.output, Suspect | Trust | Leader):
-        since = ""  # a detector's report takes no decision back
+    is_lasting = rule and (rule.final or rule.anywhere)
+    if is_lasting and last and isinstance(last.output, Suspect | Trust | Leader):
+        since = ""  # a detector's report takes no such decision back
     return event_text(decision.output), bool(rule and rule.refusal), since
 
 

@@ -93,8 +93,7 @@ class Process(Member):
     def __pane__(self) -> Pane:
         proposed = (describe(item) + subscript(n) for item, (n, _) in self.proposed.items())
         pane = super().__pane__().plus(proposed=as_list(proposed), proposals=self._tally())
-        pane = pane.formerly(members=pane.rows["members"])
-        return pane.only("delivered", "ordered", "proposed", "proposals", "unordered")
+        return pane.only("delivered", "ordered", "proposed", "proposals", "unordered", "members")
 
     def _tally(self) -> str:
         """Count the proposals for its first message that is not final, or else for its last."""

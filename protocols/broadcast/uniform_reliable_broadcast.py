@@ -68,7 +68,7 @@ class Process(Role):
         needed = majority(self.all)
         pending = [rb for rb in self.have if rb not in self.delivered]
         counts = {rb: tally(pids, needed) for rb, pids in self.have.items()}
-        named = (f"{counts[rb]} for {describe(rb.m)}" for rb in pending or counts)
+        named = (f"{describe(rb.m)} {counts[rb]}" for rb in pending or counts)
         return Pane(
             relays=as_list(named if len(counts) > 1 else counts.values()),
             delivered=as_set(rb.m for rb in self.delivered),

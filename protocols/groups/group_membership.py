@@ -356,13 +356,13 @@ class Member(Role):
             group=as_list(self.members),
             suspects=as_list(self.suspected),
             attempt=attempt,
-            requests=as_list(self._list_requests()),
+            asking=as_list(self._find_requesters()),
         ).formerly(view=as_list(self.members), change=change)
 
-    def _list_requests(self) -> list[str]:
-        joining = sorted(self.still_asking(self.joining, self.joins) - {*self.members})
-        leaving = sorted(self.still_asking(self.leaving, self.leaves) & {*self.members})
-        return [f"Join {pid}" for pid in joining] + [f"Leave {pid}" for pid in leaving]
+    def _find_requesters(self) -> set[Pid]:
+        joining = self.still_asking(self.joining, self.joins) - {*self.members}
+        leaving = self.still_asking(self.leaving, self.leaves) & {*self.members}
+        return {*joining, *leaving}
 
     def _tally(self) -> str:
         """Count the replies in the current phase of the attempt that it leads."""

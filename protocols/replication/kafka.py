@@ -283,7 +283,6 @@ class Broker(Role):
             hw=self.hw,
             isr=isr,
             fetched=as_pairs(self.fetched),
-            waiting=as_list(self.waiting),
         )
 
 

@@ -56,7 +56,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, logs, majority, pids, ranked, showpiece, stable
 from playground.protocol import upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_log, as_pairs, label_as, tally
+from playground.protocol.display import Pane, as_log, label_as, tally
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.model import CrashGroup
 from playground.protocol.pictures import Table, picture
@@ -335,7 +335,6 @@ class Replica(Role):
             commit=f"{self.commit} of {len(self.log)}",
             status=self.status,
             quorum=quorum,
-            acked=as_pairs(self.oks),
         )
 
 

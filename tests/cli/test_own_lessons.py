@@ -128,7 +128,7 @@ def test_a_powerpoint_slide_has_its_number_as_a_field(cli: Cli, tmp_path: Path) 
 
 def test_dynamos_cards_have_the_clocks_of_their_versions(cli: Cli, tmp_path: Path) -> None:
     _, first, second, *_ = read_slides(cli, write(tmp_path, SIBLINGS))
-    assert "vc: D1 {n1:1}" in first
+    assert "store: x=D1" in first and "vc: {n1:1}" in first
     assert "store: x=D2 | D3" in second and "vc: {n1:1,n2:1} {n1:1,n3:1}" in second
 
 

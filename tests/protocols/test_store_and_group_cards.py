@@ -39,7 +39,7 @@ def assert_line_ends_with(session, pattern):
         ("consensus_from_abcast", "ask p1 Propose value=A", "acks +1/3 for #1"),
         ("uniform_reliable_broadcast", f"{BROADCAST}; finish", "relays +3 ✓"),
         ("token_ring_order", BROADCAST, "next +#2"),
-        ("group_membership", "ask p4 Join; deliver *", "requests +Join p4"),
+        ("group_membership", "ask p4 Join; deliver *", "asking +p4"),
         ("group_membership", "ask p4 Join; deliver *; deliver *", r"attempt +\(1,p1\)"),
         ("virtual_synchrony", f"{BROADCAST}; fire p1 Tell", "acks +1/3 for a"),
         ("virtual_synchrony", f"{BROADCAST}; deliver *; {TELL}; deliver *", "acks +3/3 ✓ for all"),

@@ -1,7 +1,7 @@
 """Following a protocol's line "Try: ..." answers its question on the screen.
 
-`experiments/` has a table for each family. It gives a protocol's `moves`, each a command or a
-number of presses of `enter`, and a pattern for the `answer` on a screen of 80x24.
+`experiments/` has a table for each family. It gives a protocol's `moves`, each a command, a
+list of keys or a number of `enter`s, and a pattern for the `answer` on a screen of 80x24.
 """
 
 import re
@@ -24,8 +24,8 @@ SIZE = 80, 24
 
 
 async def make_move(d, move):
-    if isinstance(move, int):
-        await d.press(*["enter"] * move)
+    if not isinstance(move, str):
+        await d.press(*(["enter"] * move if isinstance(move, int) else move))
         return
     command = parse(move)
     if isinstance(command, MessageCommand | EditCommand):

@@ -69,6 +69,8 @@ def test_at_most_a_tenth_of_the_previews_say_nothing(name):
         ("state_machine", 'p1 would add "add 1" to pending.'),
         ("multi_paxos", "p2 would commit #1 A, add A to log and remove #1 A from accepted."),
         ("megastore", "r1 would send Accept #1 A (0,r1) to r2,r3 and have 1 of 3 acks."),
+        ("abcast_sequencer", "p2 would deliver a (from p1)."),
+        ("rowaa", "S1 would set vv to {S1:1,S2:1,S3:1}."),
         ("two_generals", "B would set received to message 3."),
     ],
 )
@@ -98,6 +100,13 @@ def test_a_lost_message_raises_no_alarm_about_logical_clocks():
     session = open_protocol("logical_clocks")
     session.say("drop News p1>p2")
     assert [row.tag for row in judge_rows(session) if row.has_failed] == ["dim"]
+
+
+def test_a_report_does_not_give_an_excluded_member_its_view_back():
+    session = open_protocol("group_membership")
+    for line in ("run live 40", "ask p2 Leave", "run live 40", "crash p1", "run live 40"):
+        session.say(line)
+    assert node_view("p2", None, session.state).since
 
 
 def test_a_suspicion_does_not_displace_a_decision():

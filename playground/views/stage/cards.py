@@ -404,7 +404,7 @@ def _draw_name_and_value(
     name = clip(row.title, max(room - 1 - line_width(value), width(name)))
     # The name is padded to the common width, but only as far as the value still fits.
     # Narrow cards stand one column apart, so a list of words would seem to go on in the next.
-    margin = 1 if columns < 16 and " " in row.now else 0
+    margin = 1 if columns < 16 and row.listing and " " in row.now else 0
     aligned_width = min(name_columns + 1, room - margin - line_width(value) - 1)
     name = pad(name, max(aligned_width, width(name)))
     cells = line(

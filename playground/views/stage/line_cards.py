@@ -33,6 +33,9 @@ MARK_COLUMNS = 3
 VALUE_COLUMNS = 18
 """The width that a long value gets before less important entries have theirs."""
 
+CHOSEN_VALUE_COLUMNS = 24
+"""That width for a field that a lesson's step has chosen."""
+
 UNLIMITED_COLUMNS = 1000
 """A width at which entries are drawn whole, to measure them."""
 
@@ -148,7 +151,8 @@ def _measure_field(rows: Sequence[VariableRow], rank: int) -> Column:
     name = width(rows[0].title) + 1
     whole = max(width(row.whole) for row in rows)
     least = max(row.least_width for row in rows)
-    return Column(rank, name + min(least, whole), name + min(whole, VALUE_COLUMNS), name + whole)
+    usual = CHOSEN_VALUE_COLUMNS if rank == CHOSEN else VALUE_COLUMNS
+    return Column(rank, name + min(least, whole), name + min(whole, usual), name + whole)
 
 
 def _measure_extras(entries: Sequence[CardEntry | None]) -> Column:
