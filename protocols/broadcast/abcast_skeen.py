@@ -93,7 +93,8 @@ class Process(Member):
     def __pane__(self) -> Pane:
         proposed = (describe(item) + subscript(n) for item, (n, _) in self.proposed.items())
         pane = super().__pane__().plus(proposed=as_list(proposed), proposals=self._tally())
-        return pane.only("delivered", "ordered", "proposed", "proposals", "unordered", "members")
+        pane = pane.formerly(unordered=pane.rows["unordered"])
+        return pane.only("delivered", "ordered", "proposed", "proposals", "members")
 
     def _tally(self) -> str:
         """Count the proposals for its first message that is not final, or else for its last."""

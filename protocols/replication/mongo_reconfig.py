@@ -297,7 +297,6 @@ class Server(Role):
             ver=OnDisk(self.config.version),
             next=pending,
             match=as_pairs(self.lengths),
-            installed=as_list(self.installed),
         ).formerly(ver=phrase(str(self.config.version), pending and f"next {pending}"))
 
 

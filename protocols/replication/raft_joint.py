@@ -198,10 +198,9 @@ class Server(Careful):
         pane = super().__pane__().formerly(config=config)
         return pane.plus(
             cfg=config,
-            match=pane.rows["match_index"],
             new=frozenset(groups[1]) if self.is_joint() else None,
             leader=votes if self.state.endswith("candidate") else self.leader,
-        ).only("log", "cfg", "new", "commit", "leader", "match")
+        ).only("log", "cfg", "new", "commit", "leader")
 
 
 def _is_quorum(servers: frozenset[Pid], *configurations: frozenset[Pid]) -> bool:

@@ -159,7 +159,7 @@ class Server(Careful):
     def __pane__(self) -> Pane:
         expiry = self.lease if self.state == "leader" and not self.offered else None
         pane = super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
-        return pane.only("log", "lease", "commit", "leader", "voted_for", "match_index")
+        return pane.only("log", "lease", "commit", "leader", "voted_for")
 
 
 class Eager(Server):

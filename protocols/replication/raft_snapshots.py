@@ -185,7 +185,7 @@ class Server(raft.Server):
     def __pane__(self) -> Pane:
         snapshot = self.snapshot if self.snapshot.last_index else None
         pane = super().__pane__().plus(snapshot=snapshot, value=self.value)
-        return pane.only("log", "snapshot", "commit", "value", "leader", "match_index")
+        return pane.only("log", "snapshot", "commit", "value", "leader")
 
 
 class Careful(Server, raft.Careful):

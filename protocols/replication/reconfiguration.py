@@ -115,7 +115,7 @@ class Server(multi_paxos.Server):
 
     def __pane__(self) -> Pane:
         pane = super().__pane__().plus(config=frozenset(self.acceptors(self.done + 1)))
-        return pane.only("log", "accepted", "promised", "quorum", "config", "queued")
+        return pane.only("log", "accepted", "promised", "quorum", "config")
 
 
 label_as(Acceptors, "{servers}")

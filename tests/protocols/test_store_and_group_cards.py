@@ -94,7 +94,7 @@ def test_a_crash_does_not_change_when_a_process_got_the_news():
 @pytest.mark.parametrize(
     ("name", "presses", "shown"),
     [
-        ("dynamo", 8, "vc {w1:1}  acks 2/2 ✓"),
+        ("dynamo", 8, "store x=A  acks 2/2 ✓"),
         ("rowaa", 9, "S1:1,S2:1,S3:1"),
         ("to_broadcast", 2, "Prepare (1,p1) (instance 1)"),
     ],

@@ -115,3 +115,10 @@ def test_a_suspicion_does_not_displace_a_decision():
         session.say(line)
     assert type(session.state.told["p2"].output).__name__ != "Decided"
     assert node_view("p2", None, session.state).outcome == "★ Decided v1"
+
+
+def test_a_suspicion_does_not_displace_a_commit():
+    session = open_protocol("multi_paxos")
+    for line in ("finish", "crash p1", "suspect p2 p1"):
+        session.say(line)
+    assert not node_view("p2", None, session.state).since
