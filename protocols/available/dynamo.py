@@ -466,7 +466,7 @@ class Node(_dynamo_messages.BaseNode):
             store=as_pairs(self.store, _bare_values, "="),
             vc=OnDisk(clocks, "store"),
             acks=replies,
-            hints=as_list(f"{as_pairs(hints[pid], _bare_values, '=')} → {pid}" for pid in hints),
+            hints=as_list(f"{as_pairs(hints[pid], _bare_values, '=')}→{pid}" for pid in hints),
             request=request if is_busy else None,
         ).formerly(
             store=as_pairs(self.store, _values, "="),

@@ -230,15 +230,14 @@ class Server(Role):
 
     def __pane__(self) -> Pane:
         leads = layer_pane(self, "order").leads
-        sessions = as_list(self.open, _session)
         return Pane(
             "master" if leads else "",
             leads=leads,
             holder=self.holder and _session(self.holder),
             token=self.token,
-            live=sessions,
+            sessions=as_list(self.open, _session),
             pending=as_set({request.session[0] for request in self.waiting}),
-        ).formerly(sessions=sessions)
+        )
 
 
 def _session(session: Session) -> str:

@@ -353,11 +353,11 @@ class Member(Role):
         return Pane(
             phrase(role, f"view {self.vid}" if self.members else "needs Join"),
             leads=role == "leader",
-            group=as_list(self.members),
+            view=as_list(self.members),
             suspects=as_list(self.suspected),
             attempt=attempt,
             asking=as_list(self._find_requesters()),
-        ).formerly(view=as_list(self.members), change=change)
+        ).formerly(change=change)
 
     def _find_requesters(self) -> set[Pid]:
         joining = self.still_asking(self.joining, self.joins) - {*self.members}

@@ -182,7 +182,7 @@ class Process(Member):
         )
         if self.promised != NONE and pane.status.startswith("member"):
             pane.status = f"flushing · view {self.vid}"
-        return pane.only("group", "delivered", "held", "suspects", "acks")
+        return pane.only("view", "delivered", "held", "suspects", "acks")
 
     def _describe_acks(self, delivered: list[MC]) -> str:
         """Count the replies in a view change. Otherwise count the members that have announced the

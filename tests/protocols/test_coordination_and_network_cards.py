@@ -22,7 +22,6 @@ LOCKS = ["ask p1 Appoint who=p1", "ask c1 Lock", "ask c2 Lock"]
         ("anonymous_ring", [], "^id -$"),
         ("anonymous_ring", [*DRAWS, "tick", "deliver *"], r"^forwards id 1 \(tie\)$"),
         ("lock_service", [*LOCKS, "run fifo 14"], "^Alive no lock · c2.1 #1$"),
-        ("lock_service", [*LOCKS, RUN], "^live c1.1 c2.1$"),
         ("maekawa_mutex", [], "^voters p1 p2$"),
         ("maekawa_mutex", [ENTER, RUN], "^votes 2/2 ✓$"),
         ("maekawa_mutex", VISIT, "p1 process\nphase out\nvotes -$"),

@@ -10,6 +10,7 @@ script that checks the variable `n` may be about the row "ballot". That row is t
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 
@@ -23,12 +24,14 @@ from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView
 
 EXPECTED_POINTS = 4  # the script checks the field
-VALUE_POINTS = 2  # it holds a proposed value
+VALUE_POINTS = 2  # it holds a proposed value, or lists the vector clocks of such values
 PROXY_POINTS = 2  # it stands for a variable that the script checks, as "ballot" may for `n`
 NARRATED_POINTS = 1  # its name is in the narration, which may be by chance
 
 MIN_PROXY_SHARE = 0.25
 """A row stands for a variable if it changes only with it, and in over this share of its changes."""
+
+VECTOR_CLOCK = re.compile(r"\{(\w+:\d+,?)+\}")
 
 Field = tuple[str, str]
 """A role, and the name of a row or a variable."""
@@ -134,7 +137,9 @@ def _find_row_changes(
             for row in _keep_changed(event.view.rows):
                 field = event.view.role, row.name
                 changes[field].add(event)
-                if hues.find(row.now):  # it has a value or a ballot that the run colours
+                items = row.listing.items if row.listing else ()
+                has_clock = any(map(VECTOR_CLOCK.fullmatch, items))
+                if has_clock or hues.find(row.now):  # a value or a ballot that the run colours
                     with_values.add(field)
     return changes, with_values
 
