@@ -56,7 +56,7 @@ def test_losing_a_request_or_blocking_by_design_is_no_alarm(name):
 
 
 def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
-    result = fuzz(echo(tmp_path, "self.set_timer(Again())", "pass"), 3_000)
+    result = fuzz(echo(tmp_path, "self.set_timer(Again())", "pass"), 500)
     assert result.violation.kind == "dead_end"
     verbs = [line.split()[0] for line in result.violation.trace]
     assert verbs[:2] == ["ask", "drop"] or verbs[:3] == ["ask", "deliver", "drop"]

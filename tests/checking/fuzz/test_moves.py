@@ -215,9 +215,9 @@ def test_an_operator_finds_the_flaw_in_membership_changes(monkeypatch):
     tally = Tally()
 
     def poll():
-        assert tally.effort.steps < 8_000
+        assert tally.effort.steps < 2_500
 
-    fuzzer_for(start, Scope()).run_batch(5, 1, tally, poll)
+    fuzzer_for(start, Scope()).run_batch(4, 1, tally, poll)
     asks = [action for action in tally.failure.actions if isinstance(action, Ask)]
     assert {type(ask.input).__name__ for ask in asks} == {"RemoveServer"}
     assert len({ask.pid for ask in asks}) > 1

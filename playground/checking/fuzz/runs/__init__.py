@@ -3,7 +3,7 @@
 fuzzer          numbered batches of runs
 run_kinds       the kinds of run, and their shares of a batch
 phases          how each kind of run begins and goes on
-strategies      ways to combine moves into a phase; `epochs` and `failures` are two more
+strategies      ways to combine moves into a phase; `waves`, `epochs` and `failures` are three more
 elections       an epoch's change of leader
 exchanges       an epoch's deliveries
 adversary       the moves that strategies are made of

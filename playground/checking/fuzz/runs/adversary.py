@@ -108,6 +108,7 @@ class Adversary:
     fresh      messages that the strategy has neither delivered nor delayed yet
     unasked    what is left of the workload
     requests   further inputs, drawn while `serial`, the count of new inputs, is below `quota`
+    side       the nodes that the last wave (see `waves`) left connected
     strayed    whether it has had an input that may rightly put a goal out of reach
     operation  the only kind of input that the run gets, such as removing a server, if it has one
     recovery   the last recovery in which a node sent messages
@@ -129,6 +130,7 @@ class Adversary:
         self.operation: type[Input] | None = None
         self.recovery: Recovery | None = None
         self.policy = Policy(random)
+        self.side: Sequence[Pid] = run.pids
         self.twins: Map[Pid, Body] = Map()
 
     @property
@@ -414,10 +416,10 @@ class Adversary:
                 self.recovery = Recovery(pid, self.run.ghosts)
             self.choose(pid)
 
-    def report_oracle(self, side: Sequence[Pid]) -> None:
+    def report_oracle(self, side: Sequence[Pid], kinds: Sequence[type[Input]] = ()) -> None:
         """Report a leader, a suspicion or a new view to one node or to all of a side."""
         random = self.random
-        kinds = list(self.limits.oracle_users)  # the first is the most disruptive
+        kinds = kinds or list(self.limits.oracle_users)  # the first is the most disruptive
         kind = kinds[0] if random.random() < DISRUPTIVE_REPORT_RATE else random.choice(kinds)
         informed = [pid for pid in self.limits.oracle_users[kind] if pid in side]
         if not informed:

@@ -11,7 +11,7 @@ from playground.core import Envelope
 T = TypeVar("T")
 
 WEIGHTS = (0, 0.3, 1, 1, 3)
-"""The weights that a kind of input may get. Switching some kinds off leaves more
+"""The weights that a kind of move, timer or input may get. Switching some kinds off leaves more
 steps for the others."""
 
 INHERITED_SHARES = (0, 0.7, 1)
