@@ -23,8 +23,10 @@ BUGS = [(name, bug) for name in names() for bug in load(name).bugs]
 @pytest.fixture
 def call(capfd):
     def call_command(*words):
-        run([str(word) for word in words])
-        return capfd.readouterr().out
+        status = run([str(word) for word in words])
+        printed = capfd.readouterr()
+        assert status in (0, 1), printed.err
+        return printed.out
 
     return call_command
 
