@@ -37,9 +37,6 @@ if TYPE_CHECKING:
 class HookedApp(App[int]):
     """An app with hooks for two events that Textual does not announce."""
 
-    if not hasattr(App, "native_ansi_color"):  # added in Textual 8.2.5
-        native_ansi_color = property(lambda app: app.ansi_color)
-
     def report_crash(self, error: Exception) -> None:
         """Called with the unhandled exception that ends the app."""
 
