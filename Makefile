@@ -3,7 +3,7 @@
 
 VENV ?= .venv
 PYTHON ?= .ci/python
-VERSIONS ?= 3.11 3.12 3.13 3.14
+VERSIONS ?= 3.11 3.12 3.13 3.14 3.15
 BIN := $(VENV)/bin
 
 # On Windows, run make from Git Bash. The tests read and write text as UTF-8.
@@ -47,7 +47,7 @@ coverage: $(VENV)/.dev ## the quick and thorough tests, and the lines that none 
 slow: $(VENV)/.dev ## the tests that `make check` leaves out; ARGS=--resume goes on after a stop
 	$(PYTEST) -m slow -p tests.resuming --timeout 1200 $(ARGS)
 
-pythons: ## the tests that depend on Python's version, on each of VERSIONS="3.11 3.12 3.13 3.14"
+pythons: ## the tests that depend on Python's version, on each of VERSIONS="3.11 3.12 3.13 3.14 3.15"
 	@MAKE="$(MAKE_COMMAND)" .ci/pythons "$(VENV)/pythons" "$(VERSIONS)" $(ARGS)
 
 mutants: $(VENV)/.dev ## changes in a protocol that its tests do not notice: ARGS=consensus/paxos

@@ -31,6 +31,7 @@ jobs:
           - { target: pythons, python: "3.12" }
           - { target: pythons, python: "3.13" }
           - { target: pythons, python: "3.14" }
+          - { target: pythons, python: "3.15" }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from playground.tui.dialogs import setup_screen
     from playground.tui.screens import menu_preview
     from playground.tui.session import open_session
+    from playground.tui.session.open_session import OpenSession
 else:
     open_session = lazy_import("playground.tui.session.open_session")
     setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
@@ -88,7 +89,8 @@ class Menu(ActionScreen):
     class SetUp(Message):
         """A session was started from the set-up form."""
 
-        opened: open_session.OpenSession
+        # From Python 3.15 on, a dataclass looks up a dotted type, which would load a lazy module.
+        opened: OpenSession
 
     class Left(Message):
         """The menu was closed without a choice."""

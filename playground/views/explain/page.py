@@ -269,7 +269,7 @@ def _has_own_handler(role: type[Role], event: type[Event], shown: Collection[typ
 
 def _own_doc(cls: type) -> str:
     """Return a class's own docstring, ignoring the signature that dataclasses generate."""
-    doc = inspect.cleandoc(vars(cls).get("__doc__") or "")
+    doc = _doc_of(cls)
     return "" if doc.startswith(f"{cls.__name__}(") else doc
 
 
