@@ -18,7 +18,7 @@ LINEAR, QUADRATIC = 1.1 * LARGER, LARGER**2
 TIMES = 3
 
 ECHO = str(ROOT / "playground/cli/scaffold/echo.py")
-PROPOSE, WONDER = "ask p1 Propose value=A", "ask c1 Wonder text=hi"
+PROPOSE, SUBMIT = "ask p1 Propose value=A", "ask c1 Submit text=hi"
 
 
 def _scenario(protocol: str, lines: Sequence[str], **setup: int) -> str:
@@ -34,12 +34,12 @@ def ballots(steps: int) -> str:
 
 def losses(steps: int) -> str:
     """Return a scenario of the `playground new` template in which every request is lost."""
-    return _scenario(ECHO, [WONDER, *["drop Question c1>s", "fire c1 Again"] * (steps // 2)])
+    return _scenario(ECHO, [SUBMIT, *["drop Request c1>s", "fire c1 Timeout"] * (steps // 2)])
 
 
 def pile(steps: int) -> str:
     """Return a scenario of the template in which every request stays in flight."""
-    return _scenario(ECHO, [WONDER, *["fire c1 Again"] * steps])
+    return _scenario(ECHO, [SUBMIT, *["fire c1 Timeout"] * steps])
 
 
 def acceptors(count: int) -> str:

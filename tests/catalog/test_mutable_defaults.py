@@ -48,7 +48,7 @@ def test_the_recommended_declaration_and_update_run_and_can_be_saved(tmp_path, d
     with pytest.raises(BadInput, match=r"Server\.hist") as error:
         start(f"hist: {declaration}", "pass")
     session = start(*re.findall("`(.*?)`", str(error.value)))
-    for line in ("ask c1 Wonder text=A", "step"):
+    for line in ("ask c1 Submit text=A", "step"):
         session.say(line)
     server = session.world.nodes["s"]
     assert 7 in server.hist

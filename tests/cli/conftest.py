@@ -52,7 +52,7 @@ def echo(cli: Cli, tmp_path: Path) -> Path:
 def echo_wrong(echo: Path) -> Path:
     """The template protocol with a bug: the server sends a wrong reply."""
     text = echo.read_text(encoding="utf-8")
-    slip = text.replace("self.send(Answer(text), to=src)", 'self.send(Answer("no"), to=src)')
+    slip = text.replace("self.send(Reply(text), to=src)", 'self.send(Reply("no"), to=src)')
     assert slip != text
     echo.write_text(slip, encoding="utf-8")
     return echo

@@ -19,7 +19,7 @@ do = ["ask p1 Propose value=A", "deliver Prepare p1>*"]
 expect = { "p1.n" = "(1, p1)" }
 """
 
-GOAL = '@eventually(sees=[questions, answers], label="Termination")'
+GOAL = '@eventually(sees=[submissions, completions], label="Termination")'
 
 
 def refused(ran: Ran) -> str:
@@ -207,29 +207,29 @@ def test_a_folder_is_no_scenario(cli: Cli, tmp_path: Path) -> None:
 
 
 def test_a_handler_that_raises_is_reported_with_its_line(cli: Cli, echo: Path) -> None:
-    slip = echo.read_text().replace("self.send(Answer(text), to=src)", "self.nothing()")
+    slip = echo.read_text().replace("self.send(Reply(text), to=src)", "self.nothing()")
     echo.write_text(slip)
     said = refused(cli("simulate", echo))
     line = slip[: slip.index("self.nothing()")].count("\n") + 1
-    assert "s failed on Question" in said
+    assert "s failed on Request" in said
     assert f"'Server' object has no attribute 'nothing' ({echo}:{line})" in said
 
 
 def test_a_protocol_can_not_end_the_playground(cli: Cli, echo: Path) -> None:
     text = echo.read_text()
     slip = text.replace(
-        "        self.send(Answer(", "        raise SystemExit(3)\n        self.send(Answer(", 1
+        "        self.send(Reply(", "        raise SystemExit(3)\n        self.send(Reply(", 1
     )
     assert slip != text
     echo.write_text(slip)
-    assert "s failed on Question" in refused(cli("simulate", echo))
+    assert "s failed on Request" in refused(cli("simulate", echo))
     assert "raised SystemExit: 3" in cli("search", echo).err
     echo.write_text("exit(4)\n")
     assert f"{echo}:1: importing it raised SystemExit: 4" in refused(cli("explain", echo))
 
 
 def test_a_property_that_raises_is_reported_with_its_line(cli: Cli, echo: Path) -> None:
-    slip = echo.read_text().replace("asked = {(pid, wonder.text)", "asked = {(pid, wonder.txt)")
+    slip = echo.read_text().replace("submit.text", "submit.txt")
     assert slip != echo.read_text()
     echo.write_text(slip)
     assert f"{echo}:" in refused(cli("simulate", echo))
@@ -245,7 +245,7 @@ def test_a_protocol_that_is_no_python_is_reported_with_its_line(cli: Cli, echo: 
 def test_a_protocol_that_can_not_be_imported_is_reported_with_its_line(
     cli: Cli, echo: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    text = echo.read_text(encoding="utf-8").replace("def ask_again(", "def recover(")
+    text = echo.read_text(encoding="utf-8").replace("def retransmit(", "def recover(")
     echo.write_text(text, encoding="utf-8")
     monkeypatch.chdir(echo.parent)
     number = text.splitlines().index("class Client(Role):") + 1
@@ -264,7 +264,7 @@ def test_a_protocol_that_can_not_be_imported_is_reported_with_its_line(
         ("def model(nodes: Nodes)", "def model()", "model() raised TypeError"),
         ('"lossy", ', '"lossi", ', "links must be a tuple of lossy, duplicating, reordering, fifo"),
         ("Model(", 'Model("asynk", ', "timing must be one of async, rounds, timed, not 'asynk'"),
-        ('Wonder(f"hello {node.pid}")', "Wonder", "not a list of nodes with inputs"),
+        ('Submit(f"hello {node.pid}")', "Submit", "not a list of nodes with inputs"),
         ("for node in nodes if", "for node, _, _ in [nodes] if", "workload() raised ValueError"),
         (GOAL, "@eventually", "@eventually needs parentheses"),
         (GOAL, "@eventually()", "is not in its `sees`"),
@@ -281,14 +281,14 @@ def test_a_mistake_in_a_protocol_is_not_taken_for_a_bug_of_the_playground(
 
 def test_a_mistake_in_a_known_bug_is_reported(cli: Cli, echo: Path) -> None:
     head = (
-        f"from {echo.stem} import Question, Server\nfrom playground.protocol import breaks, upon\n"
+        f"from {echo.stem} import Request, Server\nfrom playground.protocol import breaks, upon\n"
     )
     wrong = echo.with_name(f"{echo.stem}_wrong.py")
-    wrong.write_text(f"{head}@breaks('rihgt')\nclass Mute(Server): pass\n")
-    assert "bug mute: unknown property 'rihgt'; did you mean right?" in refused(
+    wrong.write_text(f"{head}@breaks('valdiity')\nclass Mute(Server): pass\n")
+    assert "bug mute: unknown property 'valdiity'; did you mean validity?" in refused(
         cli("explain", echo)
     )
-    wrong.write_text(f"{head}class Mute(Server):\n    @upon(Question)\n    def reply(self): pass\n")
+    wrong.write_text(f"{head}class Mute(Server):\n    @upon(Request)\n    def reply(self): pass\n")
     assert f"{wrong}:4: importing it raised TypeError" in refused(cli("explain", echo))
 
 

@@ -173,8 +173,8 @@ def test_a_property_that_breaks_inside_its_model_is_a_failure(cli: Cli, echo_wro
     ran = cli("simulate", echo_wrong, "--json")
     assert ran.status == 1
     [violation] = ran.json["violations"]
-    assert violation["property"] == "right" and violation["outside"] == []
-    assert violation["trace"] == ['ask c1 Wonder text="hello c1"', *violation["trace"][1:]]
+    assert violation["property"] == "validity" and violation["outside"] == []
+    assert violation["trace"] == ['ask c1 Submit text="hello c1"', *violation["trace"][1:]]
 
 
 def test_a_property_that_breaks_for_want_of_an_assumption_is_a_lesson(cli: Cli) -> None:

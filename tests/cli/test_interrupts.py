@@ -22,9 +22,9 @@ def press(at):
 """
 STEPS = """
 [[step]]
-do = ["ask c1 Wonder text=a"]
+do = ["ask c1 Submit text=a"]
 [[step]]
-do = ["deliver Question c1>s"]
+do = ["deliver Request c1>s"]
 """
 
 
@@ -34,7 +34,7 @@ def press_at(cli, echo, monkeypatch):
     monkeypatch.chdir(echo.parent)
 
     def write(call: int) -> None:
-        reply = "self.send(Answer(text), to=src)"
+        reply = "self.send(Reply(text), to=src)"
         source = echo.read_text().replace(reply, f"press({call}); {reply}")
         Path("slow.py").write_text(source + PRESS)
         Path("stuck.py").write_text(f"{source}\nraise KeyboardInterrupt")
@@ -81,7 +81,7 @@ def test_a_simulation_reports_its_finished_runs(cli, press_at):
     press_at(20)
     line = ("simulate", "slow.py", "--runs", "1000")
     found = interrupted(cli, *line)
-    assert 0 < found["runs"] < 1000 and found["verdicts"]["right"] == {"holds": found["runs"]}
+    assert 0 < found["runs"] < 1000 and found["verdicts"]["validity"] == {"holds": found["runs"]}
     ran = cli(*line)
     assert ran.status == 130 and f"{found['runs']} runs with seeds" in ran.out
     assert ran.err == f"playground: Interrupted after {found['runs']} of 1000 runs.\n"
@@ -89,7 +89,7 @@ def test_a_simulation_reports_its_finished_runs(cli, press_at):
 
 
 @pytest.mark.parametrize(
-    "line", ["search", "search --walks 99", "search --property answered", "fuzz --jobs 1"]
+    "line", ["search", "search --walks 99", "search --property termination", "fuzz --jobs 1"]
 )
 def test_a_search_reports_how_far_it_came(cli, press_at, line):
     press_at(3 if line.startswith("search") else 60)  # after the fuzzer's planning

@@ -22,12 +22,12 @@ RUNNING = [
     "search run.toml --until 1",
     "fuzz mine.py --steps 100 --jobs 1",
 ]
-REPLY = "self.send(Answer(text), to=src)"
-CLAIM = "return all((pid, answered"
+REPLY = "self.send(Reply(text), to=src)"
+CLAIM = "return all((pid, output"
 FAILURES = {
     "handler": (REPLY, "print('noise'); 1 / 0"),
     "start": ("class Server(Role):\n", "class Server(Role):\n    def start(self): 1 / 0\n"),
-    "property": (CLAIM, f"system.seen(answers) and 1 / 0; {CLAIM}"),
+    "property": (CLAIM, f"system.seen(completions) and 1 / 0; {CLAIM}"),
 }
 MEASURE = """from playground.protocol import measure
 @measure()
@@ -44,7 +44,7 @@ def write(tmp_path, monkeypatch):
         assert old in source
         Path("other.py").write_text(source, encoding="utf-8")
         Path("mine.py").write_text(source.replace(old, new), encoding="utf-8")
-        steps = '[[step]]\ndo = ["ask c1 Wonder text=a", "finish"]\n'
+        steps = '[[step]]\ndo = ["ask c1 Submit text=a", "finish"]\n'
         Path("run.toml").write_text(f'title = "t"\nprotocol = "mine.py"\n{steps}')
 
     return write_files
@@ -76,13 +76,13 @@ def test_an_exception_is_reported_as_an_object(cli, write, line, failure):
 
 @pytest.mark.parametrize(("kind", "status"), [("ValueError", 0), ("KeyError", 1)])
 def test_a_lane_may_decline_an_input_but_not_fail_on_it(cli, write, kind, status):
-    write("self.question = text", f"raise {kind}('no')")
+    write("self.payload = text", f"raise {kind}('no')")
     ran = cli("compare", "mine.py", "other.py", "--script", "run.toml")
     assert ran.status == status and ("Expected: no exception" in ran.out) == bool(status), ran
 
 
 def test_an_exception_in_a_measure_is_reported_as_an_object(cli, write):
-    write("questions = inputs", f"{MEASURE}questions = inputs")
+    write("submissions = inputs", f"{MEASURE}submissions = inputs")
     ran = cli("simulate", "mine.py", "--json")
     assert (ran.status, ran.json["verdict"]) == (2, "error") and "measure" in ran.json["error"]
 

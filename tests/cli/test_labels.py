@@ -9,6 +9,14 @@ import pytest
 from tests.cli.running import Cli
 
 
+@pytest.fixture
+def echo(echo: Path) -> Path:
+    """The template, with properties whose names differ from their labels."""
+    source = echo.read_text(encoding="utf-8").replace("def validity", "def right")
+    echo.write_text(source.replace("def termination", "def answered"), encoding="utf-8")
+    return echo
+
+
 @pytest.mark.parametrize(
     ("command", "line"),
     [

@@ -12,15 +12,16 @@ pytestmark = pytest.mark.filterwarnings("ignore:.* had not returned")
 SLOW = "for _ in range(10**15): pass"
 PLACES = {
     "setup": "    if clients < 1:\n",
-    "handler": "        self.question = text\n",
-    "property": "    return all((pid, answered.text)",
+    "handler": "        self.payload = text\n",
+    "property": "    return all((pid, output.text)",
 }
 
 
 def make_slow(echo: Path, place: str) -> Path:
     line = PLACES[place]
+    assert line in echo.read_text()
     indent = line[: len(line) - len(line.lstrip())]
-    loop = "for _ in range(10**15 if system.seen(questions) else 0): pass"
+    loop = "for _ in range(10**15 if system.seen(submissions) else 0): pass"
     loop = loop if place == "property" else SLOW
     echo.write_text(echo.read_text().replace(line, f"{indent}{loop}\n{line}"))
     return echo
@@ -32,7 +33,7 @@ def make_slow(echo: Path, place: str) -> Path:
         pytest.param("property", "", marks=pytest.mark.slow),
         ("handler", ""),
         pytest.param("handler", "--walks 9", marks=pytest.mark.slow),
-        pytest.param("handler", "--property answered", marks=pytest.mark.slow),
+        pytest.param("handler", "--property termination", marks=pytest.mark.slow),
         pytest.param("handler", "--corrupt 1 --forgeries 1", marks=pytest.mark.slow),
     ],
 )

@@ -49,7 +49,7 @@ def test_a_scenario_can_be_played(cli: Cli, folder: Path) -> None:
 def test_a_scenario_can_be_of_a_protocol_of_ones_own(cli: Cli, folder: Path) -> None:
     cli("new", "protocol", "my_ring")
     assert cli("new", "scenario", "my_lesson", "--of", "./my_ring.py").status == 0
-    assert cli("play", "my_lesson.toml", "--json").json["properties"]["answered"] == "reached"
+    assert cli("play", "my_lesson.toml", "--json").json["properties"]["termination"] == "reached"
 
 
 def test_a_scenario_can_be_of_a_protocol_that_needs_no_input(cli: Cli, folder: Path) -> None:

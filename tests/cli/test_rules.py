@@ -15,7 +15,7 @@ from playground.text.styled_text import plain_text, style_prose
 from playground.views.rules import collect_sheets
 from tests.cli.running import Cli
 
-FIRST_RULE = "1. The client sends its Question to the server, and sets a timer."
+FIRST_RULE = "1. The client sends its Request to the server, and sets a timer."
 
 STEPS = """
 [[step]]

@@ -65,9 +65,9 @@ def test_a_node_whose_name_ends_in_a_hyphen_is_still_a_sender(tmp_path):
     source = load("playground/cli/scaffold/echo.py").module.__loader__.source.decode()
     (tmp_path / "minus.py").write_text(source.replace('pids("c", clients)', '["c-"]'))
     session = Session(load(str(tmp_path / "minus.py")))
-    for line in ("ask c- Wonder text=a", "cut c->s", "heal c-->s", "deliver Question c->s"):
+    for line in ("ask c- Submit text=a", "cut c->s", "heal c-->s", "deliver Request c->s"):
         session.say(line)
-    assert script_lines(session)[-1] == 'deliver Question "c-">s'
+    assert script_lines(session)[-1] == 'deliver Request "c-">s'
 
 
 @pytest.mark.parametrize("quotes", QUOTES)

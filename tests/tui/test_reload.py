@@ -13,7 +13,7 @@ from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
 
-REPLY = "self.send(Answer(text), to=src)"
+REPLY = "self.send(Reply(text), to=src)"
 
 
 @pytest.fixture
@@ -56,10 +56,10 @@ def test_an_unedited_run_keeps_its_branches_bookmarks_and_script():
 
 def test_message_ids_and_undo_follow_an_edit_that_renumbers_them(source):
     old = played(source, "deliver m1", "duplicate m2", "replay m2", "run fifo 50", "undo 3")
-    edit(source, REPLY, f"self.send(Question(text), to=src); {REPLY}")
+    edit(source, REPLY, f"self.send(Request(text), to=src); {REPLY}")
     state = reloaded(old).session.state
     kinds = [type(flight.envelope.message).__name__ for flight in state.in_flight()]
-    assert kinds == ["Question", "Answer", "Answer", "Answer"]
+    assert kinds == ["Request", "Reply", "Reply", "Reply"]
 
 
 def test_a_failure_on_another_branch_does_not_stop_the_replay(source):
@@ -72,20 +72,20 @@ def test_a_failure_on_another_branch_does_not_stop_the_replay(source):
 def test_imported_modules_bugs_and_the_scenario_are_reloaded(source):
     words, bugs, lesson = map(source.with_name, ["edited_words.py", "edited_wrong.py", "l.toml"])
     words.write_text("WORD = 'old'")
-    edit(source, "class Wonder", "from edited_words import WORD\nclass Wonder")
+    edit(source, "class Submit", "from edited_words import WORD\nclass Submit")
     bugs.write_text(
         "from edited import *\nfrom playground.protocol import breaks\n"
-        "@breaks('right')\nclass Chatty(Server):\n"
-        "    def reply(self, src, text): self.send(Answer(text + WORD + 'old'), to=src)\n"
+        "@breaks('validity')\nclass Chatty(Server):\n"
+        "    def reply(self, src, text): self.send(Reply(text + WORD + 'old'), to=src)\n"
     )
     lesson.write_text(
         "title = 'T'\nprotocol = 'edited.py'\nsetup.bug = 'chatty'\n"
-        "[[step]]\nsay = 'Hi'\n[[step]]\ndo = ['ask c1 Wonder text=old']\n"
+        "[[step]]\nsay = 'Hi'\n[[step]]\ndo = ['ask c1 Submit text=old']\n"
     )
     old = played(lesson, "deliver m1", "deliver m2", until=2)
     for count, path in enumerate((words, bugs, lesson), start=1):
         edit(path, "old", "new")
-        assert reloaded(old).session.world.nodes["c1"].answer.count("new") == count
+        assert reloaded(old).session.world.nodes["c1"].result.count("new") == count
 
 
 def test_an_edited_package_is_imported_again(tmp_path, monkeypatch):
@@ -104,15 +104,15 @@ def test_an_edited_package_is_imported_again(tmp_path, monkeypatch):
 @on_screen
 async def test_after_a_syntax_error_the_old_code_keeps_running(source):
     async with playing(str(source)) as d:
-        edit(source, "class Wonder(Input):", "\n\n'''\nclass Wonder(")
+        edit(source, "class Submit(Input):", "\n\n'''\nclass Submit(")
         await d.press("E")
         number = source.read_text().splitlines().index("'''") + 1
         assert f"edited.py:{number}:1: this is not valid Python" in d.text()
         await d.press("escape", "enter", "f", "escape", "enter")
-        assert d.session.world.nodes["c1"].answer == "hello c1"
+        assert d.session.world.nodes["c1"].result == "hello c1"
 
 
-@pytest.mark.parametrize(("broken", "why"), [("pass", "no Answer"), ("1 / 0", "ZeroDivision")])
+@pytest.mark.parametrize(("broken", "why"), [("pass", "no Reply"), ("1 / 0", "ZeroDivision")])
 @on_screen
 async def test_a_run_that_stopped_replaying_returns_once_the_code_is_fixed(source, broken, why):
     async with playing(str(source)) as d:
@@ -120,10 +120,10 @@ async def test_a_run_that_stopped_replaying_returns_once_the_code_is_fixed(sourc
         edit(source, REPLY, broken)
         await d.press("E")
         assert why in d.text() and d.step < 3
-        edit(source, broken, "self.send(Answer(text.upper()), to=src)")
+        edit(source, broken, "self.send(Reply(text.upper()), to=src)")
         assert resume_latest().finish().session.state.step == 3
         await d.press("escape", "u", "f5")
-        assert d.session.world.nodes["c1"].answer == "HELLO C1"
+        assert d.session.world.nodes["c1"].result == "HELLO C1"
 
 
 @on_screen
@@ -133,7 +133,7 @@ async def test_the_footer_offers_to_reload_while_the_file_is_newer_than_the_run(
 
     async with playing(str(source), size=(80, 24)) as d:
         assert not is_offered()
-        edit(source, REPLY, "self.send(Answer(text.upper()), to=src)")
+        edit(source, REPLY, "self.send(Reply(text.upper()), to=src)")
         await d.until(is_offered)
         await d.press("E")
         assert not is_offered()

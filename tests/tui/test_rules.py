@@ -21,7 +21,7 @@ SMALL = (80, 24)
 STEPS = """
 [[step]]
 say = "Step one."
-do = ["ask c1 Wonder text=x"]
+do = ["ask c1 Submit text=x"]
 ask = { question = "Which?", choices = ["this", "that"], answer = "this" }
 [[step]]
 say = "Step two."

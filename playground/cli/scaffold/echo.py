@@ -3,10 +3,10 @@
 Promise  The client eventually receives a reply, and the reply repeats its request.
 Model    Asynchronous.  Messages are lost, duplicated and reordered, but never corrupted or forged.
          Nodes don't crash.
-Rules    1. The client sends its Question to the server, and sets a timer.
-         2. Whenever the timer fires, it sends the Question again and sets the timer again.
-         3. The server replies to every Question with an Answer that repeats it.
-         4. The client outputs the first Answer, cancels its timer, and ignores later Answers.
+Rules    1. The client sends its Request to the server, and sets a timer.
+         2. Whenever the timer fires, it sends the Request again and sets the timer again.
+         3. The server replies to every Request with a Reply that repeats it.
+         4. The client outputs the first Reply, cancels its timer, and ignores later Replies.
 Why      If a message is sent often enough, one copy arrives.
 Cost     2 messages and 2 delays, without failures.
 Source   Cite your protocol's paper here.
@@ -34,74 +34,74 @@ from playground.protocol import (
 from playground.protocol.display import Pane, label_as
 
 
-class Wonder(Input):
+class Submit(Input):
     """The application submits a request."""
 
     text: str
 
 
-class Question(Message):
+class Request(Message):
     text: str
 
 
-class Answer(Message):
+class Reply(Message):
     text: str
 
 
-class Again(Timer):
+class Timeout(Timer):
     """The retransmission timeout."""
 
 
-class Answered(Decision):
+class Completed(Decision):
     text: str
 
 
 class Client(Role):
     server: Pid
-    question: str | None = None
-    answer: str | None = None
+    payload: str | None = None
+    result: str | None = None
 
-    @upon(Wonder)
-    def ask(self, text: str) -> None:
+    @upon(Submit)
+    def submit(self, text: str) -> None:
         """Send the request and start the timer. A client accepts only one request."""
-        if self.question is not None:
+        if self.payload is not None:
             return
-        self.question = text
-        self.set_timer(Again())
-        self.send(Question(text), to=self.server)
+        self.payload = text
+        self.set_timer(Timeout())
+        self.send(Request(text), to=self.server)
 
-    @upon(Again)
-    def ask_again(self) -> None:
+    @upon(Timeout)
+    def retransmit(self) -> None:
         """Retransmit, because the request or its reply may have been lost."""
-        if self.question is None or self.answer is not None:
+        if self.payload is None or self.result is not None:
             return
-        self.set_timer(Again())
-        self.send(Question(self.question), to=self.server)
+        self.set_timer(Timeout())
+        self.send(Request(self.payload), to=self.server)
 
-    @upon(Answer)
-    def learn(self, src: Pid, text: str) -> None:
+    @upon(Reply)
+    def complete(self, src: Pid, text: str) -> None:
         """Output the first reply and ignore duplicates."""
-        if self.answer is not None:
+        if self.result is not None:
             return
-        self.answer = text
-        self.cancel_timer(Again())
-        self.output(Answered(text))
+        self.result = text
+        self.cancel_timer(Timeout())
+        self.output(Completed(text))
 
     def __pane__(self) -> Pane:
         """The status and rows on the screen.  Without this method, the pane lists the variables."""
-        waiting = self.question is not None and self.answer is None
+        waiting = self.payload is not None and self.result is None
         status = "client · waiting" if waiting else "client"
-        return Pane(status, question=self.question, answer=self.answer)
+        return Pane(status, payload=self.payload, result=self.result)
 
 
 class Server(Role):
-    @upon(Question)
+    @upon(Request)
     def reply(self, src: Pid, text: str) -> None:
         """Reply to every request, including duplicates. The server is stateless."""
-        self.send(Answer(text), to=src)
+        self.send(Reply(text), to=src)
 
 
-label_as(Answer, "repeats {text}")  # in the queue and the diagram; optional
+label_as(Reply, "repeats {text}")  # in the queue and the diagram; optional
 
 
 def setup(clients: int = 1) -> Nodes:
@@ -118,22 +118,22 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     """Return the default inputs: one request per client."""
-    return [(node.pid, Wonder(f"hello {node.pid}")) for node in nodes if isinstance(node, Client)]
+    return [(node.pid, Submit(f"hello {node.pid}")) for node in nodes if isinstance(node, Client)]
 
 
-questions = inputs(Wonder)
-answers = outputs(Answered)
+submissions = inputs(Submit)
+completions = outputs(Completed)
 
 
-@always(sees=[questions, answers], label="Validity")
-def right(system: System) -> Verdict:
+@always(sees=[submissions, completions], label="Validity")
+def validity(system: System) -> Verdict:
     """A client outputs only a reply that matches its own request."""
-    asked = {(pid, wonder.text) for pid, wonder in system.seen(questions)}
-    return all((pid, answered.text) in asked for pid, answered in system.seen(answers))
+    submitted = {(pid, submit.text) for pid, submit in system.seen(submissions)}
+    return all((pid, output.text) in submitted for pid, output in system.seen(completions))
 
 
-@eventually(sees=[questions, answers], label="Termination")
-def answered(system: System) -> Verdict:
+@eventually(sees=[submissions, completions], label="Termination")
+def termination(system: System) -> Verdict:
     """Every client that submitted a request receives a reply."""
-    asked = {pid for pid, _ in system.seen(questions)}
-    return bool(asked) and asked <= {pid for pid, _ in system.seen(answers)}
+    submitted = {pid for pid, _ in system.seen(submissions)}
+    return bool(submitted) and submitted <= {pid for pid, _ in system.seen(completions)}

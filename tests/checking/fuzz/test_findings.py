@@ -56,26 +56,26 @@ def test_losing_a_request_or_blocking_by_design_is_no_alarm(name):
 
 
 def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
-    result = fuzz(echo(tmp_path, "self.set_timer(Again())", "pass"), 500)
+    result = fuzz(echo(tmp_path, "self.set_timer(Timeout())", "pass"), 500)
     assert result.violation.kind == "dead_end"
     verbs = [line.split()[0] for line in result.violation.trace]
     assert verbs[:2] == ["ask", "drop"] or verbs[:3] == ["ask", "deliver", "drop"]
-    with pytest.raises(AssertionError, match="answered may never be reached"):
+    with pytest.raises(AssertionError, match="termination may never be reached"):
         result.check()
 
 
 def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path, monkeypatch):
     monkeypatch.setattr(dead_ends, "PROOF_STATES", 300)  # the states never end, whatever the bound
     retry = '"""Retransmit, because the request or its reply may have been lost."""'
-    protocol = echo(tmp_path, retry, 'self.question += "?"; return self.set_timer(Again())')
-    found = fuzz(protocol, 4_000, properties=["answered"]).violation
+    protocol = echo(tmp_path, retry, 'self.payload += "?"; return self.set_timer(Timeout())')
+    found = fuzz(protocol, 4_000, properties=["termination"]).violation
     assert found.kind == "no_progress" and "it is still missed" in found.why
     assert found.assessment().startswith("Unknown whether that is a bug: the check ran out")
 
 
 def test_an_exception_comes_with_a_short_run(tmp_path):
     with pytest.raises(FailingRun, match="ZeroDivisionError") as raised:
-        fuzz(echo(tmp_path, "self.answer = text", "1 / 0"), 300)
+        fuzz(echo(tmp_path, "self.result = text", "1 / 0"), 300)
     assert len(raised.value.trace) == 3
 
 
