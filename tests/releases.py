@@ -1,10 +1,12 @@
-"""Records the members of the included roles, and their files' names and labels, at each release.
+"""Records the protocols' names, labels and defaults, and their roles' members, at each release.
 
 `python -m tests.releases NAME FOLDER` adds the release that is checked out in FOLDER. The roles'
 record tells which names a user's subclass may have by coincidence; tests compare all records with
 today's protocols.
 """
 
+import ast
+import inspect
 import json
 import os
 import subprocess
@@ -14,14 +16,20 @@ from dataclasses import fields
 from importlib import import_module
 from pathlib import Path
 
+import tomli_w
+
 import protocols
 from playground import protocol
+from playground.catalog import catalog
 from playground.protocol import Property, Role
+from playground.session.session import Session
+from playground.session.simulate import workload
 
 ROOT = Path(__file__).parents[1]
 MEMBERS = ROOT / "playground/protocol/aliases/members.toml"
 NAMES = ROOT / "tests/protocol/released_names.toml"
 LABELS = ROOT / "tests/protocol/released_labels.txt"
+DEFAULTS = ROOT / "tests/compatibility/released_defaults.toml"
 HEAD = "# Written by `python -m tests.releases`. docs/releasing.md lists the releases.\n"
 
 
@@ -33,6 +41,22 @@ def list_modules(package=protocols):
 
 def list_names(module):
     return {name for name in vars(import_module(module)) if not name.startswith("__")}
+
+
+def list_public_names(module):
+    """Return a file's names without an underscore: its own, and those from other protocols."""
+    imported = set()
+    for node in ast.parse(inspect.getsource(import_module(module))).body:
+        is_outside = isinstance(node, ast.ImportFrom) and not node.module.startswith("protocols")
+        if is_outside or isinstance(node, ast.Import):
+            imported |= {alias.asname or alias.name.partition(".")[0] for alias in node.names}
+    return {name for name in list_names(module) - imported if not name.startswith("_")}
+
+
+def describe_defaults(name):
+    """Return what a stored run gets if it states no set-up."""
+    session = Session(catalog.load(name), {})
+    return {"nodes": " ".join(session.world.rules.pids), "workload": workload(session)}
 
 
 def list_roles():
@@ -64,7 +88,9 @@ def list_labels():
 
 def describe():
     roles = {name: sorted(list_members(role)) for name, role in list_roles().items()}
-    return roles, {module: sorted(list_names(module)) for module in list_modules()}, list_labels()
+    names = {module: sorted(list_public_names(module)) for module in list_modules()}
+    defaults = {name: describe_defaults(name) for name in catalog.names()}
+    return roles, names, list_labels(), defaults
 
 
 def format_key(release):
@@ -113,14 +139,23 @@ def add_labels(released):
     LABELS.write_text(HEAD + "\n".join(lines) + "\n", "utf-8")
 
 
+def read_defaults():
+    return tomllib.loads(DEFAULTS.read_text("utf-8"))
+
+
+def add_defaults(released):
+    DEFAULTS.write_text(HEAD + tomli_w.dumps(released | read_defaults()), "utf-8")
+
+
 def main(release, folder):
     environment = os.environ | {"PYTHONPATH": str(Path(folder).resolve())}
     command = [sys.executable, "-B", "-P", __file__]
     output = subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=True).stdout
-    roles, names, labels = json.loads(output)
+    roles, names, labels, defaults = json.loads(output)
     add_roles(release, roles)
     add_names(names)
     add_labels(labels)
+    add_defaults(defaults)
 
 
 if __name__ == "__main__":

@@ -37,6 +37,7 @@ from tests.helpers import ROOT
 
 HERE = Path(__file__).parent
 LATEST = HERE / "version_{}_{}".format(*__version__.split("."))
+DEFAULTS = releases.read_defaults()
 
 
 def for_folders_with(name):
@@ -200,6 +201,12 @@ def test_answers_keep_their_results(folder):
     results = [asked.right for asked in record.grade(scenarios.find("px_duel"))]
     assert [right for right in results if right is not None] == [False, True, True]
     assert [asked.script.stem for asked in record.list_missed()] == ["px_duel", "lesson"]
+
+
+@pytest.mark.parametrize("name", DEFAULTS)
+def test_a_protocol_keeps_its_default_nodes_and_workload(name):
+    advice = "stored runs rely on these; offer the new behaviour as a setting"
+    assert releases.describe_defaults(name) == DEFAULTS[name], advice
 
 
 def test_this_version_went_through_the_steps_of_a_release():

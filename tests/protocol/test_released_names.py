@@ -47,6 +47,21 @@ def test_every_name_of_a_released_protocol_file_can_still_be_imported():
     assert len(released) > 200 and not lost, "keep an unused import as `import name as name`"
 
 
+def test_a_release_records_only_public_names(tmp_path, monkeypatch):
+    (tmp_path / "released_file.py").write_text(
+        "import os.path\n"
+        "from itertools import chain as joined\n"
+        "from playground.protocol import Role\n"
+        "from protocols.consensus.paxos import Acceptor\n"
+        "class Node(Role): pass\n"
+        "def setup(): pass\n"
+        "def _helper(): pass\n",
+        "utf-8",
+    )
+    monkeypatch.syspath_prepend(tmp_path)
+    assert releases.list_public_names("released_file") == {"Acceptor", "Node", "setup"}
+
+
 @pytest.mark.parametrize(
     "name",
     [
