@@ -158,6 +158,7 @@ def test_a_lie_that_violates_a_property_comes_first() -> None:
     assert forger.spell(first.draft).endswith(" entries=((1, X),)")
     assert plain_text(describe_attack(forger, first, 200)).endswith("✗ Violates Log Matching.")
     assert {"Claim a later term", "Add an entry with X"} <= {each.name for each in rest}
+    assert "Raise the term of entry 1 to 2" in {each.name for each in rest}
 
 
 def test_impossible_attacks_come_last_and_say_why() -> None:

@@ -47,6 +47,11 @@ def test_hyphens_and_word_endings_are_ignored(query: str, title: str) -> None:
     assert search([lesson(title)], query)
 
 
+def test_british_and_american_spellings_find_each_other() -> None:
+    assert search([lesson("Ask one neighbor twice")], "twice neighbour")
+    assert search([lesson("Ask one neighbour twice")], "twice neighbor")
+
+
 @pytest.mark.parametrize("query", ["leases", "least elect", "(", "*", "\\"])
 def test_other_words_and_bare_symbols_do_not_match(query: str) -> None:
     assert not search([lesson("At least one vote")], query)

@@ -293,7 +293,8 @@ def test_a_property_that_draws_lots_is_named(cli: Cli, tmp_path: Path) -> None:
 
 def test_a_message_that_could_change_is_named(cli: Cli, tmp_path: Path) -> None:
     ran = cli("search", written(tmp_path, number="[1]"))
-    assert ran.status == 2 and "Node.go raised TypeError: unhashable type: 'list'" in ran.err
+    assert ran.status == 2 and "Node.go raised TypeError: " in ran.err
+    assert "unhashable type: 'list'" in ran.err
 
 
 def test_a_field_that_could_change_is_named(cli: Cli, tmp_path: Path) -> None:

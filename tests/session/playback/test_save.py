@@ -42,6 +42,8 @@ def test_the_script_keeps_its_narration_and_its_questions() -> None:
     other = again(one)
     assert [s.say for s in other.scenario.step] == [s.say for s in one.scenario.step[:4]]
     assert other.scenario.step[2].ask == one.scenario.step[2].ask is not None
+    notes = [s.notes for s in one.scenario.step[:4]]
+    assert any(notes) and [s.notes for s in other.scenario.step] == notes
     [first, *_] = one.scenario.step
     assert first.say in dump(other.scenario)  # in lines, to be changed by hand
 

@@ -77,6 +77,14 @@ def test_lessons_show_their_messages_and_keep_their_cards_in_place(name):
         assert counts["moved"] == counts["alike"] == 0
 
 
+def test_a_full_inbox_scrolls_to_the_selected_message():
+    session = play("paxos", *(f"forge Prepare p1>a1 n=({n}, p1)" for n in range(1, 21)))
+    for key in session.state.flights:
+        drawing = draw(session, 80, 17, target=key)
+        [chip] = [chip for chip in drawing.chips if key in chip.keys]
+        assert "Prep" in plain_text(chip.lines[0])
+
+
 def test_a_whole_round_of_pbft_fits_on_80x24():
     session = play("pbft")
     while len(session.state.flights) < 12:
