@@ -48,8 +48,8 @@ def test_hyphens_and_word_endings_are_ignored(query: str, title: str) -> None:
 
 
 def test_british_and_american_spellings_find_each_other() -> None:
-    assert search([lesson("Ask one neighbor twice")], "twice neighbour")
-    assert search([lesson("Ask one neighbour twice")], "twice neighbor")
+    assert search([lesson("Store", "It is serializable.")], "serialisable")
+    assert search([lesson("Store", "It is serialisable.")], "serializable")
 
 
 @pytest.mark.parametrize("query", ["leases", "least elect", "(", "*", "\\"])
