@@ -23,7 +23,9 @@ LECTURES = {"blockchains": 2, "raft": 3, "replication": 3, "semester": 15}
 def test_all_parts_of_the_courses_are_there_and_their_pages_short() -> None:
     files = [load(path) for path in courses.files().values() if not courses.is_index(path)]
     lectures = {file.minutes // LECTURES.get(file.path.stem, 1) for file in files}
-    assert lectures <= set(range(30, 50))
+    assert lectures <= set(range(30, 50)), (
+        "a lecture takes 30 to 49 minutes; adjust the course's parts, or its number in LECTURES"
+    )
     assert next(f for f in files if f.path.stem == "cap").minutes == 40
     pages = [part.text for file in files for part in file.course.part if part.text]
     assert max(len(text.split()) for text in pages) <= WORDS
@@ -37,7 +39,9 @@ def test_a_course_or_an_index_leads_to_every_protocol_that_has_lessons() -> None
         lanes = [script] if isinstance(script, Scenario) else script.lane
         placed |= {lane.protocol for lane in lanes}
     taught = {scenario.load(path).scenario.protocol for path in scenarios.files().values()}
-    assert taught - placed == set()
+    assert taught - placed == set(), (
+        "add a [[part]] that plays one of the protocol's lessons to a file in scenarios/courses"
+    )
 
 
 def test_the_raft_course_has_every_raft_lesson_once() -> None:

@@ -70,8 +70,12 @@ def test_a_lacking_protocol_opens_nothing_or_is_told_apart(listed: list[Entry]) 
         if not found:
             assert not entry_search.search(listed, lacking.name), lacking
         for entry in found:
-            assert lacking.name in entry.aliases, "it is included now, or a title has its name"
-            assert lacking.difference in resolver.describe_choice(lacking.name, entry)
+            fix = (
+                f"{lacking.name!r} opens {entry.name}; remove it from scenarios/not_included.txt "
+                "if it is included now, or else change that entry's title or aliases"
+            )
+            assert lacking.name in entry.aliases, fix
+            assert lacking.difference in resolver.describe_choice(lacking.name, entry), fix
             assert lacking.difference in resolver.describe_opened(lacking.name, entry.name)
 
 

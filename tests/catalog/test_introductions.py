@@ -105,7 +105,9 @@ def test_each_topic_has_one_introduction_and_takes_no_alias_of_a_protocol_or_sce
 def test_every_protocol_has_a_normal_case() -> None:
     wrong = {}
     for name in PROTOCOLS:
-        [lesson] = find_candidates(name, LISTED, ["scenario"])
+        lessons = find_candidates(name, LISTED, ["scenario"])
+        assert len(lessons) == 1, f"give {name} one lesson with 'the normal case' in its title"
+        [lesson] = lessons
         script = tomllib.loads(lesson.source)
         verbs = {line.split()[0] for step in script["step"] for line in step.get("do", ())}
         faults = {*(verbs & FAULTS - TOLERATED.get(name, set())), *script["end"].get("outside", ())}

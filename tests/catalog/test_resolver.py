@@ -77,7 +77,9 @@ def test_a_name_is_resolved_among_the_accepted_kinds(
 
 def test_every_protocol_has_a_lesson_to_play(listed: list[Entry]) -> None:
     for entry in (entry for entry in listed if entry.kind == "protocol"):
-        assert len(meanings(entry.name, listed, "scenario")) == 1, entry.name
+        assert len(meanings(entry.name, listed, "scenario")) == 1, (
+            f"give {entry.name} one lesson with 'the normal case' in its title"
+        )
 
 
 @pytest.mark.slow
@@ -97,12 +99,24 @@ def test_no_name_in_another_case_means_something_else(listed: list[Entry]) -> No
     assert [key for key, count in keys.items() if count > 1] == []
 
 
+def quote_aliases(listed: list[Entry], keys: set[str]) -> str:
+    return ", ".join(f"{a!r} of {e.name}" for e in listed for a in e.aliases if make_keys(a) & keys)
+
+
 def test_no_alias_is_shadowed_by_a_name_or_declared_twice(listed: list[Entry]) -> None:
     named = [e for e in listed if e.short_name not in LIKE_AN_ALIAS]
     names = {key for e in named for name in (e.name, e.short_name) for key in make_keys(name)}
     keys = Counter(key for entry in listed for alias in entry.aliases for key in make_keys(alias))
-    assert keys and not names & keys.keys()
-    assert [key for key, count in keys.items() if count > 1] == []
+    assert keys
+    shadowed = names & keys.keys()
+    assert not shadowed, (
+        f"these aliases match a name; remove them: {quote_aliases(listed, shadowed)}"
+    )
+    repeated = {key for key, count in keys.items() if count > 1}
+    assert not repeated, (
+        "these aliases match each other, because case, plurals and words such as 'algorithm' "
+        f"are ignored; keep one: {quote_aliases(listed, repeated)}"
+    )
 
 
 @pytest.mark.slow

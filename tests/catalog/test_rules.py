@@ -92,7 +92,9 @@ def test_every_bundled_protocol_has_rules() -> None:
 def test_the_normal_case_of_a_protocol_with_rules_introduces_it() -> None:
     listed = list_installed()
     for name in (name for name, rules in read_bundled().items() if rules):
-        [lesson] = find_candidates(name.split("/")[1], listed, ["scenario"])
+        lessons = find_candidates(name.split("/")[1], listed, ["scenario"])
+        assert len(lessons) == 1, f"give {name} one lesson with 'the normal case' in its title"
+        [lesson] = lessons
         assert name in find_introduced(scenarios.find(lesson.name)), lesson.name
 
 

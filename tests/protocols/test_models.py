@@ -33,10 +33,15 @@ FAULTS = {
 """The words with which a page allows each fault."""
 
 
-def allowed_by_page(name: str) -> set[str]:
+def quote_allowed_faults(name: str) -> dict[str, str]:
+    """Return each fault that a page allows, with the words that matched and their sentence."""
     paragraphs = re.findall(r"^(?:Model|Promise) +(.*(?:\n  +.*)*)", load(name).doc, re.MULTILINE)
     page = " ".join(" ".join(paragraphs).split())
-    return {fault for fault, words in FAULTS.items() if re.search(words, page)}
+    return {
+        fault: f"{found[1]!r} in {found[0].strip()!r}"
+        for fault, words in FAULTS.items()
+        if (found := re.search(rf"[^.]*?({words})[^.]*", page))
+    }
 
 
 def script(fault: str, run: Session) -> list[str]:
@@ -56,11 +61,11 @@ def script(fault: str, run: Session) -> list[str]:
 
 @each_protocol
 def test_each_fault_that_a_page_allows_is_inside_the_model(name: str) -> None:
-    faults = allowed_by_page(name)
+    faults = quote_allowed_faults(name)
     if "loss" in faults:  # a partition looks like the loss of many messages
-        faults.add("partition")
+        faults.setdefault("partition", faults["loss"])
     if name == "commit/paxos_commit":  # for safety; its bounds for progress are tested below
-        faults.remove("any number")
+        del faults["any number"]
     for fault in sorted(faults):
         run = with_workload(load(name))
         for _ in range(20):
@@ -69,13 +74,16 @@ def test_each_fault_that_a_page_allows_is_inside_the_model(name: str) -> None:
         for line in script(fault, run):
             if run.state.flights or "*" not in line:  # some detectors send nothing
                 run.say(line)
-        assert run.outside() == [], fault
+        assert run.outside() == [], (
+            f"the page allows the fault {fault!r} by {faults[fault]}; allow it in model(), or "
+            "reword the page so that FAULTS does not match, as in 'do not lose or duplicate'"
+        )
 
 
 def test_the_sweep_reads_the_pages() -> None:
-    assert allowed_by_page("gossip") == {"loss", "partition", "recovery", "any number"}
-    assert allowed_by_page("central_mutex") == {"reordering"}
-    assert allowed_by_page("lamport_mutex") == set()
+    assert quote_allowed_faults("gossip").keys() == {"loss", "partition", "recovery", "any number"}
+    assert quote_allowed_faults("central_mutex").keys() == {"reordering"}
+    assert quote_allowed_faults("lamport_mutex").keys() == set()
 
 
 # ---- partitions

@@ -297,7 +297,7 @@ RESULT_CHECKS |= {"reads_valid", "results_valid"}
 
 @pytest.mark.parametrize("name", names())
 def test_every_property_fails_in_some_test(name):
-    """A property that cannot fail promises nothing. Add a known bug, or a run to RUNS."""
+    """A property that cannot fail promises nothing."""
     protocol = load(name)
     failing = {broken.lower() for bug in protocol.bugs.values() for broken in bug.breaks}
     failing |= failing_in_scripts()[name.split("/")[-1]]
@@ -305,4 +305,8 @@ def test_every_property_fails_in_some_test(name):
         list_noticing(name) if RESULT_CHECKS & {p.name for p in protocol.properties} else set()
     )
     known = {p.name: {*map(str.lower, (p.name, *p.ids))} for p in protocol.properties}
-    assert [p for p, aliases in known.items() if not aliases & failing] == []
+    unbroken = [p for p, aliases in known.items() if not aliases & failing]
+    assert not unbroken, (
+        f"no test makes {', '.join(unbroken)} fail; add a known bug, a run to "
+        "tests/protocols/failing_runs.toml, or a test with a planted mistake and a row in PLANTED"
+    )

@@ -104,7 +104,9 @@ def list_excused(name: str) -> set[str]:
 
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_a_property_notices_each_omitted_doubled_or_altered_output(name: str) -> None:
-    assert list_unnoticed(name) - list_excused(name) == set()
+    assert list_unnoticed(name) - list_excused(name) == set(), (
+        "no property notices these wrong outputs; add one, or list them in UNJUDGED with the reason"
+    )
 
 
 def transact(client: str, *operations: str) -> list[str]:

@@ -62,7 +62,7 @@ def test_whatever_is_worth_a_lecture_has_notes() -> None:
     noted = {name for name, steps in tables("step").items() if any("notes" in s for s in steps)}
     worth = worth_a_lecture()
     assert {"px_happy", "cap_tour"} <= worth
-    assert worth - noted == set()
+    assert worth - noted == set(), "add `notes` for the lecturer to a step of each of these lessons"
 
 
 @pytest.mark.parametrize(("kind", "key"), [("step", "ask"), ("part", "text")])

@@ -15,9 +15,11 @@ QUICK_STATES = 200
 LONG_PROOF = "detectors/recovery_notice"
 """Its search takes ten seconds, although it has few states."""
 
+REGENERATE = "protocols/searched.toml is out of date; run python -m docs.generate.bounds PROTOCOL"
+
 
 def test_every_protocol_is_searched() -> None:
-    assert set(load_searches()) == set(names())
+    assert set(load_searches()) == set(names()), REGENERATE
 
 
 def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
@@ -48,4 +50,4 @@ def test_the_search_of_a_core_protocol_begins_without_a_violation(name: str) -> 
 
 def test_the_generator_writes_the_file_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bounds, "again", lambda name, _: load_searches()[name])
-    assert bounds.text() == FILE.read_text(encoding="utf-8")
+    assert bounds.text() == FILE.read_text(encoding="utf-8"), REGENERATE

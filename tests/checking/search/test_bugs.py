@@ -13,6 +13,8 @@ QUICK_STATES = 300
 QUICK_STEPS = 25
 """The most states of a search that `make check` repeats, and the most steps of its run."""
 
+REGENERATE = "docs/bugs.md is out of date; run python -m docs.generate.bugs PROTOCOL"
+
 
 def is_quick(row: bugs.Row) -> bool:
     if is_core(row.protocol) and row is SMALLEST[row.protocol]:
@@ -34,10 +36,11 @@ def test_the_generator_writes_the_page_from_these_results(monkeypatch: pytest.Mo
     results = {(row.protocol, row.bug, row.property): row for row in ROWS}
 
     def recorded(protocol: str, bug: str, broken: str, options: str) -> bugs.Row:
+        assert (protocol, bug, broken) in results, REGENERATE
         return results[protocol, bug, broken]._replace(options=options)
 
     monkeypatch.setattr(bugs, "searched", recorded)
-    assert bugs.page() == PAGE
+    assert bugs.page() == PAGE, REGENERATE
 
 
 def test_every_known_bug_is_on_the_page() -> None:
@@ -49,7 +52,7 @@ def test_every_known_bug_is_on_the_page() -> None:
         for bug in load(name).bugs.values()
         for broken in bug.breaks
     }
-    assert found | set(bugs.BEYOND) == known
+    assert found | set(bugs.BEYOND) == known, REGENERATE
     assert not found & set(bugs.BEYOND)
 
 

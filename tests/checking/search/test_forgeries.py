@@ -10,6 +10,7 @@ from tests.sweeps import pick_core, slow_unless
 
 PAGE = forgeries.FILE.read_text(encoding="utf-8")
 
+REGENERATE = "docs/forgeries.md is out of date; run python -m docs.generate.forgeries PROTOCOL"
 
 CHEAP = {*pick_core(names(), also="bft_vote")} - {
     "available/dynamo",
@@ -22,16 +23,18 @@ CHEAP = {*pick_core(names(), also="bft_vote")} - {
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("protocol", [slow_unless(name in CHEAP, name) for name in names()])
 def test_a_forgery_breaks_what_the_page_says(protocol: str) -> None:
-    assert f"\n{forgeries.row(protocol)}\n" in PAGE
+    assert f"\n{forgeries.row(protocol)}\n" in PAGE, REGENERATE
 
 
 def test_the_generator_writes_the_page_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert len(forgeries.known()) == len(names()), REGENERATE
     monkeypatch.setattr(forgeries, "row", dict(zip(names(), forgeries.known(), strict=True)).get)
-    assert forgeries.page() == PAGE
+    assert forgeries.page() == PAGE, REGENERATE
 
 
 def test_every_protocol_is_on_the_page() -> None:
-    assert [row.split(" | ")[0].removeprefix("| ") for row in forgeries.known()] == names()
+    listed = [row.split(" | ")[0].removeprefix("| ") for row in forgeries.known()]
+    assert listed == names(), REGENERATE
 
 
 @pytest.mark.slow
