@@ -43,14 +43,20 @@ def list_names(module):
     return {name for name in vars(import_module(module)) if not name.startswith("__")}
 
 
+def is_private(name, value):
+    """Check for an underscore before a name, or before the file that defines a function."""
+    return name.startswith("_") or (inspect.isfunction(value) and "._" in value.__module__)
+
+
 def list_public_names(module):
-    """Return a file's names without an underscore: its own, and those from other protocols."""
+    """Return a file's public names: its own, and those that it imports from other protocols."""
     imported = set()
     for node in ast.parse(inspect.getsource(import_module(module))).body:
         is_outside = isinstance(node, ast.ImportFrom) and not node.module.startswith("protocols")
         if is_outside or isinstance(node, ast.Import):
             imported |= {alias.asname or alias.name.partition(".")[0] for alias in node.names}
-    return {name for name in list_names(module) - imported if not name.startswith("_")}
+    values = vars(import_module(module))
+    return {name for name in values.keys() - imported if not is_private(name, values[name])}
 
 
 def describe_defaults(name):

@@ -37,7 +37,7 @@ def test_the_new_members_of_released_roles_begin_with_an_underscore():
     assert not gained, "users' subclasses may have these names"
 
 
-def test_every_name_of_a_released_protocol_file_can_still_be_imported():
+def test_every_recorded_name_of_a_released_protocol_file_can_still_be_imported():
     released = tomllib.loads(releases.NAMES.read_text("utf-8"))
     lost = {
         module: missing
@@ -53,6 +53,7 @@ def test_a_release_records_only_public_names(tmp_path, monkeypatch):
         "from itertools import chain as joined\n"
         "from playground.protocol import Role\n"
         "from protocols.consensus.paxos import Acceptor\n"
+        "from protocols.detectors._display import describe_number\n"
         "class Node(Role): pass\n"
         "def setup(): pass\n"
         "def _helper(): pass\n",
