@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import inspect
 import shlex
 
 from playground.catalog.changes import Change
 from playground.catalog.injection import inject_bug, inject_changes
 from playground.protocol import Nodes, Role
 from playground.protocol.roles import Needs
+from playground.text.docstrings import read_docstring
 from playground.text.shell import requote
 from playground.values import Record
 
@@ -52,7 +52,7 @@ class Bug(Record):
 
     @property
     def doc(self) -> str:
-        return inspect.cleandoc(self.role.__doc__ or "")
+        return read_docstring(self.role)
 
 
 def search_arguments(protocol: str, bug: str, broken: str, options: str) -> str:

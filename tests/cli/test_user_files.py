@@ -98,3 +98,12 @@ def test_only_a_new_protocol_must_not_be_named_as_a_module(
 ) -> None:
     assert cli("new", "protocol", tmp_path / name).status == 2
     assert cli("new", "scenario", tmp_path / name).status == 0
+
+
+def test_a_bug_or_strategy_without_a_docstring_shows_no_signature(cli: Cli, echo: Path) -> None:
+    head = "from my_echo import Server\nfrom playground.protocol import breaks\n"
+    role = "class Mute(Server):\n    def reply(self, src, text): pass\n"
+    echo.with_stem("my_echo_wrong").write_text(f"{head}@breaks('termination')\n{role}")
+    echo.with_stem("my_echo_traitor").write_text(head + role)
+    page = cli("explain", echo, "--json").json
+    assert [each["doc"] for each in page["bugs"] + page["strategies"]] == ["", ""]

@@ -14,6 +14,7 @@ from playground.protocol.typed_values import arguments_of, class_of, has_type
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
+from playground.text.docstrings import read_docstring
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import Line, line
 from playground.text.value_types import types_in
@@ -204,7 +205,7 @@ def _list_by_node(heading: str, texts: Texts) -> Line:
 def describe_strategy(strategy: type[Role]) -> str:
     if strategy.__name__ == "Silent":  # a generated class, which the protocol does not describe
         return "Stops sending messages."
-    return " ".join((strategy.__doc__ or "").split())
+    return " ".join(read_docstring(strategy).split())
 
 
 def _reusable_signatures(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Texts:

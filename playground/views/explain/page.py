@@ -24,6 +24,7 @@ from playground.protocol.typed_values import choices_of, fields_of, parameters_o
 from playground.session.demo import demo_of
 from playground.session.session import Session
 from playground.session.simulate import Plan, run
+from playground.text.docstrings import read_docstring
 from playground.text.errors import BadInput
 from playground.text.native import to_json
 from playground.text.property_names import short_titles
@@ -153,7 +154,7 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
             for p in protocol.properties
         ],
         setup=_parameters(protocol),
-        setup_doc=_doc_of(module.setup),
+        setup_doc=read_docstring(module.setup),
         costs=list(_measure_costs(protocol)),
         searched=_recorded_search(protocol.name),
         bugs=[_describe_bug(protocol, bug) for bug in _list_known_bugs(protocol)],
@@ -217,7 +218,7 @@ def _strategies(protocol: ProtocolFile, roles: list[type[Role]]) -> Iterator[dic
         for name, strategy in protocol.strategies(role).items():
             is_direct_subclass = strategy.__mro__[1] is role
             if name != "silent" and is_direct_subclass:
-                yield {"name": name, "role": role.__name__, "doc": _doc_of(strategy)}
+                yield {"name": name, "role": role.__name__, "doc": read_docstring(strategy)}
 
 
 def _ordered_events(
@@ -252,7 +253,7 @@ def _event_page(event: type[Event], called_by_role: Mapping[type[Role], set[str]
         name=event.__name__,
         what=what.lower(),
         label="" if event.label == event.__name__ else event.label,
-        doc=_own_doc(event),
+        doc=read_docstring(event),
         fields={name: describe_type(kind) for name, kind in fields_of(event).items()},
         sent_by=name_roles([r for r in roles if event.__name__ in called_by_role[r]], roles),
         handled_by=name_roles([r for r in roles if _has_own_handler(r, event, roles)], roles),
@@ -267,12 +268,6 @@ def _has_own_handler(role: type[Role], event: type[Event], shown: Collection[typ
     )
 
 
-def _own_doc(cls: type) -> str:
-    """Return a class's own docstring, ignoring the signature that dataclasses generate."""
-    doc = _doc_of(cls)
-    return "" if doc.startswith(f"{cls.__name__}(") else doc
-
-
 def _called_names(role: type[Role]) -> set[str]:
     """Return the names that a role's code calls. Constructing a message counts as sending it."""
     tree = parse_python(dedent(inspect.getsource(role)))
@@ -285,18 +280,16 @@ def _role_page(protocol: ProtocolFile, role: type[Role]) -> RolePage:
     own = {e: name for e, name in role.handlers.items() if name in vars(role)}
     return RolePage(
         name=role.__name__,
-        doc=_own_doc(role),
+        doc=read_docstring(role),
         fields=list(_field_pages(role)),
         handlers=[
-            HandlerPage(e.__name__, name, _doc_of(getattr(role, name)), protocol.source(role, e))
+            HandlerPage(
+                e.__name__, name, read_docstring(getattr(role, name)), protocol.source(role, e)
+            )
             for e, name in own.items()
         ],
         code=dedent(inspect.getsource(role)).rstrip(),
     )
-
-
-def _doc_of(code: object) -> str:
-    return inspect.cleandoc(code.__doc__ or "")
 
 
 def _field_pages(role: type[Role]) -> Iterator[FieldPage]:
