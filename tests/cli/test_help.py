@@ -78,11 +78,11 @@ def test_the_four_commands_of_an_author_lead_from_a_template_to_an_explained_bug
     create, play, search, explain = (line.split()[1:] for line, _ in AUTHOR_STEPS)
     assert cli(*create).status == 0
     protocol = Path("my.py")
-    wrong = protocol.read_text("utf-8").replace("Answer(text), to", 'Answer("no"), to')
+    wrong = protocol.read_text("utf-8").replace("Reply(text), to", 'Reply("no"), to')
     protocol.write_text(wrong, "utf-8")
     assert "A scenario of" in cli(*play).out
     assert cli(*search, "--save", "bug.toml").status == 1
-    assert cli(*explain).out.startswith("Validity (right) is violated")
+    assert cli(*explain).out.startswith("validity is violated")
 
 
 def test_the_help_of_search_begins_with_auto_and_ends_with_the_older_options(cli):
