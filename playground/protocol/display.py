@@ -17,9 +17,11 @@ from __future__ import annotations
 
 from collections.abc import Sized
 from contextlib import suppress
+from contextvars import ContextVar
 from typing import Any
 
 from playground.protocol.accidents.calls import supervise_display
+from playground.protocol.aliases.history import is_included
 from playground.protocol.execution import thaw
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.labels import Listing as Listing
@@ -34,6 +36,9 @@ from playground.protocol.roles import Role
 from playground.values import Instant, Record
 
 _SUBSCRIPTS = str.maketrans("0123456789-", "₀₁₂₃₄₅₆₇₈₉₋")
+
+_IS_AS_FORMERLY = ContextVar("is_as_formerly", default=False)
+"""Whether panes have their former rows among their `rows`, as they did in earlier versions."""
 
 
 class Pane:
@@ -63,7 +68,7 @@ class Pane:
         known = self.former | self.rows
         pane = self.plus()
         pane.rows = {name: known[name] for name in names}
-        return pane
+        return pane.formerly()  # the former rows are never dropped
 
     def formerly(self, **rows: Any) -> Pane:
         """Return a copy that remembers rows as they were before they were reworded or removed.
@@ -72,6 +77,8 @@ class Pane:
         """
         pane = self.plus()
         pane.former = self.former | rows
+        if _IS_AS_FORMERLY.get():
+            pane.rows |= pane.former
         return pane
 
 
@@ -129,15 +136,40 @@ def pane_of(role: Role, clock: Instant | None = None) -> Pane:
 
 
 def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
-    """Call the role's `__pane__`, if it has one. Exceptions propagate."""
-    declaration = getattr(type(role), "__pane__", None)
-    if declaration is None:
+    """Call the role's `__pane__`, if it has one. Exceptions propagate.
+
+    A user's pane may be made from the `rows` of an included one in any way. To find its former
+    rows, it is made a second time, from those rows as they were.
+    """
+    if getattr(type(role), "__pane__", None) is None:
         return None
+    if is_included(type(role)) or _IS_AS_FORMERLY.get():
+        return _make_pane(role, clock)
+    try:
+        pane = _make_pane(role, clock)
+    except KeyError:  # it may read a row that has been removed
+        return _make_former_pane(role, clock)
+    with suppress(Exception):  # a pane that was written for today's rows may fail on former ones
+        rows = pane.former | _make_former_pane(role, clock).rows
+        pane.former = {name: row for name, row in rows.items() if pane.rows.get(name, ...) != row}
+    return pane
+
+
+def _make_former_pane(role: Role, clock: Instant | None) -> Pane:
+    token = _IS_AS_FORMERLY.set(True)
+    try:
+        return _make_pane(role, clock)
+    finally:
+        _IS_AS_FORMERLY.reset(token)
+
+
+def _make_pane(role: Role, clock: Instant | None) -> Pane:
+    kind: Any = type(role)  # `Role` itself has no `__pane__`
     copy, _ = thaw(role)  # a copy can read its clock, and whatever else it does is discarded
     object.__setattr__(copy, "_clock", clock)
-    pane = supervise_display(declaration, copy)
+    pane = supervise_display(kind.__pane__, copy)
     if not isinstance(pane, Pane):
-        raise TypeError(f"{type(role).__name__}.__pane__ must return a Pane, not {pane!r}")
+        raise TypeError(f"{kind.__name__}.__pane__ must return a Pane, not {pane!r}")
     return _with_disk_marks(role, pane)
 
 

@@ -2,9 +2,12 @@
 
 import pytest
 
-from playground.protocol.display import Pane
+from playground.protocol import Role, layer
+from playground.protocol.display import Pane, declared_pane, layer_pane, pane_of
 from playground.session.playback.comparisons import parse_comparison
+from playground.session.playback.fields import list_rows
 from playground.views.node_view import add_variables, node_view
+from protocols.synchronous import sm
 from tests.helpers import played
 
 
@@ -32,3 +35,91 @@ def test_a_subclass_can_keep_a_former_row():
 
 def test_a_subclass_that_replaces_a_row_replaces_its_former_wording_too():
     assert Pane(votes="1/2").formerly(votes="one", old=2).plus(votes=1).former == {"old": 2}
+
+
+def copy_rows(pane):
+    return Pane("loyal", **pane.rows)
+
+
+def filter_rows(pane):
+    return Pane(**{name: row for name, row in pane.rows.items() if name != "relays"})
+
+
+def narrow_and_copy(pane):
+    return Pane(**pane.only(*pane.rows).rows)
+
+
+def add_a_row(pane):
+    return Pane(**dict(pane.rows)).plus(own=1)
+
+
+def index_a_removed_row(pane):
+    return Pane("loyal", round=pane.rows["round"])
+
+
+def get_a_removed_row(pane):
+    return Pane(round=pane.rows.get("round"))
+
+
+def delete_a_removed_row(pane):
+    del pane.rows["round"]
+    return pane
+
+
+def replace_a_row(pane):
+    pane.rows["round"] = "mine"
+    return pane
+
+
+def make_lieutenant(build):
+    """Return a user's subclass whose pane is built from the inherited one, in its first round."""
+
+    class Own(sm.Lieutenant):
+        def __pane__(self):
+            return build(super().__pane__())
+
+    node = played("sm", "tick").world.nodes["l1"]
+    return Own(**{name: getattr(node, name) for name in node.names()})
+
+
+@pytest.mark.parametrize(
+    "build",
+    [copy_rows, filter_rows, narrow_and_copy, add_a_row, index_a_removed_row, get_a_removed_row],
+)
+def test_a_pane_that_is_built_from_inherited_rows_has_the_former_ones(build):
+    assert list_rows(make_lieutenant(build), None)["round"] == 1
+
+
+def test_a_pane_that_is_built_from_inherited_rows_shows_only_those_of_today():
+    inherited = pane_of(played("sm", "tick").world.nodes["l1"])
+    assert pane_of(make_lieutenant(copy_rows)).rows == inherited.rows
+
+
+def test_a_former_row_that_a_subclass_omits_stays_away():
+    assert "relays" not in list_rows(make_lieutenant(filter_rows), None)
+    assert "round" not in declared_pane(make_lieutenant(delete_a_removed_row)).rows
+
+
+def test_a_row_that_a_subclass_assigns_has_no_former_wording():
+    assert list_rows(make_lieutenant(replace_a_row), None)["round"] == "mine"
+
+
+def test_a_subclass_may_add_a_row_under_a_former_name():
+    node = make_lieutenant(lambda pane: Pane(**pane.rows, round="mine"))
+    assert list_rows(node, None)["round"] == "mine"
+
+
+def test_a_row_that_never_existed_is_still_an_error():
+    with pytest.raises(KeyError, match="ronud"):
+        declared_pane(make_lieutenant(lambda pane: Pane(round=pane.rows["ronud"])))
+
+
+def test_a_pane_that_is_built_from_the_rows_of_a_layer_has_the_former_ones():
+    class Above(Role):
+        below: Role = layer()
+
+        def __pane__(self):
+            return Pane(**layer_pane(self, "below").rows)
+
+    node = Above("l1", below=played("sm", "tick").world.nodes["l1"])
+    assert list_rows(node, None)["round"] == 1
