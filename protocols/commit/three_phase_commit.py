@@ -429,7 +429,9 @@ class QuorumParticipant(Voter):
     def __pane__(self) -> Pane:
         replies = self.found if self.leads == "asks" else self.acks
         quorum = self.leads and tally(replies, majority(self.participants))
-        return super().__pane__().plus(promised=self.promised, quorum=quorum)
+        progress = f"acks {quorum}" if self.leads == "moves" else quorum
+        pane = super().__pane__().plus(promised=self.promised, quorum=progress)
+        return pane.formerly(quorum=quorum)
 
 
 _STATE_NAMES: dict[State, str] = {

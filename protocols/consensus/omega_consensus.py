@@ -111,7 +111,7 @@ class Process(Role):
 
     def __pane__(self) -> Pane:
         leads = self.leader == self.pid
-        status = "leader" if leads else f"follows {self.leader}" if self.leader else ""
+        status = "leader" if leads else f"trusts {self.leader}" if self.leader else ""
         below = layer_pane(self, "ofcons")
         rows = below.rows | {"proposal": OnDisk(self.mine, "mine")}
         former = {name: row for name, row in below.former.items() if name != "ballot"}

@@ -216,12 +216,13 @@ class Process(Role):
         quorum = tally(replies, majority(self.all))
         has_proposed = self.ballot > 0 or self.proposal is not None
         is_open = self.phase != "idle"
+        progress = f"acks {quorum}" if self.phase == "imposing" else quorum
         return Pane(
             f"process · {self.phase}",
             ballot=self.ballot if has_proposed else None,
             read_ballot=self.read_ballot,
             estimate=_estimate(self.estimate, self.impose_ballot),
-            quorum=quorum if is_open or len(self.acks) >= majority(self.all) else "",
+            quorum=progress if is_open or len(self.acks) >= majority(self.all) else "",
             proposal=self.proposal,
         ).formerly(ballot=self.ballot, quorum=quorum if is_open else "")
 

@@ -128,10 +128,11 @@ class Client(Role):
         role = "writer" if isinstance(self, Writer) else "reader"
         is_asking = self.phase == "asking"
         quorum = tally(self.answers if is_asking else self.acks, majority(self.servers))
+        progress = f"acks {quorum}" if self.phase == "storing" else quorum
         t, value = self.pair
         return Pane(
             f"{role} · {self.phase}",
-            quorum=quorum if self.count else "",
+            quorum=progress if self.count else "",
             stores=_version(self.pair) if self.count and not is_asking else "",
         ).formerly(
             phase=self.phase,

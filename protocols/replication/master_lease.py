@@ -126,6 +126,10 @@ class Server(multi_paxos.Server):
         if self.owns_at(self.local_time()) and self.done >= self.old:
             self.output(Confirmed(number, self.done))
 
+    def _may_refuse(self, leader: Pid) -> bool:
+        is_bound = leader != self.master and self.local_time() < self.until
+        return is_bound or super()._may_refuse(leader)
+
     def __pane__(self) -> Pane:
         now = self.local_time()
         granted = self.master and f"{self.master} {expiry_label(self.until, now)}"

@@ -344,6 +344,11 @@ class Server(Role):
         if self.phase != "following" and seen > self.ballot:
             self.step_down(src, self.ballot, seen)
 
+    def _may_refuse(self, leader: Pid) -> bool:
+        """Return whether a promise to another server may stand in the way of Omega's leader."""
+        round, owner = self.promised
+        return round > 0 and owner != leader
+
     def __pane__(self) -> Pane:
         quorum = ""
         if self.phase == "reading":
@@ -351,7 +356,9 @@ class Server(Role):
         elif self.phase == "leading" and self.imposed:
             slot = min(self.imposed)
             quorum = f"{tally(self.acks.get(slot, ()), majority(self.acceptors(slot)))} for #{slot}"
-        following = f"follows {self.leader}" if self.leader not in (None, self.pid) else "follower"
+        following = "follower"
+        if self.leader is not None and self.leader != self.pid:
+            following = f"{'trusts' if self._may_refuse(self.leader) else 'follows'} {self.leader}"
         status = {"leading": "leader", "reading": "candidate"}.get(self.phase, following)
 
         def entry(slot: Slot) -> str:

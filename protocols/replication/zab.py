@@ -334,6 +334,8 @@ class Server(Role):
         votes = len(replies)
         if self.is_primary():
             votes = sum(counter > self.commit_point() for counter in self.acked.values())
+        quorum = tally(votes, majority(self.servers)) if votes else ""
+        counts_acks = quorum and (self.acked or self.histories)
         return Pane(
             f"{role} · e{self.promised}",
             leads=self.is_primary(),
@@ -341,8 +343,8 @@ class Server(Role):
             commit=f"{self.delivered} of {len(self.history)}",
             phase=self.phase,
             current=f"epoch {self.current}",
-            quorum=tally(votes, majority(self.servers)) if votes else "",
-        )
+            quorum=f"acks {quorum}" if counts_acks else quorum,
+        ).formerly(quorum=quorum)
 
 
 def _history_label(m: AckEpoch | NewLeader) -> str:
