@@ -8,6 +8,9 @@ A part is shortened from its end, and never between a number and the words that 
 nor inside a list. So a shortened label is a length for each part, which this module calls a *cut*.
 The value is shown besides the cut. A sibling *matches* a shortened label if it has all of its text.
 
+A value is *qualified* if a later part gives it its own number, as in "(2,p1) · accepted (1,p1) A".
+Without that number it never stands beside another part, to which it would seem to belong.
+
 The *least cut* is found greedily: starting from the value alone, add the piece that rules out the
 most siblings, until none matches. Beside "Prepare view 0 · #3 write A by c1", the label above needs
 "#2", but not "view 0", so its least cut is (0, 2). `Label.fit` then gives:
@@ -27,7 +30,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
-from itertools import chain, islice
+from itertools import chain, dropwhile, islice
 from typing import NamedTuple
 
 from playground.core import Envelope, World
@@ -89,11 +92,15 @@ class Payload(NamedTuple):
 
 
 class Value(NamedTuple):
-    """The place of a label's value: the index of its part, and its characters there."""
+    """The place of a label's value: the index of its part, and its characters there.
+
+    `qualified` is a qualified value from its number on, such as "… (1,p1) A", and otherwise "".
+    """
 
     part: int
     start: int
     end: int
+    qualified: str = ""
 
 
 _split_label = lru_cache(maxsize=1024)(split_label)
@@ -229,9 +236,21 @@ def _find_value(message: Event) -> Value | None:
             values += [word[0] for word in words if _find_pattern(word[0]) == LOG_ENTRY]
         found = [word for word in words if word[0] in values]
         if found:
-            return Value(index, found[0].start(), found[-1].end())
+            start, end = found[0].start(), found[-1].end()
+            qualified = _qualify(part[:start], part[start:end]) if index else ""
+            return Value(index, start, end, qualified)
     refusals = (Value(index, 0, len(part)) for index, part in enumerate(parts) if part in REFUSALS)
     return next(refusals, None)
+
+
+def _qualify(before: str, value: str) -> str:
+    """Return "… (1,p1) A" for "accepted (1,p1) " and "A", or "" if no number precedes the value.
+
+    A slot that opens a part, as in "view 0 · #2 write A", belongs to the whole message.
+    """
+    words = _WORD.findall(re.sub(r"^#\d+", "", before))
+    numbered = [*dropwhile(lambda word: not NUMBER.search(word), words)]
+    return " ".join(["…", *numbered, value]) if numbered else ""
 
 
 def _list_carried(value: object, is_payload: bool = False) -> Iterator[str]:
@@ -415,7 +434,7 @@ class Label:
         if grow and cut == (0,) and (brief := _fit_ballots(self.whole, columns)):
             return brief  # "(4,Al…) A" says more than "A"
         if width(self._format(cut, value)) <= columns:
-            return self._format(self._grow(cut, columns) if grow else cut, value)
+            return self._format_grown(columns) if grow else self._format(cut, value)
         if width(tight := self._format(cut, value, tight=True)) <= columns:
             return tight
         for text in self._list_last_resorts(_fit_ballots(tight, columns)):
@@ -423,14 +442,26 @@ class Label:
                 return text
         return _clip_value(self.value, self._rivals, columns) if value else elide(tight, columns)
 
+    def _format_grown(self, columns: int) -> str:
+        """Return the minimum with all that fits besides."""
+        cut = self._grow(self._least_cut, columns)
+        qualified = self._value.qualified if self._value else ""
+        if qualified and not any(cut) and width(qualified) <= columns:
+            return qualified
+        return self._format(cut, self._value)
+
     def _list_last_resorts(self, clipped: str) -> Iterator[str]:
         """Yield forms that are shorter than the minimum, best first. An ellipsis marks the loss.
 
         They are the value with a word that no sibling has ("A …c1"), the minimum with its ballots
         `clipped` ("(4,Al…) A"), and the value alone ("A…"). A label may have no value ("…c1").
+        A qualified value keeps its number, or gives way to a first part that tells the label apart.
         """
         unique = self._list_unique_words() if self._siblings else []
-        if value := self.value:
+        if self._value and self._value.qualified:
+            yield f"{self._parts[0]} …" if self._least_cut[0] else self._value.qualified
+            yield f"{self.value}…"
+        elif value := self.value:
             yield from (f"{value} …{word}" for word in unique if word not in value)
             yield from (clipped, f"{value}…")
         else:
@@ -461,8 +492,8 @@ class Label:
         if value and cut[value.part] < value.end:
             part = self._parts[value.part]
             skipped = part[cut[value.part] : value.start].split()
-            has_beginning = cut[value.part] > 0
-            may_skip = not has_beginning or all(word.isalpha() for word in skipped)
+            has_context = any(cut) if value.qualified else cut[value.part] > 0
+            may_skip = not has_context or all(word.isalpha() for word in skipped)
             if skipped and may_skip:
                 pieces[value.part].append(part[value.start : value.end])
             else:
