@@ -41,7 +41,7 @@ from playground.nouns import format_count
 from playground.protocol import Model, Pid, Property
 from playground.protocol.detector import Accuse
 from playground.protocol.model import Assumption
-from playground.values import Record, replace, text
+from playground.values import Record, format_time, replace, text
 
 
 class Breach(Record):
@@ -398,8 +398,8 @@ def _check_adjustment(before: World, after: World, pid: Pid, rate: Fraction | No
         noun = f"a rate of {text(rate)} for {pid}'s clock"
         found.append(Breach("drift", f"clock of {pid} at rate {text(rate)}", noun))
     if jump := after.local_time(pid) - before.local_time(pid):
-        noun = f"a jump of {text(jump)} in {pid}'s clock"
-        found.append(Breach("drift", f"clock of {pid} set by {text(jump)}", noun))
+        noun = f"a jump of {format_time(jump)} in {pid}'s clock"
+        found.append(Breach("drift", f"clock of {pid} set by {format_time(jump)}", noun))
     return found
 
 
@@ -410,7 +410,7 @@ def _check_clocks(before: World, after: World) -> list[Breach]:
     new = after.time
     if bound is None or old is None or new is None:
         return []
-    too_much = f"more than {text(bound)}"
+    too_much = f"more than {format_time(bound)}"
     found = []
     for pid in new.clocks:
         old_error = abs(old.local(pid) - old.now)
@@ -434,7 +434,7 @@ def _check_deadlines(before: World, after: World) -> list[Breach]:
     due_now = [e for e in before.network if e.at is not None and first_due <= e.at < last_due]
     late = []
     if any(_is_late(before, envelope) for envelope in due_now):
-        long = f"more than {text(delay)}"
+        long = f"more than {format_time(delay)}"
         breach = Breach("synchrony", f"a message takes {long}", f"a message delay of {long}")
         late.append(_blame_cuts(breach, before, due_now))
     for pid, timer in sorted(old.due, key=repr):

@@ -27,7 +27,7 @@ from playground.protocol.accidents.calls import supervise_display
 from playground.protocol.crypto import PREIMAGES, Signed
 from playground.protocol.events import Event, Message, Pid
 from playground.protocol.typed_values import fields_of, strip_optional
-from playground.values import Map, Record, names_of, naturally, parts_of, replace, text
+from playground.values import Map, Record, format_time, names_of, naturally, parts_of, replace, text
 
 T = TypeVar("T")
 
@@ -89,11 +89,11 @@ class Listing(Record):
         return replace(self, items=tuple(map(self.whole.show, keys))) if keys else self
 
     def shortened(self, count: int) -> str:
-        """Format at most `count` entries and the number omitted: "+6 A B C" or "{p1,p2,+3}"."""
+        """Format at most `count` entries and the number omitted: "…(6) A B C" or "{p1,…(3)}"."""
         count = min(count, len(self.items))
         if self.total and not count:
             return format_count(self.total, "entry", "entries")
-        omitted = [f"+{self.total - count}"] if count < self.total else []
+        omitted = [f"…({self.total - count})"] if count < self.total else []
         if self.keep_end:
             parts = [*omitted, *self.items[len(self.items) - count :]]
         else:
@@ -218,7 +218,7 @@ def describe_in_full(value: Any, gap: str = " ", depth: int = 0) -> str:
         # Collections around a record never bring it beyond MAX_DEPTH.
         return _describe(value, min(depth, 1))
     if not isinstance(value, tuple | frozenset | Map):
-        return text(value)
+        return format_time(value) if isinstance(value, Fraction) else text(value)
 
     def show(part: Any) -> str:
         return describe_in_full(part, gap, depth + 1)
@@ -240,7 +240,7 @@ def describe_distinctly(values: Collection[Any]) -> list[str]:
 
 
 def as_log(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
-    """List entries so that the last stay visible: "+6 A B C". `show` formats one entry."""
+    """List entries so that the last stay visible: "… A B C". `show` formats one entry."""
     every = tuple(entries)
     return _make_listing(
         map(show or _describe_entry, every[-MAX_ITEMS:]), len(every), keep_end=True
@@ -248,7 +248,7 @@ def as_log(entries: Iterable[T], show: Callable[[T], str] | None = None) -> List
 
 
 def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
-    """List entries so that the first stay visible: "A B C +6". `show` formats one entry."""
+    """List entries so that the first stay visible: "A B C …". `show` formats one entry."""
     every = tuple(naturally(entries) if isinstance(entries, frozenset | set) else entries)
     return _make_listing(
         map(show or _describe_entry, every[:MAX_ITEMS]), len(every), keep_end=False
@@ -256,7 +256,7 @@ def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Lis
 
 
 def as_set(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
-    """List entries whose order means nothing, though a reader might think so: "{A B C +6}"."""
+    """List entries whose order means nothing, though a reader might think so: "{A B C …}"."""
     listing = as_list(entries, show)
     return replace(listing, brackets="{}") if listing.total else listing
 
@@ -264,7 +264,7 @@ def as_set(entries: Iterable[T], show: Callable[[T], str] | None = None) -> List
 def as_pairs(
     entries: Mapping[Any, T], show: Callable[[T], str] | None = None, sign: str = ":"
 ) -> Listing:
-    """List a map so that its first entries stay visible: "x:A y:B +2". `show` formats a value."""
+    """List a map so that its first entries stay visible: "x:A y:B …". `show` formats a value."""
 
     def show_pair(key: Any) -> str:
         return f"{_describe_entry(key)}{sign}{(show or _describe_entry)(entries[key])}"
@@ -314,7 +314,7 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
 
 
 def _is_compound(collection: Any, values: list[Any]) -> bool:
-    """Check whether a collection is one value, in which a count would read as one of its parts.
+    """Check whether a collection is one value, which is shortened only as a last resort.
 
     A vector has only numbers. A ballot or a vote is a tuple of different types, or a pair of names.
     """

@@ -43,7 +43,7 @@ from playground.session.transitions import (
 from playground.session.verbs import StepVerb, find_verb
 from playground.text import commands as c
 from playground.text.delta import format_changes
-from playground.values import Record, naturally, text
+from playground.values import Record, format_time, naturally, text
 
 Noted = TypeVar("Noted", Outside, BrokenProperty)
 
@@ -351,7 +351,7 @@ def _describe_hidden_effect(result: Transition) -> str:
         last: Any = node_steps[-1].after
         return str(last.__note__(node_steps[0].before))
     if time is not None and isinstance(result.action, Elapse):
-        return f"the time is now {text(time.now)}"
+        return f"the time is now {format_time(time.now)}"
     if time is not None and isinstance(result.action, SetClock):
-        return f"the clock reads {text(time.local(result.action.pid))}"
+        return f"the clock reads {format_time(time.local(result.action.pid))}"
     return ""

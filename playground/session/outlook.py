@@ -73,6 +73,12 @@ class Stall(NamedTuple):
     def ends_in_live_run(self) -> bool:
         return self.is_race or (self.until is not None and self.until.repairs == (Reports(),))
 
+    @property
+    def awaits_input(self) -> bool:
+        """Whether a request or a detector's report is among the repairs that the model allows."""
+        until = self.until
+        return until is not None and until.is_allowed and bool(until.repeats or until.reports)
+
 
 class Outlook(NamedTuple):
     """The statuses of a state's properties, and what trial runs make of them.

@@ -16,7 +16,7 @@ from typing import Any
 
 from playground.protocol import Signed
 from playground.protocol.labels import describe
-from playground.text.signatures import format_compact
+from playground.text.signatures import format_compact, format_unrounded
 from playground.text.styled_text import format_short
 from playground.values import Map, parts_of
 
@@ -152,4 +152,4 @@ def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
 
 def _has_signed_messages(value: object) -> bool:
     """Check whether a value holds signed messages, which are all that the compact form abridges."""
-    return format_compact(value) != format_short(value)
+    return format_unrounded(value) != format_short(value)

@@ -1,12 +1,12 @@
 """Shortens text to a width, if possible without cutting a word or a value in two.
 
-A cut value could be read as another one, so whole words or entries are left out, and an ellipsis or
-a count such as "+3" stands for them. Each function tries its forms from the most to the least
-informative, and returns the first that fits.
+A cut value could be read as another one, so whole words or entries are left out, and an ellipsis
+stands for them. A count such as "+3" would read as a value too. Each function tries its forms from
+the most to the least informative, and returns the first that fits.
 
 A *label* is the text of a value, such as "term 2 · commit 5", whose parts are joined by
 `SEPARATOR`. A *listing* is the labels of a collection's entries. It is a *compound* if they are the
-parts of a ballot, a vote or a vector, among which a count would read as another part.
+parts of a ballot, a vote or a vector.
 
     function       shortens       and keeps         as in
     elide_line     a styled line  its first words   term 2 …
@@ -14,8 +14,8 @@ parts of a ballot, a vote or a vector, among which a count would read as another
     elide_or_clip  a label        at least a stump  candid…
     fit_event      a label        its first value   A
     fit_change     a label        what has changed  … commit 5
-    fit_listing    a listing      one of its ends   a:1 b:2 +3
-    fit_entry      a listing      a given entry     +2 c:3 +2
+    fit_listing    a listing      one of its ends   a:1 b:2 …
+    fit_entry      a listing      a given entry     … c:3 …
     fit_compound   a compound     a given part      {…,S2:1,…}
     clip_ballots   any text       all but names     (4,Ali…) A
 
@@ -115,17 +115,23 @@ def fit_event(label: str, columns: int, mark: str = "") -> str:
 
 
 def fit_listing(listing: Listing, columns: int) -> str:
-    """Format as many whole entries as fit into `columns`, and count the rest."""
+    """Format as many whole entries as fit into `columns`, from the end that the listing keeps."""
     for count in _count_down_entries(listing, columns):
-        if width(shown := make_visible(listing.shortened(count))) <= columns:
+        if width(shown := format_end(listing, count)) <= columns:
             return shown
     # No whole entry fits. Show the first words of one or, failing that, only their number.
-    start_of_entry = elide(make_visible(listing.shortened(1)), columns)
-    has_no_words = re.fullmatch(r"(\+\d+ )?…", start_of_entry)
-    if not has_no_words:
+    start_of_entry = elide(format_end(listing, 1), columns)
+    if start_of_entry.strip("…,({ "):
         return start_of_entry
-    count_only = listing.shortened(0)
-    return count_only if width(count_only) <= columns else elide(f"+{listing.total}", columns)
+    counts = (listing.shortened(0), f"…({listing.total})")
+    return next((count for count in counts if width(count) <= columns), start_of_entry[-1:])
+
+
+def format_end(listing: Listing, count: int) -> str:
+    """Format `count` entries from the end that a listing keeps: "… B C" or "A B …"."""
+    start = max(len(listing.items) - count, 0) if listing.keep_end else 0
+    window = [*listing.items[start : start + count]]
+    return make_visible(_format_window(listing, window, start)) or "-"
 
 
 def _count_down_entries(listing: Listing, columns: int) -> range:
@@ -138,7 +144,7 @@ def _count_down_entries(listing: Listing, columns: int) -> range:
 
 
 def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
-    """Format the entry at `index` with its neighbours, and count the others: "+3 y:B +2".
+    """Format the entry at `index` with its neighbours: "… x:A y:B …".
 
     If even that entry is too long, keep the part of it that differs from `was`.
     """
@@ -209,9 +215,8 @@ def _format_window(listing: Listing, window: list[str], start: int) -> str:
     unlisted = listing.total - len(listing.items)
     before = start + unlisted if listing.keep_end else start
     after = listing.total - before - len(window)
-    mark = "…" if listing.is_compound else "+{}"
-    head = [mark.format(before)] if before else []
-    tail = [mark.format(after)] if after else []
+    head = ["…"] if before else []
+    tail = ["…"] if after else []
     inner = listing.separator.join([*head, *window, *tail])
     return f"{listing.brackets[:1]}{inner}{listing.brackets[1:]}"
 

@@ -6,22 +6,30 @@ This form is for display only. In the full notation, a certificate would fill th
 from __future__ import annotations
 
 import re
+from fractions import Fraction
 from itertools import takewhile
 from typing import Any
 
 from playground.protocol import Map, Message, Record, Signed
 from playground.protocol.labels import describe_in_full
 from playground.text.styled_text import format_short, make_visible, squeeze
-from playground.values import parts_of, text
+from playground.values import format_time, parts_of, text
+
+_STRING_OR_FRACTION = re.compile(r'("(?:\\.|[^"\\])*")|\b\d+/[1-9]\d*')
 
 
 def format_abridged(value: object) -> str:
-    """Format a value in the notation, with its signed messages abbreviated."""
-    return text(_abridge(value))
+    """Format a value in the notation, with signed messages abbreviated and times rounded."""
+    return round_times(text(_abridge(value)))
 
 
 def format_compact(value: object) -> str:
     """Format a value like `format_abridged`, without optional spaces."""
+    return round_times(format_unrounded(value))
+
+
+def format_unrounded(value: object) -> str:
+    """Format a value like `format_compact`, but with exact times."""
     # `squeeze` also removes the space before "signed", which is not optional.
     return squeeze(text(_abridge(value))).replace(",signed ", ", signed ")
 
@@ -29,6 +37,11 @@ def format_compact(value: object) -> str:
 def format_labelled(value: object) -> str:
     """Format a value for a sentence, compactly and with the labels of its records."""
     return "none" if value is None else make_visible(describe_in_full(value, gap=""))
+
+
+def round_times(notation: str) -> str:
+    """Write each fraction in the notation as a decimal: "{p1: 77.33}" for "{p1: 232/3}"."""
+    return _STRING_OR_FRACTION.sub(lambda m: m[1] or format_time(Fraction(m[0])), notation)
 
 
 def drop_lone_commas(notation: str) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from playground.core import World
 from playground.core.assumptions import count_crashes, counted_nodes, tolerated_traitors
 from playground.protocol import Model, Pid
-from playground.text.styled_text import format_short
+from playground.values import format_time
 
 
 def describe_assumptions(world: World, rebooted: frozenset[Pid] = frozenset()) -> str:
@@ -50,7 +50,7 @@ def status_texts(world: World) -> list[str]:
         bound = _describe_resilience(model, world, traitors)
         parts.append(f"byzantine {traitors}/{tolerated_traitors(world)}{bound}")
     if world.time is not None:
-        parts.append(f"time {format_short(world.time.now)}")
+        parts.append(f"time {format_time(world.time.now)}")
     return parts
 
 

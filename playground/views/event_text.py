@@ -7,7 +7,7 @@ from playground.protocol import Event as ProtocolEvent
 from playground.protocol.labels import SEPARATOR, describe
 from playground.text.node_names import link_text
 from playground.text.notation import to_snake_case
-from playground.text.signatures import format_compact
+from playground.text.signatures import format_unrounded
 from playground.text.styled_text import format_short, make_visible
 
 REFUSAL_WORDS = ("refused", "refuse", "rejected", "reject", "denied", "deny", "nack", "abort", "no")
@@ -30,7 +30,7 @@ def split_label(event: ProtocolEvent) -> tuple[str, tuple[str, ...]]:
 
 def format_positional(event: ProtocolEvent) -> str:
     """Return an event's name and field values for machine-readable output: "Vote 7 true"."""
-    return " ".join([type(event).__name__, *map(format_compact, event)])
+    return " ".join([type(event).__name__, *map(format_unrounded, event)])
 
 
 def spell_event(event: ProtocolEvent) -> str:

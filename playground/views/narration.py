@@ -31,15 +31,15 @@ from playground.session.state import InFlightMessage
 from playground.session.transitions import CrashInStep, EditInFlight, MessageAction, ReplayMessage
 from playground.session.verbs import StepVerb, inflect
 from playground.text.english import capitalise, format_count, join_words
-from playground.text.signatures import format_abridged
-from playground.values import text
+from playground.text.signatures import format_abridged, round_times
+from playground.values import format_time, text
 from playground.views.grouping import group_by
 
 
 def narrate(step: StepRecord) -> str:
     """Describe a step's action and its effects."""
     sentences = [describe_action(step), *_describe_notes(step)]
-    sentences += [f"{c.pid}: {c.field} {_describe_change(c)}." for c in step.changes]
+    sentences += [f"{c.pid}: {c.field} {round_times(_describe_change(c))}." for c in step.changes]
     if not isinstance(step.done, _INJECTING_ACTIONS):
         sentences += _describe_sends(step.sent)
     sentences += [f"{pid} outputs {_describe_event(output)}." for pid, output in step.told]
@@ -112,7 +112,7 @@ def phrase_action(step: StepRecord) -> str:
         case Tick():
             return f"The round {does} and the next one begins"
         case Elapse(by):
-            return f"Time advances by {text(by)}"
+            return f"Time advances by {format_time(by)}"
         case SetClock(pid):
             return f"The clock of {pid} {join_words(_describe_clock(step.done))}"
     assert_never(step.done)
@@ -156,7 +156,7 @@ def _describe_clock(clock: SetClock) -> Iterable[str]:
     if clock.rate is not None:
         yield f"runs at a rate of {text(clock.rate)} from now on"
     if clock.offset is not None:
-        yield f"is shifted by {text(clock.offset)}"
+        yield f"is shifted by {format_time(clock.offset)}"
     if clock.strobe:
         yield "is set to the real time"
 

@@ -21,10 +21,17 @@ from playground.protocol.labels import (
 )
 from playground.protocol.roles import stack, variables
 from playground.text.delta import format_delta
-from playground.text.elision import count_common, fit_change, fit_compound, fit_entry, fit_listing
+from playground.text.elision import (
+    count_common,
+    fit_change,
+    fit_compound,
+    fit_entry,
+    fit_listing,
+    format_end,
+)
 from playground.text.layer_names import name_field, name_variable
 from playground.text.signatures import format_compact
-from playground.text.styled_text import format_short, make_visible, width
+from playground.text.styled_text import make_visible, width
 from playground.values import Record, names_of, naturally, replace
 
 MIN_VALUE_COLUMNS = 6
@@ -107,7 +114,7 @@ def fit_value(row: VariableRow, columns: int) -> str:
     # The usual form shows entries from one end. It will do if they reach the changed one.
     # For B in A B C D, that takes two entries from the start, or three from the end.
     needed = len(row.listing.items) - index if row.listing.keep_end else index + 1
-    if width(row.listing.shortened(needed)) <= columns and make_visible(entry) in usual:
+    if width(format_end(row.listing, needed)) <= columns and make_visible(entry) in usual:
         return usual
     return fit_entry(row.listing, index, columns, was)
 
@@ -258,7 +265,7 @@ def constant_rows(node: Role) -> list[VariableRow]:
     """Return a row for every constant field except the node's name and the hidden ones."""
     others = {"pid", *node.variables(), *node.layers, *node.__hidden__}
     names = [f.name for f in fields(node) if f.name not in others]
-    return [VariableRow(name, format_short(getattr(node, name)), False) for name in names]
+    return [VariableRow(name, format_compact(getattr(node, name)), False) for name in names]
 
 
 def spell_none(value: str) -> str:

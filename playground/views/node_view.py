@@ -17,7 +17,7 @@ from playground.session.history import History
 from playground.session.state import State
 from playground.text.notation import to_snake_case
 from playground.text.styled_text import format_short
-from playground.values import Record, replace
+from playground.values import Record, format_time, replace
 from playground.views.event_text import event_text
 from playground.views.node_rows import (
     VariableRow,
@@ -191,7 +191,7 @@ def _find_pane(world: World, pid: Pid) -> Pane:
 
 def _format_clock(time: Time, pid: Pid) -> str:
     """Return the node's clock reading, with its rate if that is not 1."""
-    reading = f"clock {format_short(time.local(pid))}"
+    reading = f"clock {format_time(time.local(pid))}"
     rate = time.clocks[pid].rate
     return reading if rate == 1 else f"{reading} ×{format_short(rate)}"
 

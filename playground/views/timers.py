@@ -10,8 +10,8 @@ from playground.protocol.display import describe
 from playground.session.spelling import spell
 from playground.session.state import State
 from playground.text.layer_names import add_layer, name_layer
-from playground.text.styled_text import format_short, make_visible
-from playground.values import Record, naturally
+from playground.text.styled_text import make_visible
+from playground.values import Record, format_time, naturally
 
 BAR_COLUMNS = 3
 """The number of segments in a countdown bar."""
@@ -61,7 +61,7 @@ def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> Timer
     elif time.is_due(pid, timer):
         when = "due"
     else:
-        when = f"at {format_short(_deadline(state, pid, timer))}"
+        when = f"at {format_time(time.due[pid, timer])}"
     fire = Fire(pid, timer)
     bar = _countdown_bar(state, pid, timer)
     layer = name_layer(state.world.nodes[pid], timer.path)

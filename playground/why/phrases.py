@@ -48,7 +48,7 @@ from playground.text.english import join_words
 from playground.text.layer_names import name_field, name_variable
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import width
-from playground.values import naturally, text
+from playground.values import format_time, naturally, text
 from playground.views.node_rows import headline_rows
 from playground.why.facts import Fact, list_changes
 from playground.why.faults import Fault
@@ -255,7 +255,7 @@ def _describe_clock_setting(setting: SetClock) -> str:
     if setting.rate is not None:
         changes.append(f"runs at rate {text(setting.rate)}")
     if setting.offset:
-        changes.append(f"jumps by {text(setting.offset)}")
+        changes.append(f"jumps by {format_time(setting.offset)}")
     reset = f"{inflect(StepVerb.CLOCK).present} to real time"
     return f"{setting.pid}'s clock {join_words(changes) or reset}"
 

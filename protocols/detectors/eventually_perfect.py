@@ -39,7 +39,7 @@ from playground.protocol import Verdict, between, detector, pids, showpiece, sta
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
-from playground.protocol.display import Pane, as_pairs, label_as, phrase
+from playground.protocol.display import describe, Pane, as_pairs, label_as, phrase
 from protocols.detectors import _mechanisms
 from protocols.detectors._display import describe_incarnation, describe_number
 
@@ -173,7 +173,8 @@ def fresh_start(before: System, after: System) -> Verdict:
     for p in after.up(Process):
         for who in p.timeouts:
             if p.known(who) > known[p.pid].known(who):
-                return Clash(f"{p.pid} waits {p.timeouts[who]} for {who}, which has just restarted")
+                timeout = describe(p.timeouts[who])
+                return Clash(f"{p.pid} waits {timeout} for {who}, which has just restarted")
     return True
 
 

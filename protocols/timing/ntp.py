@@ -114,7 +114,7 @@ class Server(Role):
 label_as(Request, "T1={t1}")
 label_as(Reply, "T1={t1} · T2={t2} · T3={t3}")
 label_as(Transmit, "to {client}")
-label_as(Sample, lambda sample: f"{format_offset(sample.offset)} (delay {sample.delay})")
+label_as(Sample, lambda s: f"{format_offset(s.offset)} (delay {on_the_clock(s.delay)})")
 
 
 def setup(

@@ -74,7 +74,7 @@ def session(name, *commands):
         (Offer(7, False, Block(2, "x")), "Offer term 7 · not granted · body B2"),
         (((1, "p1"), "A"), "(1,p1) A"),
         (Map({1: (1, "A"), 2: (1, "B")}), "1:(1,A) 2:(1,B)"),
-        (tuple(range(100)), "(+93,93,94,95,96,97,98,99)"),
+        (tuple(range(100)), "(…(93),93,94,95,96,97,98,99)"),
         (Signed(Signed("ATTACK", "c"), "l1"), "ATTACK by c,l1"),
         (frozenset(Signed(Block(2, ""), pid) for pid in ("r1", "r0")), "B2 by r0,r1"),
         (Block("forged", "x"), "Block forged x"),
@@ -114,7 +114,7 @@ def test_a_declaration_that_raises_falls_back_and_its_error_is_available():
 
 def test_a_log_keeps_its_newest_entries():
     shown = [fit_listing(as_log("ABCDEFGH"), columns) for columns in (15, 8, 4, 2)]
-    assert shown == ["A B C D E F G H", "+5 F G H", "+7 H", "+8"]
+    assert shown == ["A B C D E F G H", "… F G H", "… H", "…"]
 
 
 def test_a_label_loses_whole_parts_and_then_whole_words():

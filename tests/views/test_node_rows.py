@@ -58,8 +58,8 @@ def test_a_changed_map_shows_the_entry_that_changed(show, size):
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [
-        (as_log("ABCDEFGH"), as_log("ABCDEFGHI"), "+5 F G H I"),
-        (as_log("ABCDEFGH"), as_log("ABXDEFGH"), "A B X D +4"),
+        (as_log("ABCDEFGH"), as_log("ABCDEFGHI"), "… F G H I"),
+        (as_log("ABCDEFGH"), as_log("ABXDEFGH"), "A B X D …"),
         ("term 7 · commit 3", "term 7 · commit 4", "… commit 4"),
         (as_pairs({"p1": "ballot 1 · A"}), as_pairs({"p1": "ballot 1 · B"}), "p1:… 1 · B"),
     ],

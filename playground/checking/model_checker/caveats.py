@@ -21,7 +21,7 @@ from playground.core.perfect_detector import detector_inputs, has_detector
 from playground.core.world import in_flight_indices
 from playground.nouns import format_count
 from playground.protocol.detector import Accuse, Oracle
-from playground.values import text
+from playground.values import format_time
 
 _format_count = partial(format_count, zero="no")
 
@@ -151,8 +151,8 @@ def _describe_time_bounds(start: World, faults: Faults) -> Iterator[str]:
     if start.rules.model.drift:
         yield _format_count(faults.drifts, "clock rate change")
     if faults.until is not None:
-        yield ScopeBound.of(f"time up to {text(faults.until)}")
+        yield ScopeBound.of(f"time up to {format_time(faults.until)}")
     if faults.grain:
-        yield f"time steps of {text(faults.grain)}"
+        yield f"time steps of {format_time(faults.grain)}"
     else:
         yield "no events between deadlines"

@@ -10,11 +10,14 @@ from typing import Any
 
 from playground.protocol.labels import INITIAL_BALLOTS, MAX_ITEMS, describe, label_text, listing_of
 from playground.text.ascii import spell_in_ascii, to_ascii
-from playground.text.signatures import format_compact, format_labelled
+from playground.text.signatures import format_compact, format_labelled, format_unrounded
 from playground.text.styled_text import make_visible
 
 _REMARK = re.compile(r" ·.*| \(.*| ✓$")
 """What follows the main part of a row, as in "committed (c)" and "2/2 ✓"."""
+
+_OMITTED = re.compile(r"…\((\d+)\)")
+"""The number of entries that a listing omits. Earlier versions wrote "+6" for "…(6)"."""
 
 _FILLER = re.compile(r"[\s,·]+")
 
@@ -43,13 +46,14 @@ def list_row_texts(row: Any) -> list[str]:
 
 def list_value_texts(value: Any) -> list[str]:
     """Return the texts that traces and the details of a node have for a value."""
-    return [describe(value), format_compact(value), format_labelled(value)]
+    return [describe(value), format_compact(value), format_unrounded(value), format_labelled(value)]
 
 
 def is_among(typed: str, texts: list[str]) -> bool:
     """Return whether a typed text is one of these, in Unicode or ASCII and with any spacing."""
     wanted = _simplify(typed)
-    visible = [make_visible(each) for each in texts]
+    former = [_OMITTED.sub(r"+\1", each) for each in texts]
+    visible = [make_visible(each) for each in {*texts, *former}]
     spellings = (*visible, *map(to_ascii, visible), *map(spell_in_ascii, visible))
     return any(_simplify(each) == wanted for each in spellings)
 

@@ -30,6 +30,14 @@ def list_expected_violations(
     return _find_names(properties, keys)
 
 
+def list_expected_failures(
+    properties: Sequence[Property], tables: Iterable[Mapping[str, Any]]
+) -> set[str]:
+    """Return the names of the properties that tables of expectations want violated or stuck."""
+    keys = {key for table in tables for key, word in table.items() if word in _FAILING_WORDS}
+    return _find_names(properties, keys)
+
+
 def find_waived(
     properties: Sequence[Property], model: Model, tables: Sequence[Mapping[str, Any]]
 ) -> frozenset[str]:
@@ -39,8 +47,7 @@ def find_waived(
     """
     if not any(tables):
         return frozenset()
-    failing = (key for table in tables for key, word in table.items() if word in _FAILING_WORDS)
-    return frozenset(model.gives_up) - _find_names(properties, failing)
+    return frozenset(model.gives_up) - list_expected_failures(properties, tables)
 
 
 def find_waived_in_scenario(

@@ -2,8 +2,7 @@
 
 A protocol's author words these freely, with `label_as` and `__pane__`, so they exist only as text.
 A label is the name of its event and then *parts*, as in "Vote term 7 · granted". What is read here
-only decides what a slide has room for, and never what it claims about a run. `elide_counts` also
-rewords a value for an audience.
+only decides what a slide has room for, and never what it claims about a run.
 
 There are four tests for saying little, two of a variable's value and two of a label's part:
 
@@ -26,9 +25,6 @@ EMPTY_VALUES = ("", NO_VALUE, "{}", "()")
 
 
 _ZERO_TALLY = re.compile(r"0/\d+")
-
-_OMITTED_COUNT = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
-"""A count such as "+6" that stands as a word of its own, and so not within braces."""
 
 
 def find_part_name(part: str) -> str:
@@ -61,8 +57,3 @@ def repeats(row: VariableRow, texts: Iterable[str]) -> bool:
     """Check whether some texts have every word of a row's value."""
     words = {*re.findall(r"\w+", row.now.lower())}
     return bool(words) and words <= {*re.findall(r"\w+", " ".join(texts).lower())}
-
-
-def elide_counts(listing: str) -> str:
-    """Turn the shortened list "+6 A B" into "… A B", since an audience would read a sum."""
-    return _OMITTED_COUNT.sub("…", listing)

@@ -7,9 +7,10 @@ from playground.core.enabled import why_link_full
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import is_choice
-from playground.text.styled_text import format_short, make_visible
+from playground.text.styled_text import make_visible
 from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import key_of
+from playground.values import format_time
 from playground.views.selection import Selection
 
 
@@ -59,7 +60,7 @@ def explain_refusal(selection: Selection) -> str:
 def _explain_stuck_timer(world: World, fire: Fire) -> str:
     name = f"{type(fire.timer.bare).__name__} at {fire.pid}"
     if world.time is not None and not world.time.is_due(fire.pid, fire.timer):
-        due = format_short(world.time.due[fire.pid, fire.timer])
+        due = format_time(world.time.due[fire.pid, fire.timer])
         return f"{name} is not due until {due}. {key_of('advance')} advances time."
     if world.rules.model.capacity and (why := why_link_full(world, fire)):
         return make_visible(f"{name} cannot fire: {why}.")

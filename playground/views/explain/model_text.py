@@ -9,7 +9,7 @@ from typing import Any
 from playground.protocol import Model
 from playground.text.english import join_words
 from playground.text.notation import to_snake_case
-from playground.values import text
+from playground.values import format_time, text
 
 _TIMING_SENTENCES = {
     "async": "Asynchronous: a message or a step may take arbitrarily long.",
@@ -107,11 +107,11 @@ def _describe_further_assumptions(model: Model) -> Iterator[str]:
     if model.capacity:
         yield f"A link holds at most {model.capacity} of each message kind."
     if model.timing == "timed":
-        delay = "any time" if model.delay is None else f"at most {text(model.delay)}"
+        delay = "any time" if model.delay is None else f"at most {format_time(model.delay)}"
         if model.clock_error is None:
             clocks = f"drift by at most {text(model.drift)}"
         else:
-            clocks = f"are within {text(model.clock_error)} of real time"
+            clocks = f"are within {format_time(model.clock_error)} of real time"
         yield f"A message takes {delay}; clocks {clocks}."
     if model.partitionable:
         yield "A partition may hold a message for longer."

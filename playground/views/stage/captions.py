@@ -42,13 +42,13 @@ from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import (
     Line,
-    format_short,
     justify,
     line,
     line_width,
     make_visible,
     width,
 )
+from playground.values import format_time
 from playground.views.effect import describe_effect, describe_tick, describe_trial, try_at_node
 from playground.views.event_text import event_text
 from playground.views.facts import MAX_VALUE_COLUMNS, OUTPUT, StepFact, fit_facts, list_facts
@@ -232,7 +232,7 @@ def _describe_action(
 ) -> tuple[Line, Line]:
     """Name a step other than a delivery, and say what it would do."""
     if isinstance(action, Elapse):
-        by = format_short(action.by)
+        by = format_time(action.by)
         return line(("Time passes", "key")), line(f"Time would advance by {by}, to the next timer.")
     if isinstance(action, Tick):
         name = f"End of round {state.ticks}" if state.ticks else "Start of round 1"

@@ -2,7 +2,7 @@
 
 A field is *folded* if its own row hides a part of its value. Unfolded, the value follows a heading
 below all fields, so that these keep their rows. The last field's own row serves as its heading. If
-even the spare rows are too few, a count such as "+5" stands for the entries that are left out: the
+even the spare rows are too few, a line "… 5 more" stands for the entries that are left out: the
 oldest of a log or a table, and otherwise the last.
 
 *Peers* are nodes with the same fields. A field gets the same number of rows on all their cards.
@@ -100,11 +100,11 @@ def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
 def _keep_rows(
     body: Sequence[str], counts: Sequence[int], total: int, rows: int, keep_end: bool
 ) -> list[Line]:
-    """Return the lines of `body` that fit into `rows`, with a line such as "+5" for what is left.
+    """Return the lines of `body` that fit into `rows`, with a line "… 5 more" for what is left.
 
     `counts` has the number of entries in each line, and `total` that of the whole value. With
     `keep_end`, the last lines are kept, and the count comes first. So for four lines of two entries
-    each, three rows show "+4" and the last two lines.
+    each, three rows show "… 4 more" and the last two lines.
     """
     is_whole = len(body) <= rows and sum(counts) == total
     fit = rows if is_whole else rows - 1
@@ -112,7 +112,7 @@ def _keep_rows(
         return []
     kept = slice(-fit, None) if keep_end else slice(fit)
     lines = [line(text) for text in body[kept]]
-    more = [] if is_whole else [line((f"+{total - sum(counts[kept])}", "dim"))]
+    more = [] if is_whole else [line((f"… {total - sum(counts[kept])} more", "dim"))]
     return [*more, *lines] if keep_end else [*lines, *more]
 
 

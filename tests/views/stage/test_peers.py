@@ -160,7 +160,7 @@ def test_a_declared_log_unfolds_into_spare_rows():
     run = played("raft", "fire p1 ElectionTimeout", "run fifo 4", *requests)
     scene = last_scene(run)
     assert "entry0" in " ".join(draw_card(scene, scene.views[0], 21, 14))
-    assert "log  +" in re.sub(" *▸", "  ", draw_card(scene, scene.views[0], 21, 6)[0])
+    assert "log  …" in re.sub(" *▸", "  ", draw_card(scene, scene.views[0], 21, 6)[0])
 
 
 def list_labelled(scene, columns, rows):

@@ -51,7 +51,7 @@ from playground.teaching.compare.overview.track import Move
 from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer, find_mode
 from playground.teaching.slides.diagram.step_looks import Fate, find_look
 from playground.text.node_names import name_text
-from playground.values import text
+from playground.values import format_time, text
 from playground.views.event_text import event_text
 from playground.views.grouping import group_by
 from playground.views.node_view import NodeView, node_view
@@ -296,7 +296,7 @@ def _describe_clock(action: SetClock) -> str:
     if action.rate is not None:
         words.append(f"rate={text(action.rate)}")
     if action.offset is not None:
-        words.append(f"offset={text(action.offset)}")
+        words.append(f"offset={format_time(action.offset)}")
     if action.strobe:
         words.append("strobe")
     return " ".join(words)

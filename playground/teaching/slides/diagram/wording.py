@@ -24,14 +24,13 @@ from playground.teaching.slides.diagram.fields import FieldRanks
 from playground.teaching.slides.diagram.step_looks import find_look
 from playground.teaching.slides.diagram.summary import Beat
 from playground.teaching.slides.label_text import (
-    elide_counts,
     find_part_name,
     has_no_value,
 )
 from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.text.styled_text import Line, line
-from playground.values import text
+from playground.values import format_time
 from playground.views.event_text import split_label
 from playground.views.grouping import group_by
 from playground.views.hues import Hues
@@ -108,7 +107,7 @@ class Wording:
                 return line((self._name_round(step), "dim"))
             case StepVerb.ADVANCE:
                 assert world.time  # or it could not have passed
-                return line((f"time {text(round(world.time.now, 2))}", "dim"))
+                return line((f"time {format_time(world.time.now)}", "dim"))
             case StepVerb.CUT:
                 return wrap_cuts(describe_cuts(world, self._lanes) or "partition")
             case StepVerb.HEAL:
@@ -256,8 +255,6 @@ class Wording:
         name = row.name.replace("_", " ")
         for columns in VALUE_COLUMNS:
             value = spell_none(fit_value(row, columns))
-            if row.listing:
-                value = elide_counts(value)
             cells = self.hues.paint(line((f"{name}: ", tag), value))
             if measure(cells, SIZE) <= room:
                 return cells
