@@ -30,6 +30,7 @@ from playground.tui.screens.play_story import reserve_story_rows, split_story
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import FRAME_COLUMNS
+from playground.tui.widgets.picture import TITLE_ROW
 from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.stage_plan import Plan
@@ -126,7 +127,8 @@ class Frame(NamedTuple):
     @property
     def cuts_picture(self) -> bool:
         rows = self.plan.get("picture", Region()).height
-        return rows < self.panes.picture.measure_size(self.size[0])[1]
+        _, titled_rows = self.panes.picture.measure_size(self.size[0])
+        return rows < titled_rows - TITLE_ROW
 
     @property
     def cards(self) -> object:

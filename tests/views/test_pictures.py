@@ -116,7 +116,7 @@ def test_the_culprit_pair_stays_visible_however_much_follows(columns: int) -> No
     for value in "CDEFG":
         run.say("finish")
         run.say(f"ask w1 Write value={value}")
-    lines, _ = fit_pictures(drawings(run, run.state, run.state), columns, 2)
+    lines = fit_pictures(drawings(run, run.state, run.state), columns, 2).lines
     assert "├ read → B ┤" in plain_text(lines[0]) and "├ ✗ read → A ┤" in plain_text(lines[1])
 
 
@@ -193,3 +193,45 @@ def test_a_late_order_does_not_mark_a_general_as_a_traitor() -> None:
     head, to_l1, _ = rows(playback.session)
     assert to_l1.split()[2:5] == ["ATTACK", "RETREAT", "RETREAT"]  # one from the loyal l2
     assert "l2 ☠" not in head
+
+
+def fit(rows, *pictures, blamed=()):
+    fitted = fit_pictures([(each, each) for each in pictures], 60, rows, frozenset(blamed))
+    return [" ".join(plain_text(each).split()) for each in fitted.lines], fitted.omitted
+
+
+def make_logs(*entries, note=""):
+    return Table(["slot", "1"], [[f"p{n}", entry] for n, entry in enumerate(entries, 1)], note)
+
+
+@pytest.mark.parametrize("entry", ["", "B"])
+def test_a_table_that_does_not_fit_keeps_the_row_that_differs(entry):
+    assert fit(3, make_logs(entry, "A", "A", "A")) == (["slot 1", f"p1 {entry}".strip(), "p4 A"], 2)
+
+
+def test_the_note_on_a_violation_outranks_all_rows_but_the_blamed():
+    logs = make_logs("A", "B", "C", "D", note=Cell("they differ", "bad"))
+    lines, _ = fit(4, logs, blamed=["p1", "p2"])
+    assert lines == ["slot 1", "p1 A", "p2 B", "✗ they differ"]
+    assert fit(4, logs, blamed=["p1", "p2", "p3"])[0] == ["slot 1", "p1 A", "p2 B", "p3 C"]
+    assert fit(3, logs)[0] == ["slot 1", "p3 C", "p4 D"]  # it would have nothing to compare
+
+
+def test_any_other_note_gives_way_to_the_rows_of_a_small_table():
+    logs = make_logs("A", "B", "C", note=Cell("they differ", "warn"))
+    assert fit(4, logs) == (["slot 1", "p1 A", "p2 B", "p3 C"], 0)
+
+
+def test_two_pictures_never_touch():
+    first, second = make_logs("A", "B"), make_logs("C")
+    assert fit(5, first, second) == (["slot 1", "p1 A", "p2 B"], 2)
+    assert fit(6, first, second) == (["slot 1", "p1 A", "p2 B", "", "slot 1", "p1 C"], 0)
+
+
+def test_the_picture_of_a_violation_is_served_first():
+    assert fit(3, make_logs("A", "B"), make_logs("C ✗")) == (["slot 1", "p1 C ✗"], 3)
+
+
+def test_empty_rows_give_way_to_a_whole_second_picture():
+    lines, omitted = fit(6, make_logs("A", "", "", "", ""), make_logs("C"))
+    assert (lines, omitted) == (["slot 1", "p1 A", "p5", "", "slot 1", "p1 C"], 3)

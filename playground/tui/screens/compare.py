@@ -127,7 +127,7 @@ class Compare(QuizScreen, BorrowingScreen):
         self.turns = self.narrator.turns
         self._turns_before_key = 0  # one key press may take several turns; see `_finish_turn`
         self.hues = self.narrator.hues
-        self.board = Board(side_by_side, self.hues)
+        self.board = Board(side_by_side, self.hues, key_of("picture", COMPARE_ACTIONS))
         self._story = NarrationPane("story")
         self._prompt = NarrationPane("prompt")
         self._story.can_focus = self._prompt.can_focus = False  # so that keys act on all lanes
@@ -392,7 +392,8 @@ class Compare(QuizScreen, BorrowingScreen):
         verbs = (each.split()[0] for each in typed.split("\n") if each.strip())
         if verb := next((each for each in verbs if each in SINGLE_LANE_COMMANDS), ""):
             key = key_of("open", COMPARE_ACTIONS)
-            return f"{verb} works only in a single lane; {key} opens the selected lane"
+            where = "" if self.app.screen is self else "outside the lecture, "
+            return f"{verb} works only in a single lane; {where}{key} opens the selected lane"
         return self.advance(typed)
 
     def describe_limit(self) -> str:

@@ -10,7 +10,13 @@ from textual.geometry import Size
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
-from playground.tui.keys.actions import LECTURE_ACTIONS, KeyScope, PlayAction, list_borrowed
+from playground.tui.keys.actions import (
+    LECTURE_ACTIONS,
+    KeyScope,
+    PlayAction,
+    key_of,
+    list_borrowed,
+)
 from playground.tui.screens.presenter import HEADING_ROWS, Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import publish_lanes
@@ -42,7 +48,7 @@ class ComparisonView(Presenter):
         self.side_by_side = side_by_side
         self.narrator = narrator
         self.hues = narrator.hues
-        self.board = Board(side_by_side, self.hues)
+        self.board = Board(side_by_side, self.hues, key_of("picture", LECTURE_ACTIONS))
         self._usual_rows: dict[Size, int] = {}
 
     def compose(self) -> ComposeResult:

@@ -201,7 +201,8 @@ class Board(Tiles):
     they fit and include the selected lane, and failing that the selected lane alone.
     """
 
-    def __init__(self, side_by_side: SideBySide, hues: Hues) -> None:
+    def __init__(self, side_by_side: SideBySide, hues: Hues, picture_key: str) -> None:
+        """`picture_key` is the screen's key for the whole pictures, which abridged ones name."""
         super().__init__()
         self.id = "board"
         self._side_by_side = side_by_side
@@ -209,6 +210,8 @@ class Board(Tiles):
         self.lanes = [
             LanePane(n, run, hues) for n, run in enumerate(side_by_side.sessions.values())
         ]
+        for lane in self.lanes:
+            lane.panes.picture.key = picture_key
         self.chosen = 0
         self._followed = 0  # the position in the script for which a lane was last selected
         self.alone = ""

@@ -64,11 +64,11 @@ def draw_large_pictures(pictures: Drawings, columns: int, rows: int, hues: Hues)
 
 def _abridge(pictures: Drawings, columns: int, rows: int) -> list[Line]:
     """Return the lines that fit. If some are left out, the last row counts them."""
-    kept, more = fit_pictures(pictures, columns, rows)
-    if not more:
-        return kept
-    kept, more = fit_pictures(pictures, columns, rows - 1)
-    return [*kept, line((f"… {more} more", "dim"))]
+    fitted = fit_pictures(pictures, columns, rows)
+    if not fitted.omitted:
+        return fitted.lines
+    fitted = fit_pictures(pictures, columns, rows - 1)
+    return [*fitted.lines, line((f"… {fitted.omitted} more", "dim"))]
 
 
 def _enlarge(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues) -> list[Line]:
