@@ -11,7 +11,7 @@ from playground.session.session import Session
 from playground.session.state import State, cost
 from playground.text.property_names import distinct_label, literature_ids
 from playground.text.signatures import drop_lone_commas
-from playground.text.styled_text import line, make_visible, style_prose, width
+from playground.text.styled_text import Cell, line, make_visible, style_prose, width
 from playground.text.terms import TERMS
 from playground.tui.dialogs.help_pages import list_glossary
 from playground.tui.dialogs.pick_screen import Item
@@ -36,12 +36,15 @@ TREE_INDENT = 7
 """A wrapped line of a tree continues this many columns beyond the width of the fields' names."""
 
 
-def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
+def verdict_page(
+    session: Session, rows: Sequence[PropertyRow], notes: Sequence[Cell] = ()
+) -> list[Item]:
     """Return the verdict page: properties (violations first), assumptions and the run's cost."""
     outside = session.outside()
     items = _given_items(session)
     for row in sorted(rows, key=lambda row: (not row.is_alarm, not row.waived)):
         items += _property_items(row)
+    items += [Item(line((make_visible(text), tag))) for text, tag in notes]
     if requests := request_lines(session.state, REQUEST_COLUMNS, MAX_REQUESTS):
         items += [Item(line(("Requests", "strong"))), *(Item(cells) for _, cells in requests)]
     allowed = describe_assumptions(session.world, session.state.rebooted)

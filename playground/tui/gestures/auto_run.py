@@ -172,8 +172,7 @@ class AutoRun(GesturePart):
         if self.opened.waits_for_script:  # otherwise the script's key would only end this run
             self.pause()
         self.play.sync(self.play.since)
-        if self._idle.flights or not self.running:  # else the stage's caption says why
-            self._commands.explain_idle()
+        self._commands.explain_idle()
 
     def _run_frame(self, command: c.Command | str, steps: int) -> None:
         """Execute a frame of at most `steps` steps, and pause at an error or a new violation."""

@@ -59,7 +59,7 @@ class Commands(GesturePart):
         except BadInput as error:
             # The advice in such an error names commands, so it is replaced by one that names keys.
             idle = isinstance(error, NothingToDo)
-            wrong = str(NothingToDo(self.opened.why_idle()) if idle else error)
+            wrong = self._describe_idle() if idle else str(error)
             self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
             return wrong
         self.report_journal_error()
@@ -68,7 +68,7 @@ class Commands(GesturePart):
             self.play.sync()
         elif session.state.step == first:
             self.play.sync(self.play.since)  # keep the last step's change marks
-            if isinstance(command, c.RunCommand) and command.steps:
+            if isinstance(command, c.RunCommand) and command.steps and not self.play.explains_idle:
                 self.play.notice(self._why_ended(command), wrong=False)
         else:
             self.join_steps(began)
@@ -110,8 +110,8 @@ class Commands(GesturePart):
             if run.stopped:
                 notice = f"stopped after {taken:,} events"
             else:
-                why = self._why_ended(command)
-                notice = f"nothing more can happen after {taken:,} events; {why}"
+                why = "" if self.play.explains_idle else f"; {self._why_ended(command)}"
+                notice = f"nothing more can happen after {taken:,} events{why}"
             self.play.notice(notice, wrong=False)
 
         self.screen.app.push_screen(long_run_screen.LongRunScreen(run), finish)
@@ -122,8 +122,12 @@ class Commands(GesturePart):
             return "found no event that keeps two decisions possible"
         return self.opened.why_idle()
 
+    def _describe_idle(self) -> str:
+        return str(NothingToDo(self.opened.why_idle()))
+
     def explain_idle(self) -> None:
-        self.play.notice(str(NothingToDo(self.opened.why_idle())), wrong=False)
+        if not self.play.explains_idle:
+            self.play.notice(self._describe_idle(), wrong=False)
 
     def report_journal_error(self) -> None:
         """Report a journal write error, once."""
@@ -134,7 +138,9 @@ class Commands(GesturePart):
 
     def act(self, command: c.Command | str) -> None:
         """Execute a command and show any error as a notification."""
-        self.report(self.do(command))
+        wrong = self.do(command)
+        if wrong and not (self.play.explains_idle and wrong == self._describe_idle()):
+            self.play.notice(wrong)
 
     def act_on_all(self, lines: Sequence[str]) -> None:
         """Execute several independent commands, which `undo_command` undoes together."""

@@ -33,7 +33,7 @@ class MessageGestures(GesturePart):
         """Return the current message, which must be visible when a key acts on it."""
         self.play.show_selection()
         selection = self.play.selection
-        if selection.flight is None:
+        if selection.flight is None and not self.play.explains_idle:
             way_on = f"; `{key_of('deliver')}` takes the next event" if selection.action else ""
             self.play.notice(f"nothing is in flight{way_on}")
         return selection.flight

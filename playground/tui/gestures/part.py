@@ -40,6 +40,10 @@ class PlayView(Protocol):
     def is_attended(self) -> bool:
         """Whether the user sees the session, and is neither typing nor in a dialog."""
 
+    @property
+    def explains_idle(self) -> bool:
+        """Whether the screen says that nothing is in flight, and why. No notice repeats that."""
+
     def list_verdicts(self) -> list[PropertyRow]:
         """Return the verdicts as the banner has them."""
 

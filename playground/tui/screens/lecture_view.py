@@ -166,6 +166,7 @@ class LectureView(Presenter):
         """Return the height of the foot and the places of the panes, which only a resize alters."""
         size = self.app.size
         if self._places is None or self._places[0] != size:
+            self.query_one(PropertyBar).redraw()  # its rows depend on the screen's height
             foot = self._count_foot_rows()
             room = Size(size.width, size.height - HEADING_ROWS - foot)
             still = StillPanes(self.stage_panes, self._rehearsed, room, size.height)

@@ -214,6 +214,10 @@ class Play(QuizScreen, CommandScreen):
         front = self.lecture or self
         return self.app.screen is front and not front.classes & {"-typing", "-filtering"}
 
+    @property
+    def explains_idle(self) -> bool:
+        return (self.lecture or self).stage_panes.stage.explains_idle
+
     def notice(self, text: str, wrong: bool = True) -> None:
         severity: Any = "warning" if wrong else "information"
         self.notify(make_visible(text, keep="\n"), severity=severity, markup=False)
@@ -297,10 +301,12 @@ class Play(QuizScreen, CommandScreen):
         details = self.panes.details
         asking = self.narrator.guards_answer
         rows, notes = self.verdicts.list_shown(asking)
-        self._verdicts_shown = rows, notes
+        is_pending = self.verdicts.is_pending
+        self._verdicts_shown = (rows, notes), is_pending
         outside = session.spell_outside(self.selection.state)
         valence = "" if asking or self.narrator.wave else self.gestures.valence.words
-        self.panes.verdicts.set_content(rows, outside, details, valence, self._draw_badges(), notes)
+        badges = self._draw_badges()
+        self.panes.verdicts.set_content(rows, outside, details, valence, badges, notes, is_pending)
         status: list[Cell] = [
             (self.gestures.searching.status, "now"),
             summarize_verdicts(rows, outside),
@@ -330,7 +336,8 @@ class Play(QuizScreen, CommandScreen):
 
     def show_verdicts(self) -> None:
         """Show the verdicts that were computed in idle time, if they differ from those shown."""
-        if self.verdicts.list_shown(self.narrator.guards_answer) != self._verdicts_shown:
+        shown = self.verdicts.list_shown(self.narrator.guards_answer), self.verdicts.is_pending
+        if shown != self._verdicts_shown:
             rows = self.panes.verdicts.count()
             self.show_status()
             self._draw_trace_and_keys()
@@ -426,6 +433,7 @@ class Play(QuizScreen, CommandScreen):
         else:  # with the script, or with the next part of the course
             continues = opened.scripted or (opened.place is not None and not narrator.passed)
         flight = self.selection.flight
+        verdicts, _ = (self.lecture or self).verdicts.list_shown(narrator.guards_answer)
         situation = Situation(
             self.selection,
             focus,
@@ -433,7 +441,7 @@ class Play(QuizScreen, CommandScreen):
             challenge=opened.attempt is not None,
             running=bool(self.gestures.auto.running),
             demo=self.gestures.auto.has_recurring_input,
-            failed=self.gestures.why.has_answer(self.list_verdicts()),
+            failed=self.gestures.why.has_answer(verdicts),
             taught=narrator.taught_actions,
             edited=self.gestures.restart.has_edits,
             forbidden=narrator.find_forbidden(flight.envelope if flight else None),

@@ -223,5 +223,6 @@ class ViewActions:
     def action_properties(self) -> None:
         verdicts = (self.play.lecture or self.play).verdicts
         verdicts.finish()
-        page = pages.verdict_page(self.play.opened.session, verdicts.list_rows())
+        session = self.play.opened.session
+        page = pages.verdict_page(session, verdicts.list_rows(), verdicts.list_notes())
         self.play.gestures.dialogs.open_page("verdicts", page)

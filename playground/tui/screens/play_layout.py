@@ -81,6 +81,7 @@ class PlayLayout:
     def resize(self, size: Size) -> None:
         self.size = size
         fit_terminal(self._screen, size)
+        self.verdicts.redraw()  # their rows depend on the screen's height
 
     def request(self, name: str) -> None:
         """Choose a layout that has this pane. It is maximised later if there is no room."""

@@ -14,11 +14,13 @@ from time import perf_counter
 from textual.screen import Screen
 
 from playground.session.outlook import Outlook, foresee_from, has_requests_at_risk
+from playground.session.playback.waivers import list_expected_failures
 from playground.session.state import State
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
+from playground.values import replace
 from playground.views.open_question import hide_goals
 from playground.views.progress import list_notes, list_rows
 from playground.views.property_rows import PropertyRow
@@ -51,14 +53,37 @@ class IdleVerdicts:
         self._situation: object = None  # the faults, requests and goals of `_state`
         self._is_postponed = False
 
+    @property
+    def is_pending(self) -> bool:
+        """Whether an outlook is being computed, which may yet find a goal stuck."""
+        return bool(self._timer)
+
     def list_shown(self, asking: bool) -> tuple[list[PropertyRow], list[Cell]]:
         """Return the verdicts and the notes for the bar, which are fewer while `asking`."""
-        rows = self.list_rows()
+        rows = [self._defer_to_script(row) for row in self.list_rows()]
         if not asking:
-            return rows, list_notes(self._state, self._outlook)
+            return rows, self.list_notes()
         script = self._opened.playback
         earlier = script.scenario.step[: script.done - 1] if script else ()
         return hide_goals(rows, earlier), []
+
+    def _defer_to_script(self, row: PropertyRow) -> PropertyRow:
+        """Leave a goal open that waits for a request or a detector's report in mid-lesson.
+
+        Those are the script's to make, and its next step often takes another way than the one that
+        the verdict names. A step that is about the wait expects it.
+        """
+        script = self._opened.playback
+        stall = self._outlook.stalls.get(row.name)
+        if not (script and stall and stall.awaits_input and self._opened.script_is_next):
+            return row
+        expected = script.scenario.step[script.done - 1].expect if script.done else {}
+        if row.name in list_expected_failures(self._session.properties, [expected]):
+            return row
+        return replace(row, word="open", scope="", why="", is_local=False)
+
+    def list_notes(self) -> list[Cell]:
+        return list_notes(self._state, self._outlook)
 
     def list_rows(self) -> list[PropertyRow]:
         """Return the quick verdicts, with each open goal that the outlook finds stuck marked so."""

@@ -2,7 +2,8 @@
 
 A violation fills the bar with its details. Otherwise a *complete* bar has one line with the
 properties that have not failed. Then comes the *trouble*: goals that are stuck or unknown, notes on
-who is served, and broken assumptions. A bar with nothing to say takes no row.
+who is served, and broken assumptions. A bar with nothing to say takes no row. On a low screen, the
+trouble has at most two lines, and the verdict page has the rest.
 
 A row's `word` is its verdict, such as "holds" or "blocked". A *waived* property is violated, but
 that is no failure. The *valence* says which decisions are still possible, as in "bivalent".
@@ -12,7 +13,7 @@ that is no failure. The *valence* says which decisions are still possible, as in
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from itertools import chain, repeat
+from itertools import accumulate, chain, repeat
 
 from textual import events
 
@@ -35,12 +36,15 @@ from playground.text.verdict import STUCK, Verdict
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Buttons, ScreenBar
+from playground.tui.widgets.stage_panes import HISTORY_SCREEN_ROWS
 from playground.views.property_rows import WAIVED_VERDICT, PropertyRow, group_rows, merge_verdicts
 from playground.views.violation import find_leading_goal
 
 GAP: Cell = ("  ", "")
 
 CHECK_MARK: Cell = ("✓ ", "good")
+
+LOW_TROUBLE_ROWS = 2
 
 
 class PropertyBar(ScreenBar):
@@ -54,7 +58,10 @@ class PropertyBar(ScreenBar):
         self._complete = False
         self._badges: Line = ()
         self._notes: Sequence[Cell] = ()
+        self._is_pending = False
         self._content: object = None
+        self._is_low = False  # whether the screen is
+        self._trouble_rows = 0  # in the last drawing
 
     def set_content(
         self,
@@ -64,9 +71,13 @@ class PropertyBar(ScreenBar):
         valence: str = "",
         badges: Line = (),
         notes: Sequence[Cell] = (),
+        is_pending: bool = False,
     ) -> None:
         """Show verdicts, broken assumptions, the valence, a failure detector's classes, and notes
         on who is served.
+
+        While a lookahead `is_pending`, the trouble keeps its rows. A stuck goal is found anew after
+        each step, and the panes would otherwise move twice for every key.
         """
         self._rows = rows
         self._outside = outside
@@ -74,12 +85,15 @@ class PropertyBar(ScreenBar):
         self._valence = valence
         self._badges = badges
         self._notes = notes
-        if (content := (rows, outside, complete, valence, badges, notes)) != self._content:
+        self._is_pending = is_pending
+        content = rows, outside, complete, valence, badges, notes, is_pending
+        if content != self._content:
             self._content = content
             self.redraw()
 
     def redraw(self) -> None:
         """Redraw the bar. Its height is known before layout, since it is as wide as the screen."""
+        self._is_low = self.app.size.height < HISTORY_SCREEN_ROWS
         self.show(self.draw(self.columns or self.app.size.width))
         set_height(self, self.count())
 
@@ -99,6 +113,9 @@ class PropertyBar(ScreenBar):
             *upper, last = trouble or [()]
             badges = self._badges if line_width(last + self._badges) < columns else ()
             trouble = [*upper, justify(last, badges, columns)]
+        if self._is_pending:
+            trouble[:0] = [line()] * (self._trouble_rows - len(trouble))
+        self._trouble_rows = len(trouble)
         return trouble + lines if find_leading_goal(self._rows) else lines + trouble
 
     def _draw_trouble(self, columns: int) -> list[Line]:
@@ -106,14 +123,20 @@ class PropertyBar(ScreenBar):
         shows_all = self._complete and not self.violated
         missed = (row for row in self._rows if row.is_missed and (row.is_news or shows_all))
         groups = group_rows(sorted(missed, key=lambda row: row.given_up))
-        lines = [each for group in groups for each in _fit_verdict(group, columns)]
+        verdicts = [_fit_verdict(group, columns) for group in groups]
+        lines = [*chain(*verdicts)]
         is_wrapped = len(lines) > len(groups)  # a remark would seem to continue that sentence
         remarks = tuple(self._list_remarks())
         if lines and not is_wrapped and line_width(lines[-1] + remarks) <= columns:
             lines[-1] += remarks
         elif remarks:
             lines.append(elide_line(remarks, columns))
-        return lines
+        if not self._is_low or len(lines) <= LOW_TROUBLE_ROWS:
+            return lines
+        if remarks:  # they come after the promised goals, or else after the first that is not
+            promised = sum(1 for group in groups if not group[0].given_up)
+            verdicts.insert(max(promised, 1), [elide_line(remarks, columns)])
+        return _abridge_trouble(verdicts, columns)
 
     def _list_remarks(self) -> list[Cell]:
         """Return what else has gone wrong, as far as the lines above do not say so."""
@@ -142,7 +165,7 @@ class PropertyBar(ScreenBar):
         first = self.violated[0]
         sentence = f" ✗ {make_visible(first.verdict.format_line())}"
         others = len(self.violated) - 1
-        more = f"{others} more: press {key_of('properties')} " if others else ""
+        more = _offer_more(others) if others else ""
         blame = capitalise(first.blame.clause())
         top = plain_text(wrap(line(sentence), columns)[0])
         overflow = sentence.removeprefix(top).strip()
@@ -176,6 +199,24 @@ class PropertyBar(ScreenBar):
             return [*named, *valence]
         counted = [Verdict(each[0].word, (format_count(len(each), "goal"),)) for each in groups]
         return [*map(_draw_goals, groups, counted), *valence]
+
+
+def _offer_more(count: int) -> str:
+    return f"{count} more: press {key_of('properties')} "
+
+
+def _abridge_trouble(entries: Sequence[list[Line]], columns: int) -> list[Line]:
+    """Keep the first entries that fit into the rows of a low screen, and count the others."""
+    heights = accumulate(map(len, entries))
+    kept = max(sum(1 for height in heights if height <= LOW_TROUBLE_ROWS), 1)
+    lines = [*chain(*entries[:kept])][:LOW_TROUBLE_ROWS]
+    more = line((f" {_offer_more(max(len(entries) - kept, 1))}", "dim"))
+    if len(lines) < LOW_TROUBLE_ROWS:
+        lines.append(())
+    # The count stands beside the shorter line, so that it rarely takes any words.
+    n = min(range(len(lines)), key=lambda n: line_width(lines[n]))
+    lines[n] = justify(elide_line(lines[n], columns - line_width(more)), more, columns + 1)
+    return lines
 
 
 def _draw_goals(group: Sequence[PropertyRow], verdict: Verdict) -> Line:

@@ -211,6 +211,13 @@ class Stage(Lines):
             return [NOTHING_IN_FLIGHT]
         return wrap(style_prose(f"Nothing is in flight; {make_visible(why)}."), columns)
 
+    @property
+    def explains_idle(self) -> bool:
+        """Whether the caption is in view, and says why there is nothing to select."""
+        selection = self.selection
+        has_subject = self.wave or selection.action or selection.node or selection.flight
+        return bool(self.caption_rows) and not (self.hidden or has_subject)
+
     def _draw_caption(self, columns: int) -> list[Line]:
         if not self.caption_rows:
             return []

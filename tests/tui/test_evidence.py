@@ -1,0 +1,151 @@
+"""A protocol's picture stays in view, and verdicts and notices leave it the room."""
+
+import re
+
+import pytest
+
+from playground.catalog import comparisons
+from playground.teaching.compare.lanes import SideBySide
+from playground.text.styled_text import plain_text
+from playground.tui.app import Playground
+from playground.tui.widgets.property_bar import PropertyBar
+from playground.views.property_rows import PropertyRow
+from tests.tui.driver import on_screen, playing, starting
+
+SMALL = 80, 24
+
+
+def list_lines(d, pane):
+    return [" ".join(row.split()) for row in d.pane(pane).splitlines() if row.strip()]
+
+
+async def hold_a_broadcast(d):
+    """Leave CBCAST with two groups of stuck goals, a remark, and three different orders."""
+    await d.press("down", "right", "x", *["enter"] * 5)
+    await d.command("ask p2 Broadcast m=d")
+    await d.press("enter", "enter")
+    await d.pass_time(1)
+
+
+@on_screen
+async def test_a_small_picture_is_whole_above_two_lines_of_verdicts():
+    async with playing("cbcast", SMALL) as d:
+        await hold_a_broadcast(d)
+        assert list_lines(d, "picture") == [
+            "delivered 1 2 3 4 deliveries",
+            "p1 a b c d",
+            "p2 c a b d",
+            "p3 c a",
+            "the orders first differ at position 1",
+        ]
+        goal, remark = list_lines(d, "verdicts")
+        assert goal == "⊘ Blocked: Validity not reached 1 more: press o"
+        assert remark.startswith("! outside the model")
+        await d.press("o")
+        assert "Blocked: Agreement not reached" in d.text()
+
+
+@on_screen
+async def test_a_taller_screen_has_all_verdicts():
+    async with playing("cbcast", SMALL) as d:
+        await hold_a_broadcast(d)
+        await d.pilot.resize_terminal(80, 30)
+        await d.pilot.pause()
+        assert len(list_lines(d, "verdicts")) == 3
+
+
+def draw_low_bar(*rows):
+    bar = PropertyBar()
+    bar._rows, bar._outside, bar._is_low = rows, ["drop on a reliable link"], True
+    return [" ".join(plain_text(each).split()) for each in bar.draw(80)]
+
+
+def make_goal(name, scope, given_up=False):
+    return PropertyRow(name, (), True, "blocked", "", scope=scope, given_up=given_up)
+
+
+def test_promised_goals_come_before_remarks_and_other_goals():
+    other = make_goal("other", "", given_up=True)
+    first = make_goal("first", "until c recovers")
+    second = make_goal("second", "until the network heals")
+    assert draw_low_bar(other, first, second) == [
+        "⊘ Blocked until c recovers: first not reached 2 more: press o",
+        "⊘ Blocked until the network heals: second not reached",
+    ]
+
+
+@on_screen
+async def test_the_panes_stay_in_place_while_a_stuck_goal_is_found_anew():
+    async with playing("maekawa_mutex", SMALL) as d:
+        await d.command("crash p3")
+        await d.pass_time(1)
+        assert "Blocked" in d.pane("verdicts")
+        stage = d.play.panes.plan["stage"]
+        d.play.gestures.commands.act("deliver Request p1>p2")  # a key would leave idle time
+        assert d.play.verdicts.is_pending and d.play.panes.verdicts.count() == 2
+        assert d.play.panes.plan["stage"] == stage
+        await d.press("u", "u")
+        await d.pass_time(1)
+        assert d.play.panes.verdicts.count() == 0
+
+
+@on_screen
+async def test_the_title_names_only_the_pictures_in_view():
+    async with playing("master_lease", SMALL) as d:
+        await d.command("run live 30")
+        assert "logs by slot" in d.pane("picture") and "lease" not in d.pane("picture")
+        assert "+3 rows: 5 shows all" in d.pane("picture")
+        await d.press("5")
+        assert "logs by slot · lease" in d.pane("picture")
+
+
+@pytest.mark.parametrize(
+    ("lesson", "steps", "is_shown"),
+    [
+        ("omega_lies", 1, False),  # it waits for a report
+        ("omega_lies", 2, True),  # the step expects that
+        ("of_alone", 3, False),  # it waits for a recovery and a request
+        ("px_usurp_minority_free", 2, False),
+        ("tpc_block", 4, True),  # it waits for a recovery alone
+    ],
+)
+@on_screen
+async def test_a_lesson_shows_a_wait_for_an_input_only_if_it_expects_one(lesson, steps, is_shown):
+    async with playing(lesson, until=0) as d:
+        script = d.play.opened.playback
+        while script.done < steps or d.play.narrator.has_more or d.play.narrator.wave:
+            await d.press("space")
+        await d.pass_time(1)
+        assert script.done == steps
+        assert ("Blocked until" in d.pane("verdicts")) == is_shown
+        assert any(row.word == "blocked" for row in d.play.list_verdicts())  # for `o` and `!`
+
+
+@on_screen
+async def test_a_run_that_leaves_the_script_has_its_verdict():
+    async with playing("px_usurp_minority_free", until=1) as d:
+        await d.command("crash a5")
+        await d.pass_time(1)
+        assert "Blocked until" in d.pane("verdicts")
+
+
+@pytest.mark.parametrize("key", ["enter", "space", "s", "x", "r"])
+@on_screen
+async def test_no_notice_repeats_that_nothing_is_in_flight(key):
+    async with playing("cbcast", SMALL) as d:
+        await d.press("F", key)
+        await d.pass_time(1)
+        assert "Nothing is in flight" in d.pane("stage") and not d.notices()
+        if key != "r":  # a run that is idle already has no news
+            await d.press("tab", key)
+            assert re.search("nothing (can happen|is in flight)", d.notices())
+
+
+@pytest.mark.parametrize("keys", [["space"], ["L", "space"]])
+@on_screen
+async def test_the_hint_of_a_lane_names_the_key_that_shows_its_picture(keys):
+    async with starting(Playground(lanes=SideBySide(comparisons.find("one_door"))), (100, 30)) as d:
+        await d.press(*keys)
+        await d.run_until(lambda: not d.app.screen.narrator.wave)
+        await d.press(re.search(r"(\S) shows all", d.text())[1])
+        assert d.app.screen.board.alone == "picture"
