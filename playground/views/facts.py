@@ -67,12 +67,16 @@ INFINITIVES = OUTPUT_VERBS | {
     "sent": "send",
     "started": "start",
     "stopped": "stop",
+    "trusted": "trust",
 }
 
 _ROLE_NAME = re.compile(r"(?!not )[a-z -]*(er|or|ary|ant|candidate|backup|replica)")
 """A status that reads well after "became", unlike "reading" or "prevote"."""
 
-_TALLY = re.compile(r"(?P<count>\d+)(?:/(?P<needed>\d+)(?: ✓)?| ✓)(?P<rest> [^/]+)?")
+_TALLY = re.compile(
+    r"(?:(?P<noun>[a-z]{3,}s) )?(?P<count>\d+)(?:/(?P<needed>\d+)(?: ✓)?| ✓)(?P<rest> [^/]+)?"
+)
+"""A count such as "1/2", which may name what it counts, as in "acks 1/2"."""
 """What `tally` writes, perhaps with more words: "1/2", "2/2 ✓ votes" or "3 ✓ for #1"."""
 
 
@@ -220,6 +224,8 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
             yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
         elif part.startswith("follows "):
             yield StepFact(ROLE, "followed", _spell([part.removeprefix("follows ")]))
+        elif part.startswith("trusts "):
+            yield StepFact(ROLE, "trusted", _spell([part.removeprefix("trusts ")]))
         elif _ROLE_NAME.fullmatch(part):
             yield StepFact(ROLE, "became", _spell([part]))
         else:
@@ -231,7 +237,8 @@ def _describe_row(row: VariableRow) -> StepFact:
     if row.is_empty:
         return StepFact(MINOR, "cleared", line(name))
     if tally := _TALLY.fullmatch(row.now):
-        return _describe_tally(name, *tally.groups(""))
+        noun, *numbers = tally.groups("")
+        return _describe_tally(noun or name, *numbers)
     if fact := _describe_entry(row, name):
         return fact
     if width(row.now) > MAX_VALUE_COLUMNS:

@@ -10,7 +10,7 @@ the partition. A running node is *cut off* if its side has fewer servers than an
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Sequence
 
 from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Pid, Property
@@ -52,6 +52,20 @@ def list_rows(session: Session, state: State, outlook: Outlook) -> list[Property
     ]
 
 
+def defer_to_script(rows: Iterable[PropertyRow], expected: Collection[str]) -> list[PropertyRow]:
+    """Leave the goals open that wait for a request or a detector's report in mid-lesson.
+
+    Those are the script's to make, and its next step often takes another way than the one that the
+    verdict names. A step that is about such a wait has `expected` the goal to be stuck.
+    """
+    return [
+        replace(row, word="open", scope="", why="", is_local=False)
+        if row.awaits_input and row.name not in expected
+        else row
+        for row in rows
+    ]
+
+
 def _judge_open_goal(
     row: PropertyRow, goal: Property, session: Session, state: State, outlook: Outlook
 ) -> PropertyRow:
@@ -60,7 +74,9 @@ def _judge_open_goal(
         return replace(row, word="unknown") if row.name in outlook.unknown else row
     if state.has_faults and not state.requests and row.name in session.goals_on_request:
         return replace(row, why="nothing has been requested")
-    row = replace(row, word=stall.word, scope=describe_cause(stall))
+    row = replace(
+        row, word=stall.word, scope=describe_cause(stall), awaits_input=stall.awaits_input
+    )
     waiting = list_unanswerable(state, outlook)
     if stall.despite and "loss" in state.faults:  # no trial undoes that likelier cause
         row = replace(row, scope="")

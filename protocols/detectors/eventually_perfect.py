@@ -39,7 +39,7 @@ from playground.protocol import Verdict, between, detector, pids, showpiece, sta
 from playground.protocol.counters import require_incarnations
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
-from playground.protocol.display import describe, Pane, as_pairs, label_as, phrase
+from playground.protocol.display import Pane, as_pairs, describe, label_as, phrase
 from protocols.detectors import _mechanisms
 from protocols.detectors._display import describe_incarnation, describe_number
 

@@ -6,7 +6,8 @@ from playground.catalog import scenario, scenarios
 from playground.protocol.display import pane_of
 from playground.session.playback.fields import list_rows, read_clock
 from playground.session.playback.playback import Playback
-from tests.readability import scripted_runs, states
+from tests.helpers import played
+from tests.readability import caption, scripted_runs, states
 
 
 def list_nodes(run):
@@ -60,3 +61,10 @@ def test_a_multi_paxos_server_follows_only_the_owner_of_its_promise():
     followers = [node for node in servers if pane_of(node).status.startswith("follows")]
     assert followers
     assert all(node.promised[0] == 0 or node.promised[1] == node.leader for node in followers)
+
+
+def test_a_caption_names_what_the_second_quorum_counts():
+    run = played(
+        "synod_ofcons", "ask p1 Propose value=A", "deliver Read p1>p2", "deliver Gather p2>p1"
+    )
+    assert "has 1 of 2 acks" in caption(run)

@@ -136,9 +136,8 @@ async def test_no_notice_repeats_that_nothing_is_in_flight(key):
         await d.press("F", key)
         await d.pass_time(1)
         assert "Nothing is in flight" in d.pane("stage") and not d.notices()
-        if key != "r":  # a run that is idle already has no news
-            await d.press("tab", key)
-            assert re.search("nothing (can happen|is in flight)", d.notices())
+        await d.press("tab", key)
+        assert "Nothing is in flight" in d.pane("effect") and not d.notices()
 
 
 @pytest.mark.parametrize("keys", [["space"], ["L", "space"]])
@@ -149,3 +148,29 @@ async def test_the_hint_of_a_lane_names_the_key_that_shows_its_picture(keys):
         await d.run_until(lambda: not d.app.screen.narrator.wave)
         await d.press(re.search(r"(\S) shows all", d.text())[1])
         assert d.app.screen.board.alone == "picture"
+
+
+@on_screen
+async def test_a_comparison_shows_no_wait_for_a_report_that_its_script_will_make():
+    async with starting(Playground(lanes=SideBySide(comparisons.find("new_leader")))) as d:
+        lanes = d.app.screen.side_by_side
+        while lanes.done < 2:
+            await d.press("space")
+            await d.until(lambda: d.where == "Compare")
+        assert any(row.awaits_input for lane in lanes.rows[-1].views.values() for row in lane.rows)
+        await d.run_until(lambda: not d.app.screen.narrator.wave)
+        assert "failure detector reports" not in d.text() and "open" in d.pane("table")
+        await d.command("crash p3")
+        await d.until(lambda: d.where == "Compare")
+        assert "blocked" in d.pane("table")
+
+
+@on_screen
+async def test_the_legend_finds_a_row_if_the_heading_has_no_room():
+    async with playing("raft", SMALL) as d:
+        await d.command("run live 6")
+        for command in "crash p3", "crash p2", "ask p1 Submit command=C":
+            await d.command(command)
+        await d.pass_time(1)
+        assert "logs by slot" not in d.pane("picture")
+        assert "? not known to be committed" in d.pane("picture")

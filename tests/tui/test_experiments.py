@@ -106,7 +106,7 @@ async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tm
         ("raft", [5, "drop AppendEntries p1>p2", "crash p1", 2], "refuse with Vote (denied)"),
         ("raft_joint", [], "{p1,p2,p3}"),
         ("primary_backup", [], "pending: only in messages in flight"),
-        ("master_lease", [21, "crash p1", 3], "p3 would follow p2."),
+        ("master_lease", [21, "crash p1", 3], "p3 would trust p2."),
         ("kafka", ["crash b3", 4], "ctl is told by the failure detector to suspect b3"),
         ("fencing", [2], "lease until 10."),
         ("pbft", [13, "drop Commit *>*", 16], "r0 would have 3 of 3 votes for view 1."),

@@ -20,7 +20,7 @@ async def test_a_reader_gets_from_a_lesson_through_a_fault_to_the_semester() -> 
         await driver.press("!")
         await driver.until(lambda: all(line in driver.text() for line in answer.splitlines()))
         await driver.press("escape", "u", *["space"] * 5)  # one shows the rules
-        assert "Conclusion" in driver.text() and driver.text().count("Decided commit") == 4
+        assert "Conclusion" in driver.text() and driver.text().count("✓ Decided commit") == 4
         await driver.press("m")
         await driver.type("semester")
         await driver.press("enter", "enter")

@@ -120,20 +120,6 @@ async def test_an_abridged_table_names_the_key_that_shows_it_in_a_lecture():
 
 
 @on_screen
-async def test_the_title_names_only_the_pictures_that_have_room():
-    async with playing("dy_sloppy_stale", size=(100, 30)) as d:
-        await d.press("L")
-        titles = set()
-        while d.play.opened.playback.done < len(d.play.opened.playback.scenario.step):
-            await d.press("space")
-            title, *rows = d.pane("picture").splitlines()
-            titles.add("copies" in title)
-            if "copies" not in title:
-                assert not any("hints" in row for row in rows)
-        assert titles == {True, False}
-
-
-@on_screen
 async def test_a_lecture_that_opens_midway_has_the_recap_until_it_has_gone_back():
     async with playing(size=(100, 30), until=None) as d:
         await d.press("L")

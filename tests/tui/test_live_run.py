@@ -6,7 +6,7 @@ from tests.tui.driver import on_screen, playing
 @on_screen
 async def test_every_way_to_step_an_idle_run_names_a_key():
     async with playing("broadcast/best_effort_broadcast") as d:
-        await d.press("F")
+        await d.press("F", "4")  # this hides the stage, whose caption would say it instead
         for command in ("step", "run live 5", "run fifo 5", "seed 1 random 5", "run live 99999"):
             d.app.clear_notifications()
             d.play.gestures.act(command)
@@ -18,8 +18,8 @@ async def test_every_way_to_step_an_idle_run_names_a_key():
 async def test_running_a_challenge_that_has_not_begun_points_to_its_script():
     async with playing("one_forged_yes") as d:
         await d.press("r")
-        await d.until(d.notices)
-        assert "script: press “space”" in d.notices()
+        await d.run_until(lambda: not d.play.gestures.auto.running)
+        assert "script: press space" in d.pane("stage")
         await d.press("space")
         assert d.step == 2
 

@@ -169,8 +169,8 @@ async def test_an_empty_queue_names_the_step_that_is_due() -> None:
 @on_screen
 async def test_a_repeated_notification_is_shown_once() -> None:
     async with playing() as d:
-        await d.press("x", "x", "d")
-        assert d.notices().splitlines() == ["nothing is in flight"]
+        await d.press("v", "v")
+        assert d.notices().splitlines() == ["no node is down"]
 
 
 @on_screen

@@ -187,7 +187,7 @@ async def test_an_impossible_action_shows_a_notification() -> None:
         notices = d.notices()
         assert "no node is down" in notices
         assert "no link is cut" in notices
-        assert "waiting for the script" in notices
+        assert "waiting for the script" in d.pane("stage")
         assert d.step == 0
 
 

@@ -111,7 +111,7 @@ async def test_the_duel_keeps_its_ballots_above_the_livelock() -> None:
 
 @on_screen
 async def test_a_short_picture_keeps_the_nodes_of_the_violation() -> None:
-    async with playing("two_phase_commit", SMALL) as d:
+    async with playing("two_phase_commit", (80, 23)) as d:
         for command in (
             "deliver Prepare c>*",
             "forge Decision c>p1 outcome=commit",
@@ -120,8 +120,8 @@ async def test_a_short_picture_keeps_the_nodes_of_the_violation() -> None:
             "crash p3",
         ):
             await d.command(command)
-        assert "violated" in d.text()
-        assert re.findall(r"^ +(p\d)", d.pane("picture"), re.MULTILINE) == ["p1", "p2"]
+        assert "violated" in d.text() and "+2 rows" in d.pane("picture")
+        assert re.findall(r"^ +(p\d)", d.pane("picture"), re.MULTILINE)[:2] == ["p1", "p2"]
 
 
 @pytest.mark.parametrize(

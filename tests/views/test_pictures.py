@@ -232,6 +232,8 @@ def test_the_picture_of_a_violation_is_served_first():
     assert fit(3, make_logs("A", "B"), make_logs("C ✗")) == (["slot 1", "p1 C ✗"], 3)
 
 
-def test_empty_rows_give_way_to_a_whole_second_picture():
-    lines, omitted = fit(6, make_logs("A", "", "", "", ""), make_logs("C"))
-    assert (lines, omitted) == (["slot 1", "p1 A", "p5", "", "slot 1", "p1 C"], 3)
+def test_empty_lanes_give_way_to_a_whole_second_picture():
+    lanes = Timeline([("p1", [Bar(0, 1, "A")]), ("p2", []), ("p3", []), ("p4", [])])
+    lines, omitted = fit(4, lanes, make_logs("C"))
+    assert (lines, omitted) == (["p1 ├ A ┤", "", "slot 1", "p1 C"], 3)
+    assert fit(5, make_logs("", "", ""), make_logs("C"))[0] == ["slot 1", "p1", "p2", "p3"]

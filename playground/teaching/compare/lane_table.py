@@ -17,6 +17,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal, get_args
 
 from playground.catalog.comparison import Lane
+from playground.session.playback.waivers import list_expected_failures
 from playground.session.session import Session
 from playground.teaching.compare.differences import join_facts, output_facts
 from playground.teaching.compare.lanes import SideBySide
@@ -48,7 +49,7 @@ def draw_lane_table(
     lanes: SideBySide, chosen: int, columns: int, asking: bool = False
 ) -> list[Line]:
     """Return a heading and a row for each lane, with lane `chosen` (from 0) marked."""
-    summaries = [summary.conceal(asking) for summary in _list_summaries(lanes)]
+    summaries = [summary.conceal(asking) for summary in list_summaries(lanes)]
     names = _tabulate_names(lanes, chosen, columns)
     forms = [_tabulate_verdicts(lanes, summaries, form) for form in FORMS]
     brief = forms[-1]
@@ -70,10 +71,22 @@ def draw_lane_table(
     return _join_columns([names, _choose_fitting(forms, verdict_room), results], columns)
 
 
-def _list_summaries(lanes: SideBySide) -> list[LaneSummary]:
-    if lanes.rows:
-        return [*lanes.rows[-1].views.values()]
-    return [summarize(session) for session in lanes.sessions.values()]
+def list_summaries(lanes: SideBySide) -> list[LaneSummary]:
+    """Return each lane's summary as the screen shows it, which in mid-lesson awaits no input."""
+    summaries = lanes.rows[-1].views if lanes.rows else _summarize_start(lanes)
+    if lanes.over or not all(turn.complete for turn in lanes.turns):
+        return [*summaries.values()]
+    expectations = lanes.rows[-1].expectations if lanes.rows else []
+    deferred = []
+    for name, summary in summaries.items():
+        table = {each.what: each.expected for lane, each in expectations if lane == name}
+        expected = list_expected_failures(lanes.sessions[name].properties, [table])
+        deferred.append(summary.defer(expected))
+    return deferred
+
+
+def _summarize_start(lanes: SideBySide) -> dict[str, LaneSummary]:
+    return {name: summarize(session) for name, session in lanes.sessions.items()}
 
 
 def _tabulate_names(lanes: SideBySide, chosen: int, columns: int) -> Column:

@@ -24,7 +24,7 @@ from playground.values import Map, text
 from playground.views.event_text import event_text
 from playground.views.open_question import hide_goals
 from playground.views.partitions import partition_of
-from playground.views.progress import list_rows
+from playground.views.progress import defer_to_script, list_rows
 from playground.views.property_rows import PropertyRow, property_rows
 from playground.views.violation import lead_with_violation
 
@@ -70,6 +70,10 @@ class LaneSummary:
     def conceal(self, asking: bool) -> LaneSummary:
         """Return the summary for the screen, which has no goals while `asking` a question."""
         return replace(self, judge=lambda: [*hide_goals(self.rows)]) if asking else self
+
+    def defer(self, expected: Collection[str]) -> LaneSummary:
+        """Return the summary for the screen in mid-lesson; see `defer_to_script`."""
+        return replace(self, judge=lambda: defer_to_script(self.rows, expected))
 
     def __str__(self) -> str:
         parts = [

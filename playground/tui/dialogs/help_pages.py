@@ -25,7 +25,7 @@ SYMBOL_HELP = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
     ("■", "in the details, a field on disk: it survives a crash"),
     ("▸ ←", "a field that has just changed; in the details, its previous value"),
-    ("… …(6)", "entries that do not fit, or six of them; enter on the node shows them"),
+    ("… …(6)", "entries or messages that do not fit; enter on a node shows its entries"),
     ("▾2", "two entries of this card are not shown; amber if one of them has just changed"),
     ("2/3", "votes received, and votes needed for a quorum"),
     ("▰▰▱", "the time left on a timer in a live run"),

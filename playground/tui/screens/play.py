@@ -216,7 +216,12 @@ class Play(QuizScreen, CommandScreen):
 
     @property
     def explains_idle(self) -> bool:
-        return (self.lecture or self).stage_panes.stage.explains_idle
+        panes = (self.lecture or self).stage_panes
+        plan = (self.lecture or self.panes).plan
+        has_caption = "stage" in plan and panes.stage.caption_rows > 0
+        has_preview = "effect" in plan and self.selected_step is None
+        is_empty = panes.stage.is_idle and not self.selection.state.flights  # not just filtered
+        return is_empty and (has_caption or has_preview)
 
     def notice(self, text: str, wrong: bool = True) -> None:
         severity: Any = "warning" if wrong else "information"

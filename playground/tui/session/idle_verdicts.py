@@ -20,9 +20,8 @@ from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
-from playground.values import replace
 from playground.views.open_question import hide_goals
-from playground.views.progress import list_notes, list_rows
+from playground.views.progress import defer_to_script, list_notes, list_rows
 from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
 
@@ -60,27 +59,15 @@ class IdleVerdicts:
 
     def list_shown(self, asking: bool) -> tuple[list[PropertyRow], list[Cell]]:
         """Return the verdicts and the notes for the bar, which are fewer while `asking`."""
-        rows = [self._defer_to_script(row) for row in self.list_rows()]
-        if not asking:
-            return rows, self.list_notes()
+        rows = self.list_rows()
         script = self._opened.playback
-        earlier = script.scenario.step[: script.done - 1] if script else ()
-        return hide_goals(rows, earlier), []
-
-    def _defer_to_script(self, row: PropertyRow) -> PropertyRow:
-        """Leave a goal open that waits for a request or a detector's report in mid-lesson.
-
-        Those are the script's to make, and its next step often takes another way than the one that
-        the verdict names. A step that is about the wait expects it.
-        """
-        script = self._opened.playback
-        stall = self._outlook.stalls.get(row.name)
-        if not (script and stall and stall.awaits_input and self._opened.script_is_next):
-            return row
-        expected = script.scenario.step[script.done - 1].expect if script.done else {}
-        if row.name in list_expected_failures(self._session.properties, [expected]):
-            return row
-        return replace(row, word="open", scope="", why="", is_local=False)
+        played = script.scenario.step[: script.done] if script else ()
+        if self._opened.script_is_next:
+            tables = [step.expect for step in played[-1:]]
+            rows = defer_to_script(rows, list_expected_failures(self._session.properties, tables))
+        if asking:
+            return hide_goals(rows, played[:-1]), []
+        return rows, self.list_notes()
 
     def list_notes(self) -> list[Cell]:
         return list_notes(self._state, self._outlook)

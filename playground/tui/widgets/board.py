@@ -23,7 +23,12 @@ from textual.geometry import Offset, Region
 
 from playground.session.session import Session
 from playground.teaching.compare.joined_turns import JoinedTurns
-from playground.teaching.compare.lane_table import draw_lane_table, fit_title, name_lane
+from playground.teaching.compare.lane_table import (
+    draw_lane_table,
+    fit_title,
+    list_summaries,
+    name_lane,
+)
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.overview import drawing
 from playground.teaching.compare.overview.recorder import Overview
@@ -363,7 +368,7 @@ class Board(Tiles):
         lane.panes.stage.pin_fields(fields, comparison.done)
         lane.panes.show_state(self._turns.find_start(name), wave, index, asking)
         lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
-        summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
+        summary = list_summaries(comparison)[index] if comparison.rows and not wave else None
         mark = "▶ " if index == self.chosen else ""
         title = fit_title(comparison.lanes[index], self.app.size.width)
         lane.show_name(name_lane(index, title, mark), summary and summary.conceal(asking), columns)

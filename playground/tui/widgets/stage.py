@@ -212,11 +212,10 @@ class Stage(Lines):
         return wrap(style_prose(f"Nothing is in flight; {make_visible(why)}."), columns)
 
     @property
-    def explains_idle(self) -> bool:
-        """Whether the caption is in view, and says why there is nothing to select."""
+    def is_idle(self) -> bool:
+        """Whether there is nothing to select, so that `describe` says why."""
         selection = self.selection
-        has_subject = self.wave or selection.action or selection.node or selection.flight
-        return bool(self.caption_rows) and not (self.hidden or has_subject)
+        return not (self.wave or selection.action or selection.node or selection.flight)
 
     def _draw_caption(self, columns: int) -> list[Line]:
         if not self.caption_rows:
