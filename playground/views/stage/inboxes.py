@@ -190,7 +190,7 @@ class InboxLayout:
     def _find_chosen_end(self, header_width: int) -> int:
         """Return where cards end that show a step's chosen fields, but leave room for one chip."""
         entries = max((table.chosen_width for table in self._tables.values()), default=0)
-        inbox = PATH_COLUMNS + CHIP_COLUMNS + len("…(9)")
+        inbox = PATH_COLUMNS + CHIP_COLUMNS + len("▾10")
         if self._scene.traffic.folded:
             inbox += len(" ⊘ 10 ")
         return min(header_width + entries + MARGIN_COLUMNS, self._surface.columns - inbox)
@@ -286,7 +286,7 @@ class InboxLayout:
             in_view = max(inbox, key=lambda flight: flight.step)
         shown = scroll_stack(stack, in_view, capacity)
         if more := len(inbox) - sum(map(len, shown)):
-            count = f"…({more})"  # "+2" would read as a part of the last chip's value
+            count = f"▾{more}"  # "+2" would read as a part of the last chip's value
             right -= len(count)
             self._surface.text(right, y, count, "dim")
         per_row = max(ceil(len(shown) / self._inbox_rows), 1)
