@@ -24,6 +24,10 @@ class Demo(Record):
     requests   what the request form proposes, each once, in the default set-up
     waived     goals, or properties that the model gives up, whose failure is noted without an alarm
     experiment what to try in the default set-up, and a question; 73 characters fit in 80 columns
+    answer     the experiment's answer and its reason. State it of the protocol, since the user's
+               run may be any. A "rule 4" in it is quoted from the docstring
+    moves      what carries out the experiment: commands, and numbers of presses of `enter`
+    lesson     the name of the scenario that goes on from the experiment
     """
 
     speed: int = 5
@@ -33,3 +37,6 @@ class Demo(Record):
     requests: Sequence[Ask] = ()
     waived: Sequence[str] = ()
     experiment: str = ""
+    answer: str = ""
+    moves: Sequence[str | int] = ()
+    lesson: str = ""

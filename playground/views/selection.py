@@ -8,7 +8,7 @@ from itertools import chain
 from playground.core import CannotStep, Fire, Tick
 from playground.protocol import Pid, Property
 from playground.session.live import LiveSchedule
-from playground.session.schedule import why_not_deliverable
+from playground.session.schedule import find_next_delivery, why_not_deliverable
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import SessionAction
 from playground.views.grouping import group_by
@@ -57,7 +57,8 @@ class Selection:
     def follow(self, state: State) -> None:
         """Move to another state, and from the current message on to one that can be delivered.
 
-        After an undo, the first message that has come back is current instead.
+        If the message has gone, that is the next of those sent with it, or else the oldest. After
+        an undo, it is the first message that has come back.
         """
         before = self.state
         # If all messages were blocked, none is worth staying at, so start again from the first.
@@ -76,6 +77,16 @@ class Selection:
         self._skip_to_deliverable()
         if state.step < before.step:
             self._select_restored(before)
+        elif here is not None and here not in state.flights and not self.is_filtered:
+            self._go_on_from(before.flights[here])
+
+    def _go_on_from(self, gone: InFlightMessage) -> None:
+        """Stay at a later message of the same event or at a duplicate, or return to the oldest."""
+        flight = self.flight
+        is_later = flight is not None and flight.key > gone.key
+        if not (flight and is_later and (flight.step == gone.step or flight.number == gone.number)):
+            self.index = 0
+            self._skip_to_deliverable()
 
     def _select_restored(self, undone: State) -> None:
         for index, key in enumerate(self.keys):
@@ -177,6 +188,13 @@ class Selection:
         elif target is not None and target in self.keys:
             self.by_hand = by_hand
             self.index = self.keys.index(target)
+
+    def select_in_turn(self, key: int) -> None:
+        """Select a message that the user has just made or, if it must wait for its turn, the one
+        to deliver first.
+        """
+        if key in self.state.flights and (first := find_next_delivery(self.state, key)) is not None:
+            self.select(first, by_hand=False)
 
     def move(self, by: int) -> None:
         """Select an older or a newer message."""

@@ -119,7 +119,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Call("push", "A")), (nodes[-1].pid, Call("push", "B"), Call("pop"))]
 
 
-demo = Demo(experiment="at the start, drop both Orders and crash p1. Does its push of A survive?")
+demo = Demo(
+    experiment="at the start, drop both Orders and crash p1. Does its push of A survive?",
+    answer="",
+    moves=["drop Order p1>p2", "drop Order p1>p3", "crash p1", 6],
+    lesson="",
+)
 
 sequential = services.sequential
 linearizable = services.linearizable

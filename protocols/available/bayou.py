@@ -291,6 +291,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("s2", Book("guest3", (10, 11, 12))), ("s1", Book("guest4", (10, 11, 12)))],
     experiment="at the start, ask (`a`) s2 to book guest3. Does guest3 keep hour 11?",
+    answer="",
+    moves=["ask s2 Book who=guest3 hours=(10,11,12)", 6],
+    lesson="",
 )
 
 

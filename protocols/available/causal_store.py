@@ -341,6 +341,9 @@ demo = Demo(  # y=D depends on x=C, overtakes it, and is held back
     },
     waived=["regular", "atomic"],
     experiment="at the start, drop the Update to p3. Does p3 store y=B without x=A?",
+    answer="",
+    moves=["drop Update p1>p3", 4],
+    lesson="",
 )
 
 

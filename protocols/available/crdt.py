@@ -481,6 +481,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p2", Update("remove", "milk")), ("p1", Update("add", "rice"))],
     experiment="at the start, ask (`a`) p2 to remove milk. Does the add or the remove win?",
+    answer="",
+    moves=["ask p2 Update verb=remove value=milk", 4],
+    lesson="",
 )
 
 

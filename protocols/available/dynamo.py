@@ -550,7 +550,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Put("A", "x")), ("r1", Get("x"))])
 
 
-demo = Demo(experiment="crash n2 and n3, two of x's owners, at the start. Who stores A for them?")
+demo = Demo(
+    experiment="crash n2 and n3, two of x's owners, at the start. Who stores A for them?",
+    answer="",
+    moves=["crash n2", "crash n3", 10],
+    lesson="",
+)
 
 
 @showpiece(("w1", Put("A", "x")), timers=None)

@@ -217,6 +217,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p2", PayOut(1))],
     experiment="once p2's balance is 1, ask (`a`) it to PayOut 1. Can p1 pay it out too?",
+    answer="",
+    moves=[3, "ask p2 PayOut amount=1", 16],
+    lesson="",
 )
 
 payments = trace(PaidIn, PayOut, PaidOut, Refused)

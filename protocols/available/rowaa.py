@@ -474,7 +474,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(writer, Write("A")), *((pid, Read()) for pid in readers)]
 
 
-demo = Demo(experiment="at the start, drop the WriteAll to S1. Does the write finish without S1?")
+demo = Demo(
+    experiment="at the start, drop the WriteAll to S1. Does the write finish without S1?",
+    answer="",
+    moves=["drop WriteAll c1>S1", 7],
+    lesson="",
+)
 
 regular = registers.regular.known_as("RW.S1")
 atomic = registers.atomic.known_as("RW.S2")

@@ -209,6 +209,9 @@ demo = Demo(
     recurring=list_lottery,
     requests=[("a", Pay(coin, MERCHANT)) for coin in "yzw"],
     experiment="first ask (`a`) b to Mine twice, then go on. Does shop keep its payment?",
+    answer="",
+    moves=["ask b Mine", "ask b Mine", 20],
+    lesson="",
 )
 
 

@@ -322,7 +322,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose(chr(ord("A") + at))) for at, node in enumerate(nodes)]
 
 
-demo = Demo(experiment="at the start, drop the Proposal to v2. How does v2 learn the block?")
+demo = Demo(
+    experiment="at the start, drop the Proposal to v2. How does v2 learn the block?",
+    answer="",
+    moves=["drop Proposal v1>v2", 25],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

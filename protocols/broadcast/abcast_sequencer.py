@@ -218,7 +218,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
 
 
-demo = Demo(experiment="at the start, drop Order #1 to p3, and go on. Does p3 deliver b anyway?")
+demo = Demo(
+    experiment="at the start, drop Order #1 to p3, and go on. Does p3 deliver b anyway?",
+    answer="",
+    moves=["drop Order p1>p3", 4],
+    lesson="",
+)
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

@@ -130,7 +130,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
 
 
-demo = Demo(experiment="deliver Data b to p3 first, then go on. Which order do the nodes choose?")
+demo = Demo(
+    experiment="deliver Data b to p3 first, then go on. Which order do the nodes choose?",
+    answer="",
+    moves=["deliver Data p2>p3", 11],
+    lesson="",
+)
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

@@ -80,7 +80,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a"))]
 
 
-demo = Demo(experiment="at the start, drop the Msg to p3, and go on. Does anyone send it again?")
+demo = Demo(
+    experiment="at the start, drop the Msg to p3, and go on. Does anyone send it again?",
+    answer="",
+    moves=["drop Msg p1>p3", 1],
+    lesson="",
+)
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

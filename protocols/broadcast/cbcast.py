@@ -124,6 +124,9 @@ demo = Demo(
     waived=["total_order"],
     requests=[("p2", Broadcast("d"))],
     experiment="drop b to p3, deliver the rest, ask (`a`) p2 to broadcast d. Is d held?",
+    answer="",
+    moves=["drop CB p1>p3 m=b", 5, "ask p2 Broadcast m=d", 2],
+    lesson="",
 )
 
 

@@ -78,7 +78,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose(f"v{i}")) for i, node in enumerate(nodes, start=1)]
 
 
-demo = Demo(experiment="at the start, drop both Orders and crash p1. Which value is decided?")
+demo = Demo(
+    experiment="at the start, drop both Orders and crash p1. Which value is decided?",
+    answer="",
+    moves=["drop Order p1>p2", "drop Order p1>p3", "crash p1", 6],
+    lesson="",
+)
 
 agreement = consensus.agreement
 validity = consensus.validity

@@ -103,6 +103,9 @@ demo = Demo(
     cues={3: "deliver m4"},
     waived=["total_order"],
     experiment="let FB b reach p3 before FB a does. What does p3 do with b?",
+    answer="",
+    moves=["deliver FB p1>p3 m=b"],
+    lesson="",
 )
 
 

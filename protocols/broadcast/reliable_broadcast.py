@@ -103,7 +103,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a"))]
 
 
-demo = Demo(experiment="at the start, drop the RB to p3 and crash p1. Does p3 still deliver a?")
+demo = Demo(
+    experiment="at the start, drop the RB to p3 and crash p1. Does p3 still deliver a?",
+    answer="",
+    moves=["drop RB p1>p3", "crash p1", 2],
+    lesson="",
+)
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

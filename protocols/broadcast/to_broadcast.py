@@ -176,7 +176,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((pid, Appoint("p1")) for pid in led), *asks]
 
 
-demo = Demo(experiment="crash p1 at the start, and go on. Do the others still order its message?")
+demo = Demo(
+    experiment="crash p1 at the start, and go on. Do the others still order its message?",
+    answer="",
+    moves=["crash p1", 23],
+    lesson="",
+)
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity.known_as("TO.S1", "TO.S2")

@@ -213,7 +213,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
 
 
-demo = Demo(experiment="drop the Token when p1 passes it to p2. Is p2's message b ever delivered?")
+demo = Demo(
+    experiment="drop the Token when p1 passes it to p2. Is p2's message b ever delivered?",
+    answer="",
+    moves=[3, "drop Token p1>p2"],
+    lesson="",
+)
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 tokens = in_flight(Token)

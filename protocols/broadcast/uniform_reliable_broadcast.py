@@ -99,7 +99,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a"))]
 
 
-demo = Demo(experiment="at the start, drop both RB messages. Does p1 deliver its own broadcast?")
+demo = Demo(
+    experiment="at the start, drop both RB messages. Does p1 deliver its own broadcast?",
+    answer="",
+    moves=["drop RB p1>p2", "drop RB p1>p3"],
+    lesson="",
+)
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
 integrity = broadcast.integrity

@@ -114,7 +114,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Compute(3))]
 
 
-demo = Demo(experiment="deliver the Requests, forge an Answer of 10, duplicate it. Is c fooled?")
+demo = Demo(
+    experiment="deliver the Requests, forge an Answer of 10, duplicate it. Is c fooled?",
+    answer="",
+    moves=[3, "forge Answer p1>c x=3 y=10", "duplicate Answer p1>c y=10", 5],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -185,7 +185,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("s", Broadcast("X"))]
 
 
-demo = Demo(experiment="forge a Send of Y to p1, and deliver it first. Do all nodes still agree?")
+demo = Demo(
+    experiment="forge a Send of Y to p1, and deliver it first. Do all nodes still agree?",
+    answer="",
+    moves=["forge Send s>p1 value=Y", 26],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

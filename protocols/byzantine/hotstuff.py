@@ -415,7 +415,12 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = pbft.workload
-demo = Demo(experiment="drop r1's Prepare, PreCommit and Commit to r0. Can r0 still execute A?")
+demo = Demo(
+    experiment="drop r1's Prepare, PreCommit and Commit to r0. Can r0 still execute A?",
+    answer="",
+    moves=[1, "drop Prepare r1>r0", 4, "drop PreCommit r1>r0", 4, "drop Commit r1>r0", 8],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -232,7 +232,12 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = pbft.workload
-demo = Demo(experiment="crash r2, the next leader, at the start. Does block B1 still get a QC?")
+demo = Demo(
+    experiment="crash r2, the next leader, at the start. Does block B1 still get a QC?",
+    answer="",
+    moves=["crash r2", 27],
+    lesson="",
+)
 
 one_order = hotstuff.one_order
 true_results = hotstuff.true_results

@@ -123,7 +123,12 @@ def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
     return [(pid, Call("write", value)) for pid, value in zip(clients, "ABCDEFGH", strict=False)]
 
 
-demo = Demo(experiment="deliver the Request; make r0 a traitor (`C`), send r1 null. Is A written?")
+demo = Demo(
+    experiment="deliver the Request; make r0 a traitor (`C`), send r1 null. Is A written?",
+    answer="",
+    moves=[1, "corrupt r0", "edit PrePrepare r0>r1 d=null m=-", 24],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -268,7 +268,12 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = pbft.workload
-demo = Demo(experiment="crash r0 at the start. Without signatures, what confirms a ViewChange?")
+demo = Demo(
+    experiment="crash r0 at the start. Without signatures, what confirms a ViewChange?",
+    answer="",
+    moves=["crash r0", 12],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -176,7 +176,12 @@ def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
     return [(first, Call("write", "A")), *((pid, Call("read")) for pid in others)]
 
 
-demo = Demo(experiment="drop each Commit when it is selected. Does c1's write still return?")
+demo = Demo(
+    experiment="drop each Commit when it is selected. Does c1's write still return?",
+    answer="",
+    moves=[21, "drop Commit *>*", 4],
+    lesson="",
+)
 
 
 forgeries = pbft.forgeries

@@ -158,7 +158,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
 
 
-demo = Demo(experiment="deliver both Prepares, then crash p1. All voted yes: what is decided?")
+demo = Demo(
+    experiment="deliver both Prepares, then crash p1. All voted yes: what is decided?",
+    answer="",
+    moves=[2, "crash p1", 6],
+    lesson="",
+)
 
 
 agreement = commit.agreement

@@ -481,7 +481,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
 
 
-demo = Demo(experiment="crash the leader l1 at the start. Can the transaction still commit?")
+demo = Demo(
+    experiment="crash the leader l1 at the start. Can the transaction still commit?",
+    answer="",
+    moves=["crash l1", 27],
+    lesson="",
+)
 
 
 votes = ever(Acceptor, "votes")

@@ -171,7 +171,13 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
 
 
-demo = Demo(speed=10, experiment="crash p1 once it has 3/3 yes votes. Can the others still commit?")
+demo = Demo(
+    speed=10,
+    experiment="crash p1 once it has 3/3 yes votes. Can the others still commit?",
+    answer="",
+    moves=[31, "crash p1", 11],
+    lesson="",
+)
 
 
 agreement = commit.agreement

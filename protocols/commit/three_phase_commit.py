@@ -474,7 +474,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Begin())]
 
 
-demo = Demo(experiment="deliver the three CanCommits, then crash c. Can the others decide?")
+demo = Demo(
+    experiment="deliver the three CanCommits, then crash c. Can the others decide?",
+    answer="",
+    moves=[3, "crash c", 9],
+    lesson="",
+)
 
 
 agreement = commit.agreement.known_as("AC.S1", needs=SILENCE)

@@ -202,7 +202,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
 
 
-demo = Demo(experiment="crash p2 as soon as it has voted yes. Who commits, and who must wait?")
+demo = Demo(
+    experiment="crash p2 as soon as it has voted yes. Who commits, and who must wait?",
+    answer="",
+    moves=[7, "crash p2", 3],
+    lesson="",
+)
 
 
 agreement = commit.agreement

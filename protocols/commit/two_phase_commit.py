@@ -319,7 +319,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Begin()) for node in nodes if isinstance(node, BasicCoordinator)]
 
 
-demo = Demo(experiment="deliver the three Prepares, then crash c. Can anyone decide?")
+demo = Demo(
+    experiment="deliver the three Prepares, then crash c. Can anyone decide?",
+    answer="",
+    moves=[3, "crash c"],
+    lesson="",
+)
 
 agreement = commit.agreement
 irrevocable = commit.irrevocable

@@ -103,7 +103,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose(value)) for node, value in zip(nodes, "AB", strict=False)]
 
 
-demo = Demo(experiment="crash p3 as soon as it becomes the leader. Can p1 and p2 decide?")
+demo = Demo(
+    experiment="crash p3 as soon as it becomes the leader. Can p1 and p2 decide?",
+    answer="",
+    moves=[5, "crash p3", 2],
+    lesson="",
+)
 
 
 agreement = consensus.agreement

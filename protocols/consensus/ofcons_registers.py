@@ -178,7 +178,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Propose("A"))]
 
 
-demo = Demo(experiment="at the start, ask (`a`) p2 to propose B. Do both proposals succeed?")
+demo = Demo(
+    experiment="at the start, ask (`a`) p2 to propose B. Do both proposals succeed?",
+    answer="",
+    moves=["ask p2 Propose value=B", 12],
+    lesson="",
+)
 
 
 agreement = consensus.agreement.known_as("OF.S2")

@@ -154,7 +154,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return proposals + [(pid, Appoint("p1")) for pid in told]
 
 
-demo = Demo(experiment="crash the leader p1 at the start. Who takes over, and what is decided?")
+demo = Demo(
+    experiment="crash the leader p1 at the start. Who takes over, and what is decided?",
+    answer="",
+    moves=["crash p1", 8],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

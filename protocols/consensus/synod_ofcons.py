@@ -318,7 +318,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Propose("v1"))]
 
 
-demo = Demo(experiment="duplicate a Read at the start. Is v1 still chosen? Does p1 decide it?")
+demo = Demo(
+    experiment="duplicate a Read at the start. Is v1 still chosen? Does p1 decide it?",
+    answer="",
+    moves=["duplicate Read p1>p2", 10],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

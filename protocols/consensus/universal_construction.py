@@ -229,7 +229,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, *EXAMPLES[node.object]) for node in nodes if isinstance(node, Process)]
 
 
-demo = Demo(experiment="deliver p1's first Announce, then crash p1. Does its add take effect?")
+demo = Demo(
+    experiment="deliver p1's first Announce, then crash p1. Does its add take effect?",
+    answer="",
+    moves=[1, "crash p1", 10],
+    lesson="",
+)
 
 
 linearizable = services.linearizable

@@ -149,7 +149,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(experiment="at the start, select Draw 1 for all three nodes. What breaks the tie?")
+demo = Demo(
+    experiment="at the start, select Draw 1 for all three nodes. What breaks the tie?",
+    answer="",
+    moves=["choose p1 Draw number=1", "choose p2 Draw number=1", "choose p3 Draw number=1", 23],
+    lesson="",
+)
 
 claims = in_flight(Claim)
 

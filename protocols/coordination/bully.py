@@ -152,7 +152,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Elect())]
 
 
-demo = Demo(experiment="when all follow p3, crash it and ask (`a`) p1 to Elect. Who takes over?")
+demo = Demo(
+    experiment="when all follow p3, crash it and ask (`a`) p1 to Elect. Who takes over?",
+    answer="",
+    moves=[9, "crash p3", "ask p1 Elect", 5],
+    lesson="",
+)
 
 one_leader = election.one_leader.known_as("LE.S1", needs=SYNCHRONY)
 results_correct = election.results_correct

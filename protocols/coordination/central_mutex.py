@@ -109,7 +109,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2] if isinstance(node, Client)]
 
 
-demo = Demo(experiment="drop c1's Release when it appears. Nobody is inside: can c2 enter?")
+demo = Demo(
+    experiment="drop c1's Release when it appears. Nobody is inside: can c2 enter?",
+    answer="",
+    moves=[4, "drop Release c1>s"],
+    lesson="",
+)
 
 single_requests = exclusion.offer_single_requests(Client, workload)
 mutual_exclusion = exclusion.mutual_exclusion

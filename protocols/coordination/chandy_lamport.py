@@ -193,7 +193,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Pay("p2", 10)), ("p2", Pay("p1", 5)), ("p1", Snapshot())]
 
 
-demo = Demo(experiment="deliver the Marker to p2 before Transfer 10. Is the snapshot still 300?")
+demo = Demo(
+    experiment="deliver the Marker to p2 before Transfer 10. Is the snapshot still 300?",
+    answer="",
+    moves=["deliver Marker p1>p2", 7],
+    lesson="",
+)
 
 UNDISTURBED = TRUST | {"fifo", "reliable links", "no duplication", "crash bound"}
 

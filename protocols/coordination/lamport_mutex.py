@@ -139,7 +139,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
 
 
-demo = Demo(experiment="deliver p2's Request, then the Ack, but not p1's Request. Who enters?")
+demo = Demo(
+    experiment="deliver p2's Request, then the Ack, but not p1's Request. Who enters?",
+    answer="",
+    moves=["deliver Request p2>p1", "deliver Ack p1>p2"],
+    lesson="",
+)
 
 single_requests = exclusion.offer_single_requests(Process, workload)
 mutual_exclusion = exclusion.mutual_exclusion.known_as("ME.S1", needs=TRUST | {"fifo"})

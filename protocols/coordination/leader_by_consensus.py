@@ -65,7 +65,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Elect()) for node in nodes[:2]]
 
 
-demo = Demo(experiment="crash p2 as soon as it becomes the leader. Do the others elect a new one?")
+demo = Demo(
+    experiment="crash p2 as soon as it becomes the leader. Do the others elect a new one?",
+    answer="",
+    moves=[11, "crash p2", 6],
+    lesson="",
+)
 
 one_leader = election.one_leader
 agreement = election.agreement

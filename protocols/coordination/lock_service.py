@@ -310,6 +310,9 @@ demo = Demo(
     cues={25: "ask c1 Unlock"},
     requests=[("c2", Unlock())],
     experiment="crash c1 once it shows token 1, then run (`r`). Does c2 ever get the lock?",
+    answer="",
+    moves=[17, "crash c1", "run live 70"],
+    lesson="",
 )
 
 

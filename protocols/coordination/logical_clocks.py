@@ -151,6 +151,9 @@ demo = Demo(
     requests=[("p2", Act())],
     waived=["caused"],  # the clocks are right even if no message arrives
     experiment="deliver News; ask (`a`) p2 to Tell p3. Does p3's vector learn of p1?",
+    answer="",
+    moves=[1, "ask p2 Tell to=p3", 1],
+    lesson="",
 )
 
 

@@ -193,7 +193,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:requesters]]
 
 
-demo = Demo(experiment="crash p3 at the start. Which of p1 and p2 can enter without its vote?")
+demo = Demo(
+    experiment="crash p3 at the start. Which of p1 and p2 can enter without its vote?",
+    answer="",
+    moves=["crash p3", 4],
+    lesson="",
+)
 
 single_requests = exclusion.offer_single_requests(Process, workload)
 mutual_exclusion = exclusion.mutual_exclusion

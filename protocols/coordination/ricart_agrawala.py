@@ -131,7 +131,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
 
 
-demo = Demo(experiment="both ask at time 1. Deliver p2's Request before p1's: who enters first?")
+demo = Demo(
+    experiment="both ask at time 1. Deliver p2's Request before p1's: who enters first?",
+    answer="",
+    moves=["deliver Request p2>p1", 2],
+    lesson="",
+)
 
 single_requests = exclusion.offer_single_requests(Process, workload)
 mutual_exclusion = exclusion.mutual_exclusion

@@ -118,7 +118,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Elect())]
 
 
-demo = Demo(experiment="edit (`e`) the first Election to number 2, p2's own. Who becomes leader?")
+demo = Demo(
+    experiment="edit (`e`) the first Election to number 2, p2's own. Who becomes leader?",
+    answer="",
+    moves=["edit Election p1>p2 number=2", 1],
+    lesson="",
+)
 
 bids = in_flight(Election)
 news = in_flight(Leader)

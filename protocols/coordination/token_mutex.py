@@ -179,7 +179,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
 
 
-demo = Demo(experiment="duplicate the first Token, and deliver both. Are there now two tokens?")
+demo = Demo(
+    experiment="duplicate the first Token, and deliver both. Are there now two tokens?",
+    answer="",
+    moves=[1, "duplicate Token p1>p2", 2],
+    lesson="",
+)
 
 tokens = in_flight(Token)
 

@@ -156,6 +156,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={6: "crash p3"},
     experiment="hold (`h`) p1's Heartbeat #2 to p2. What does #3 do to p2's timeout?",
+    answer="",
+    moves=[8, "hold Heartbeat p1>p2", 12],
+    lesson="",
 )
 
 

@@ -197,6 +197,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={6: "crash p3"},
     experiment="hold (`h`) p1's Heartbeat #2 to p2, and go on. Can p2 tell slow from dead?",
+    answer="",
+    moves=[8, "hold Heartbeat p1>p2", 9],
+    lesson="",
 )
 
 

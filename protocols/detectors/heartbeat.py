@@ -156,6 +156,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={6: "crash p3"},
     experiment="crash p3, then keep delivering. At what time do the others suspect it?",
+    answer="",
+    moves=["crash p3", 12],
+    lesson="",
 )
 
 

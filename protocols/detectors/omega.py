@@ -211,6 +211,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={6: "crash p1"},
     experiment="hold (`h`) p1's Heartbeat #2 to p2, and go on. Can there be two leaders?",
+    answer="",
+    moves=[8, "hold Heartbeat p1>p2", 9],
+    lesson="",
 )
 
 

@@ -142,7 +142,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    cues={12: "crash p3"}, experiment="drop p1's first Ping to p2, and go on. Who suspects whom?"
+    cues={12: "crash p3"},
+    experiment="drop p1's first Ping to p2, and go on. Who suspects whom?",
+    answer="",
+    moves=["drop Ping p1>p2", 12],
+    lesson="",
 )
 
 

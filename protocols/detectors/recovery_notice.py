@@ -103,6 +103,9 @@ demo = Demo(
     speed=1,
     cues={0: "crash p3", 1: "recover p3"},
     experiment="crash p3, then recover it (`v`). When do the others learn of the crash?",
+    answer="",
+    moves=["crash p3", "recover p3", 1],
+    lesson="",
 )
 
 

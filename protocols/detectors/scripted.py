@@ -94,6 +94,9 @@ demo = Demo(
     cues={3: "crash p1"},
     requests=[("p2", Accuse("p3"))],
     experiment="ask (`a`) p2 to Accuse p3. Can this still be a perfect detector, P?",
+    answer="",
+    moves=["ask p2 Accuse who=p3"],
+    lesson="",
 )
 
 

@@ -446,6 +446,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p2", Leave())],
     experiment="crash p2 and p3 at the start, and go on. Can p1 admit p4 on its own?",
+    answer="",
+    moves=["crash p2", "crash p3", 9],
+    lesson="",
 )
 
 

@@ -248,7 +248,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*asks, *membership.workload(nodes)]
 
 
-demo = Demo(experiment="at the start, drop MC a to p3 and crash p1. Does p3 get a before view 2?")
+demo = Demo(
+    experiment="at the start, drop MC a to p3 and crash p1. Does p3 get a before view 2?",
+    answer="",
+    moves=["drop MC p1>p3", "crash p1", 10],
+    lesson="",
+)
 
 integrity = broadcast.integrity
 same_members = groups.same_members

@@ -185,7 +185,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("atm", Withdraw(300))]
 
 
-demo = Demo(experiment="drop the bank's Ok, so that atm retries. Is the account debited twice?")
+demo = Demo(
+    experiment="drop the bank's Ok, so that atm retries. Is the account debited twice?",
+    answer="",
+    moves=[1, "drop Ok bank>atm", 2],
+    lesson="",
+)
 
 payments = trace(Cash)
 cash = outputs(Cash)

@@ -210,7 +210,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((node.pid, Propose("0")) for node in others), (last.pid, Propose("1"))]
 
 
-demo = Demo(experiment="deliver both of p3's Reports first, then go on. What breaks the tie?")
+demo = Demo(
+    experiment="deliver both of p3's Reports first, then go on. What breaks the tie?",
+    answer="",
+    moves=["deliver Report p3>p1", "deliver Report p3>p2", 6],
+    lesson="",
+)
 
 reported = sent(Report)
 proposed = sent(Proposal)

@@ -86,7 +86,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(pid, Propose("1" if i else "0")) for i, pid in enumerate(voters)]
 
 
-demo = Demo(experiment="deliver q2's Vote before q1's. Does the order change the decision?")
+demo = Demo(
+    experiment="deliver q2's Vote before q1's. Does the order change the decision?",
+    answer="",
+    moves=["deliver Vote q2>judge"],
+    lesson="",
+)
 
 agreement = consensus.agreement
 validity = consensus.validity

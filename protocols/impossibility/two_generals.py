@@ -144,7 +144,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("A", Start("dawn"))]
 
 
-demo = Demo(experiment="drop M #3, the last message, and go on. Do both generals attack?")
+demo = Demo(
+    experiment="drop M #3, the last message, and go on. Do both generals attack?",
+    answer="",
+    moves=[2, "drop M A>B", 2],
+    lesson="",
+)
 
 plans = inputs(Start)
 decisions = outputs(Decided)

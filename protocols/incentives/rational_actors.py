@@ -203,6 +203,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p1", Deviate("selfish"))],
     experiment="at the start, ask (`a`) p1 to be selfish. Who gets the highest payoff?",
+    answer="",
+    moves=["ask p1 Deviate plan=selfish", 24],
+    lesson="",
 )
 
 

@@ -413,7 +413,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(writer, Store("A")), *((pid, Read()) for pid in readers)]
 
 
-demo = Demo(experiment="hold (`h`) c1's first Write until c2 has read. Does s still accept it?")
+demo = Demo(
+    experiment="hold (`h`) c1's first Write until c2 has read. Does s still accept it?",
+    answer="",
+    moves=[5, "hold Write c1>s", 19, "release Write c1>s", 1],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -297,7 +297,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Acquire()) for node in nodes if isinstance(node, Holder)]
 
 
-demo = Demo(experiment="at the start, slow h1's clock (`K`) to 0.5. Can two nodes own the lease?")
+demo = Demo(
+    experiment="at the start, slow h1's clock (`K`) to 0.5. Can two nodes own the lease?",
+    answer="",
+    moves=["clock h1 rate=0.5", 16],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

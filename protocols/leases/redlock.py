@@ -247,7 +247,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Acquire()) for node in nodes if isinstance(node, Client)]
 
 
-demo = Demo(experiment="deliver c1's first Set and drop its other two. Who gets the lock first?")
+demo = Demo(
+    experiment="deliver c1's first Set and drop its other two. Who gets the lock first?",
+    answer="",
+    moves=[1, "drop Set c1>r2", "drop Set c1>r3", 7],
+    lesson="",
+)
 
 
 @offer

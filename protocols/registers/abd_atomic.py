@@ -238,7 +238,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
 
 
-demo = Demo(experiment="deliver w1's first Store and drop its other two. Who brings A to S2?")
+demo = Demo(
+    experiment="deliver w1's first Store and drop its other two. Who brings A to S2?",
+    answer="",
+    moves=[1, "drop Store w1>S2", "drop Store w1>S3", 9],
+    lesson="",
+)
 
 
 atomic = registers.atomic.known_as("RG.S5")

@@ -236,7 +236,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("w2", Write("B")), ("r1", Read())])
 
 
-demo = Demo(experiment="at the start, drop w1's three Query messages. Does A or B win in the end?")
+demo = Demo(
+    experiment="at the start, drop w1's three Query messages. Does A or B win in the end?",
+    answer="",
+    moves=["drop Query w1>S1", "drop Query w1>S2", "drop Query w1>S3", 34],
+    lesson="",
+)
 
 
 atomic = registers.atomic.known_as("RG.S5")

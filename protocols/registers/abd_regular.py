@@ -238,7 +238,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
 
 
-demo = Demo(experiment="at the start, drop the Store to S1. Does r1 still read A?")
+demo = Demo(
+    experiment="at the start, drop the Store to S1. Does r1 still read A?",
+    answer="",
+    moves=["drop Store w1>S1", 9],
+    lesson="",
+)
 
 
 regular = registers.regular.known_as("RG.S1")

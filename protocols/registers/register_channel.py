@@ -258,7 +258,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b"))]
 
 
-demo = Demo(experiment="deliver the first Store, then crash p1. Which of a and b reaches p2?")
+demo = Demo(
+    experiment="deliver the first Store, then crash p1. Which of a and b reaches p2?",
+    answer="",
+    moves=[1, "crash p1", 3],
+    lesson="",
+)
 
 
 @offer

@@ -200,7 +200,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read(), Read())])
 
 
-demo = Demo(experiment="deliver r1's Load before w1's Store. What do r1's two reads return?")
+demo = Demo(
+    experiment="deliver r1's Load before w1's Store. What do r1's two reads return?",
+    answer="",
+    moves=["deliver Load r1>R", 6],
+    lesson="",
+)
 
 
 atomic = registers.atomic

@@ -208,7 +208,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
 
 
-demo = Demo(experiment="crash S1 and S2 at the start. Is S3's one vote enough to read or write?")
+demo = Demo(
+    experiment="crash S1 and S2 at the start. Is S3's one vote enough to read or write?",
+    answer="",
+    moves=["crash S1", "crash S2", 4],
+    lesson="",
+)
 
 
 atomic = registers.atomic

@@ -395,7 +395,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(pid, Append(chr(ord("A") + at % 26)), Read()) for at, pid in enumerate(clients)]
 
 
-demo = Demo(experiment="drop one Replicate. What becomes of extent E1, and where does A end up?")
+demo = Demo(
+    experiment="drop one Replicate. What becomes of extent E1, and where does A end up?",
+    answer="",
+    moves=[1, "drop Replicate en1>en3", 23],
+    lesson="",
+)
 
 
 @offer

@@ -258,7 +258,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(first, Write("A"), Read()), *((pid, Read()) for pid in others)]
 
 
-demo = Demo(experiment="deliver the Update, then crash s2. Does A still reach the tail?")
+demo = Demo(
+    experiment="deliver the Update, then crash s2. Does A still reach the tail?",
+    answer="",
+    moves=[1, "crash s2", 8],
+    lesson="",
+)
 
 ASSUMED: frozenset[Assumption] = TRUST | {"fifo", "reliable links", "crash-stop"}
 

@@ -328,7 +328,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("b1", Produce("A")), ("b1", Produce("B"))]
 
 
-demo = Demo(experiment="crash b3. What must change before the other two brokers can commit?")
+demo = Demo(
+    experiment="crash b3. What must change before the other two brokers can commit?",
+    answer="",
+    moves=["crash b3", 10],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

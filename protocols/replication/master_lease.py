@@ -171,6 +171,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={30: "ask p1 Confirm number=2"},  # a read while the lease is held
     experiment="once B is committed, crash p1. How long must p2 wait to lead?",
+    answer="",
+    moves=[21, "crash p1", 18],
+    lesson="",
 )
 
 

@@ -478,7 +478,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(replicas[0], Write("A")), (replicas[-1], Read())]
 
 
-demo = Demo(experiment="drop the Accept to r3. What must happen to c3 before A is written?")
+demo = Demo(
+    experiment="drop the Accept to r3. What must happen to c3 before A is written?",
+    answer="",
+    moves=[4, "drop Accept r1>r3", 7],
+    lesson="",
+)
 
 CLOCKS: set[Assumption] = {*TRUST, "drift"}
 

@@ -337,7 +337,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Write("A")), ("p1", AddMember(nodes[-1].pid)), *removal]
 
 
-demo = Demo(experiment="drop the four Oplogs. Does p1 add p4 before its no-op is committed?")
+demo = Demo(
+    experiment="drop the four Oplogs. Does p1 add p4 before its no-op is committed?",
+    answer="",
+    moves=["drop Oplog *>*", 6],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

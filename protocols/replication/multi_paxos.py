@@ -438,7 +438,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((pid, Appoint("p1")) for pid in told), *asks]
 
 
-demo = Demo(experiment="drop both Imposes of #1 A. Can B be committed before A?")
+demo = Demo(
+    experiment="drop both Imposes of #1 A. Can B be committed before A?",
+    answer="",
+    moves=[5, "drop Impose p1>* slot=1", 4],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

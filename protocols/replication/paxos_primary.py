@@ -226,7 +226,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((pid, Appoint("p1")) for pid in told), ("p1", Submit("A"))]
 
 
-demo = Demo(experiment="crash p3. What must Paxos decide before p1 can commit A?")
+demo = Demo(
+    experiment="crash p3. What must Paxos decide before p1 can commit A?",
+    answer="",
+    moves=["crash p3", 10],
+    lesson="",
+)
 
 
 def commands(system: System) -> list[tuple[Pid, Slot, Command]]:

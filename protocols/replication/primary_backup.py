@@ -304,7 +304,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Submit("A")), (nodes[-1].pid, Submit("B"))]
 
 
-demo = Demo(experiment="partition (`p`) the replicas, and go on. Is there still only one primary?")
+demo = Demo(
+    experiment="partition (`p`) the replicas, and go on. Is there still only one primary?",
+    answer="",
+    moves=["cut {p1} | {p2,p3}", 12],
+    lesson="",
+)
 
 ASSUMED: frozenset[Assumption] = PUNCTUAL | {"fifo", "crash-stop"}
 

@@ -116,7 +116,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Submit("A")), (nodes[:2][-1].pid, Submit("B"))]
 
 
-demo = Demo(experiment="drop the first AppendEntries to p2, then crash p1. Can p2 be elected?")
+demo = Demo(
+    experiment="drop the first AppendEntries to p2, then crash p1. Can p2 be elected?",
+    answer="",
+    moves=[5, "drop AppendEntries p1>p2", "crash p1", 7],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -243,7 +243,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    speed=10, experiment="crash p4 and p5. Can the old members alone commit the joint entry?"
+    speed=10,
+    experiment="crash p4 and p5. Can the old members alone commit the joint entry?",
+    answer="",
+    moves=["crash p4", "crash p5", 22],
+    lesson="",
 )
 
 

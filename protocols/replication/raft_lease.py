@@ -197,6 +197,9 @@ demo = Demo(
     cues={24: "ask p1 Confirm number=2", 33: "ask p1 Confirm number=3"},
     requests=[("p1", Confirm(2)), ("p1", Confirm(3))],
     experiment="once A commits, read (`a`). Read again under the lease. What is sent?",
+    answer="",
+    moves=[14, "ask p1 Confirm number=2", 4, "ask p1 Confirm number=3"],
+    lesson="",
 )
 
 

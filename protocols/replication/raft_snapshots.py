@@ -214,7 +214,12 @@ def setup(n: int = 3, spare: int = 0, threshold: int = 3, prevote: bool = False)
 model = raft.model
 workload = raft.workload
 
-demo = Demo(experiment="drop the first two AppendEntries to p3. How does it catch up?")
+demo = Demo(
+    experiment="drop the first two AppendEntries to p3. How does it catch up?",
+    answer="",
+    moves=[6, "drop AppendEntries p1>p3", 3, "drop AppendEntries p1>p3", 3],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -160,7 +160,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*multi_paxos.workload(nodes), ("p1", Submit(change))]
 
 
-demo = Demo(experiment="crash p3 and p4. p1 and p2 can still commit A. Can they commit B?")
+demo = Demo(
+    experiment="crash p3 and p4. p1 and p2 can still commit A. Can they commit B?",
+    answer="",
+    moves=["crash p3", "crash p4", 20],
+    lesson="",
+)
 
 same_log = multi_paxos.same_log
 validity = multi_paxos.validity

@@ -238,7 +238,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((pid, Appoint("p1")) for pid in told), *asks]
 
 
-demo = Demo(experiment="drop the Reply to c1. Does its retry add 1 a second time?")
+demo = Demo(
+    experiment="drop the Reply to c1. Does its retry add 1 a second time?",
+    answer="",
+    moves=[16, "drop Reply p1>c1", 9],
+    lesson="",
+)
 
 linearizable = services.linearizable.known_as("SM.S2")
 exactly_once = services.exactly_once.known_as("SM.S3")

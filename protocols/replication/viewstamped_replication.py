@@ -393,7 +393,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Submit("A")), (nodes[-1].pid, Submit("B"))]
 
 
-demo = Demo(experiment="drop the Prepare to p2, then crash p1. Does the next primary get A?")
+demo = Demo(
+    experiment="drop the Prepare to p2, then crash p1. Does the next primary get A?",
+    answer="",
+    moves=["drop Prepare p1>p2", "crash p1", 11],
+    lesson="",
+)
 
 same_log = logs.same_log.known_as("VR.S1")
 validity = logs.validity

@@ -381,7 +381,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((pid, Appoint("p1")) for pid in scripted), ("p1", Submit("A")), ("p1", Submit("B"))]
 
 
-demo = Demo(experiment="once a follower has A, crash p1. Does the next leader commit A?")
+demo = Demo(
+    experiment="once a follower has A, crash p1. Does the next leader commit A?",
+    answer="",
+    moves=[12, "crash p1", 11],
+    lesson="",
+)
 
 same_log = logs.same_log
 validity = logs.validity

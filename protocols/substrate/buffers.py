@@ -189,7 +189,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return burst + [(pid, packet) for pid in others for packet in rivals]
 
 
-demo = Demo(experiment="hold (`h`) the first Packet that sw sends to r1. Does x still reach r2?")
+demo = Demo(
+    experiment="hold (`h`) the first Packet that sw sends to r1. Does x still reach r2?",
+    answer="",
+    moves=[1, "hold Packet sw>r1", 8],
+    lesson="",
+)
 
 in_order = transports.in_order.known_as(
     needs=TRUST | {"fifo", "reliable links", "no duplication", "crash bound"}

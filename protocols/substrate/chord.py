@@ -327,6 +327,9 @@ demo = Demo(
     speed=10,
     requests=[("n21", Lookup(3)), ("n40", Lookup(20)), ("n5", Lookup(50))],
     experiment="as soon as n5 has joined, ask (`a`) for a Lookup of key 3. Is n5 found?",
+    answer="",
+    moves=[9, "ask n21 Lookup key=3", 5],
+    lesson="",
 )
 
 

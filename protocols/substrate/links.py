@@ -95,7 +95,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Transmit("p2", body)) for body in ("a", "b")[: model(nodes).capacity]]
 
 
-demo = Demo(experiment="deliver Text b before Text a. Does a reliable link keep their order?")
+demo = Demo(
+    experiment="deliver Text b before Text a. Does a reliable link keep their order?",
+    answer="",
+    moves=["deliver Text p1>p2 body=b", 1],
+    lesson="",
+)
 
 
 @always(sees=[handed], label="No creation")

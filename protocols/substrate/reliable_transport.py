@@ -231,6 +231,9 @@ demo = Demo(
     speed=2,
     cues={3: "drop m1"},
     experiment="drop Data #0 at the start, and go on. Does p2 accept b before a?",
+    answer="",
+    moves=["drop Data p1>p2 seq=0", 4],
+    lesson="",
 )
 
 

@@ -144,7 +144,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(pid, Transmit(to, f"to {to}")) for pid, to in zip(p, across, strict=True)]
 
 
-demo = Demo(experiment="set up (`O`) the rule ring, which has no lane 2. Can any Packet move?")
+demo = Demo(
+    experiment="set up (`O`) the rule ring, which has no lane 2. Can any Packet move?",
+    answer="",
+    moves=[],
+    lesson="",
+)
 
 packets = in_flight(Packet)
 in_order = transports.in_order.known_as(needs=TRUST | {"no duplication"})

@@ -222,6 +222,9 @@ demo = Demo(
     speed=2,
     cues={2: "drop m2"},  # the retry must not deposit again
     experiment="drop the first Result, so that c1 calls again. Is 10 deposited twice?",
+    answer="",
+    moves=[1, "drop Result s>c1", 3],
+    lesson="",
 )
 
 

@@ -166,7 +166,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(first, Transmit(pid, f"to {pid}")) for pid in others]
 
 
-demo = Demo(experiment="at the start, ask (`a`) p2 to Unplug p3. How does the Packet reach p3?")
+demo = Demo(
+    experiment="at the start, ask (`a`) p2 to Unplug p3. How does the Packet reach p3?",
+    answer="",
+    moves=["ask p2 Unplug near=p3", 16],
+    lesson="",
+)
 
 packets = in_flight(Packet)
 genuine = transports.genuine.known_as(needs=TRUST | {"no duplication"})

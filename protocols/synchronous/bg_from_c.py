@@ -147,7 +147,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Command("ATTACK"))]
 
 
-demo = Demo(experiment="in round 1, drop p1's Order to p2, then run (`r`). Does p2 still attack?")
+demo = Demo(
+    experiment="in round 1, drop p1's Order to p2, then run (`r`). Does p2 still attack?",
+    answer="",
+    moves=[1, "drop Order p1>p2", "run live 200"],
+    lesson="",
+)
 
 
 def _is_early(commander: Commander) -> bool:

@@ -63,7 +63,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Command("ATTACK"))]
 
 
-demo = Demo(experiment="crash p1 before round 1, then run (`r`). What do the lieutenants decide?")
+demo = Demo(
+    experiment="crash p1 before round 1, then run (`r`). What do the lieutenants decide?",
+    answer="",
+    moves=["crash p1", "run live 200"],
+    lesson="",
+)
 
 
 def _is_early(commander: Commander) -> bool:

@@ -32,7 +32,12 @@ def setup(n: int = 4, m: int = 1, bg: Layers = Layers("synchronous/om")) -> Node
 model = c_from_ic.model
 workload = c_from_ic.workload
 
-demo = Demo(experiment="crash p4 before round 1, then run (`r`). Does ATTACK keep its majority?")
+demo = Demo(
+    experiment="crash p4 before round 1, then run (`r`). Does ATTACK keep its majority?",
+    answer="",
+    moves=["crash p4", "run live 200"],
+    lesson="",
+)
 
 agreed = c_from_ic.agreed
 unanimity = c_from_ic.unanimity

@@ -76,6 +76,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="first ask (`a`) p1 to propose RETREAT, then run (`r`). Which wins the tie?",
+    answer="",
+    moves=["ask p1 Propose value=RETREAT", "run live 200"],
+    lesson="",
 )
 
 

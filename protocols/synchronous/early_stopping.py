@@ -154,7 +154,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
 
-demo = Demo(experiment="crash p1 before round 1. Do the others still decide after two rounds?")
+demo = Demo(
+    experiment="crash p1 before round 1. Do the others still decide after two rounds?",
+    answer="",
+    moves=["crash p1", 10],
+    lesson="",
+)
 
 agreement = consensus.agreement.known_as(
     "uniform agreement", needs=LOCK_STEP, label="Uniform Agreement"

@@ -139,7 +139,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
 
-demo = Demo(experiment="start round 1, crash p1 and drop its Vals to p2. Does p2 still learn A?")
+demo = Demo(
+    experiment="start round 1, crash p1 and drop its Vals to p2. Does p2 still learn A?",
+    answer="",
+    moves=[1, "crash p1", "drop Vals p1>p2", 6],
+    lesson="",
+)
 
 agreement = consensus.agreement.known_as("uniform agreement", needs=LOCK_STEP)
 plain_agreement = consensus.plain_agreement.known_as(needs=LOCK_STEP)

@@ -125,7 +125,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="make p1 a traitor (`C`) who sends p2 RETREAT; run (`r`). Do vectors differ?"
+    experiment="make p1 a traitor (`C`) who sends p2 RETREAT; run (`r`). Do vectors differ?",
+    answer="",
+    moves=["corrupt p1", 1, "edit Order p1>p2 value=RETREAT", "run live 200"],
+    lesson="",
 )
 
 

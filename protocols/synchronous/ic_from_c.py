@@ -44,5 +44,9 @@ learned = ic_from_bg.learned
 knowledge = ic_from_bg.knowledge
 
 demo = Demo(
-    speed=20, experiment="in round 1, drop p1's Order to p2; run (`r`). Does p2 learn p1's value?"
+    speed=20,
+    experiment="in round 1, drop p1's Order to p2; run (`r`). Does p2 learn p1's value?",
+    answer="",
+    moves=[1, "drop Order p1>p2", "run live 200"],
+    lesson="",
 )

@@ -190,7 +190,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Command("ATTACK"))]
 
 
-demo = Demo(experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l1 retreat?")
+demo = Demo(
+    experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l1 retreat?",
+    answer="",
+    moves=["corrupt c", 1, "edit Order c>l1 value=RETREAT", 11],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -213,7 +213,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("c", Command("ATTACK"))]
 
 
-demo = Demo(experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l2 find out?")
+demo = Demo(
+    experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l2 find out?",
+    answer="",
+    moves=["corrupt c", 1, "edit Order c>l1 order=Signed(RETREAT, c)", 6],
+    lesson="",
+)
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

@@ -136,6 +136,9 @@ estimates = _clock_reading.estimates
 demo = Demo(
     delays=(3, 1, 1, 2, 1, 1),  # the error is half the difference of the two delays
     experiment="at the start, advance time (`n`) by 4, then go on. How wrong is c1?",
+    answer="",
+    moves=["advance 4", 2],
+    lesson="",
 )
 
 

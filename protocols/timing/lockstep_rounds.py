@@ -125,7 +125,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
-demo = Demo(experiment="drop p1's first Hello to p2, and go on. Can p2 tell a loss from a crash?")
+demo = Demo(
+    experiment="drop p1's first Hello to p2, and go on. Can p2 tell a loss from a crash?",
+    answer="",
+    moves=["drop Hello p1>p2", 10],
+    lesson="",
+)
 
 reports = outputs(Heard)
 _heartbeats = sent(Hello)

@@ -147,6 +147,9 @@ estimates = _clock_reading.estimates
 demo = Demo(
     delays=(3, 1, 1, 2, 1, 1),  # the error is half the difference of the two delays
     experiment="when done, Sync again (`a`), then advance time (`n`) by 6. Is c1 less exact?",
+    answer="",
+    moves=[4, "ask c1 Sync", "advance 6", 4],
+    lesson="",
 )
 
 

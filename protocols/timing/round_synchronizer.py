@@ -247,7 +247,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
 
-demo = Demo(experiment="crash p1 at the start. Can p2 and p3 finish round 2 without its Parcel?")
+demo = Demo(
+    experiment="crash p1 at the start. Can p2 and p3 finish round 2 without its Parcel?",
+    answer="",
+    moves=["crash p1", 10],
+    lesson="",
+)
 
 agreement = consensus.agreement
 validity = consensus.validity

@@ -236,7 +236,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("c1", Write("x", 1), Write("y", 2)), *((pid, Read()) for pid in readers)]
 
 
-demo = Demo(experiment="first set s1's clock offset (`K`) to 20. Are c1's writes stamped in order?")
+demo = Demo(
+    experiment="first set s1's clock offset (`K`) to 20. Are c1's writes stamped in order?",
+    answer="",
+    moves=["clock s1 offset=20", 13],
+    lesson="",
+)
 
 events = trace(Write, Read, Committed, Snapshot)
 snapshots = outputs(Snapshot)

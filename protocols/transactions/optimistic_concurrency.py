@@ -66,7 +66,12 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = _database.workload
-demo = Demo(experiment="hold (`h`) t1's CommitReq until t2 commits, then release it. Who aborts?")
+demo = Demo(
+    experiment="hold (`h`) t1's CommitReq until t2 commits, then release it. Who aborts?",
+    answer="",
+    moves=[8, "hold CommitReq t1>db", 6, "release CommitReq t1>db", 2],
+    lesson="",
+)
 
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid

@@ -150,7 +150,12 @@ def readers_commit(system: System) -> Verdict:
 
 
 workload = _database.workload
-demo = Demo(experiment="as soon as t1 has committed, ask (`a`) t2 to Read x. Does it get 50 or 60?")
+demo = Demo(
+    experiment="as soon as t1 has committed, ask (`a`) t2 to Read x. Does it get 50 or 60?",
+    answer="",
+    moves=[10, "ask t2 Read key=x", 2],
+    lesson="",
+)
 
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid

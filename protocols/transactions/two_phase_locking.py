@@ -140,7 +140,12 @@ def model(nodes: Nodes) -> Model:
 
 
 workload = _database.workload
-demo = Demo(experiment="drop db's ReadOk to t2, and go on. Can t1 write x while t2 is stuck?")
+demo = Demo(
+    experiment="drop db's ReadOk to t2, and go on. Can t1 write x while t2 is stuck?",
+    answer="",
+    moves=[2, "drop ReadOk db>t2", 4],
+    lesson="",
+)
 
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid

@@ -1,7 +1,7 @@
 """Following a protocol's line "Try: ..." answers its question on the screen.
 
-`experiments/` has a table for each family. It gives a protocol's `moves`, each a command, a
-list of keys or a number of `enter`s, and a pattern for the `answer` on a screen of 80x24.
+The moves are those of the protocol's demo. `experiments/` has a table for each family, which gives
+each protocol a pattern for the evidence on a screen of 80x24.
 """
 
 import re
@@ -10,22 +10,24 @@ from pathlib import Path
 import pytest
 import tomli
 
-from playground.catalog import catalog
-from playground.session.demo import demo_of
-from playground.text.commands import EditCommand, ForgeCommand, MessageCommand
+from playground.catalog import catalog, scenarios
+from playground.session.demo import demo_of, start_free_play
+from playground.text.commands import EditCommand, MessageCommand
 from playground.text.grammar import parse
+from playground.tui.session.experiment import find_cited_rules, list_cited_numbers, spell_experiment
 from playground.views.explain.page import build_page
 from playground.views.explain.page_text import render_markdown
 from tests.tui.driver import on_screen, playing
 
 TABLES = sorted(Path(__file__).with_name("experiments").glob("*.toml"))
-EXPERIMENTS = tomli.loads("\n".join(path.read_text("utf-8") for path in TABLES))
+EVIDENCE = tomli.loads("\n".join(path.read_text("utf-8") for path in TABLES))
 SIZE = 80, 24
+MAX_KEYS = 30
 
 
 async def make_move(d, move):
-    if not isinstance(move, str):
-        await d.press(*(["enter"] * move if isinstance(move, int) else move))
+    if isinstance(move, int):
+        await d.press(*["enter"] * move)
         return
     command = parse(move)
     if isinstance(command, MessageCommand | EditCommand):
@@ -35,38 +37,47 @@ async def make_move(d, move):
     before = d.step
     await d.command(move)
     assert d.step > before, d.text()
-    if isinstance(command, ForgeCommand):  # as the sheet does
-        d.play.selection.select(max(d.session.state.flights))
 
 
-@pytest.mark.parametrize("name", EXPERIMENTS)
+@pytest.mark.parametrize("name", EVIDENCE)
 @on_screen
-async def test_the_moves_lead_to_the_answer(name):
+async def test_the_moves_lead_to_the_evidence(name):
     async with playing(name, SIZE) as d:
-        experiment = demo_of(d.session.protocol).experiment.replace("`", "")
-        assert f"Try: {experiment}" in d.text()
+        protocol = d.session.protocol
+        demo = demo_of(protocol)
+        assert f"Try: {demo.experiment.replace('`', '')}" in d.text()
         assert "the run is over" not in d.text()
-        for move in EXPERIMENTS[name]["moves"]:
+        for move in demo.moves:
             await make_move(d, move)
         await d.pass_time(1)  # a verdict waits for a pause
-        assert re.search(EXPERIMENTS[name]["answer"], d.text()), d.text()
+        assert re.search(EVIDENCE[name], d.text()), d.text()
+        rehearsal = start_free_play(protocol, {})
+        for command in spell_experiment(protocol):
+            rehearsal.say(command)
+        assert rehearsal.world == d.session.world, "the answer's page would play another run"
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", EXPERIMENTS)
+@pytest.mark.parametrize("name", EVIDENCE)
 @on_screen
 async def test_enter_alone_does_not_answer(name):
     async with playing(name, SIZE) as d:
         for _ in range(40):
             await d.press("enter")
-            assert not re.search(EXPERIMENTS[name]["answer"], d.text()), d.text()
+            assert not re.search(EVIDENCE[name], d.text()), d.text()
 
 
 @pytest.mark.parametrize("name", catalog.names())
-def test_every_protocol_has_a_tested_experiment(name):
+def test_every_protocol_has_a_tested_experiment_with_its_answer(name):
     family, _, short = name.partition("/")
-    assert demo_of(catalog.load(name)).experiment, f"add `demo = Demo(experiment=...)` to {name}"
-    assert short in EXPERIMENTS, f"add its moves and answer to tests/tui/experiments/{family}.toml"
+    protocol = catalog.load(name)
+    demo = demo_of(protocol)
+    for field in ("experiment", "answer", "moves", "lesson"):
+        assert getattr(demo, field), f"add `demo = Demo({field}=...)` to {name}"
+    assert short in EVIDENCE, f"add its evidence to tests/tui/experiments/{family}.toml"
+    assert list(find_cited_rules(protocol)) == list_cited_numbers(demo.answer)
+    assert scenarios.exists(demo.lesson)
+    assert sum(1 if isinstance(move, str) else move for move in demo.moves) <= MAX_KEYS
 
 
 def test_the_readme_quotes_an_experiment():

@@ -10,7 +10,6 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from playground.session import long_run
-from playground.session.schedule import find_next_delivery
 from playground.session.state import State
 from playground.session.waiting import NothingToDo
 from playground.text import commands as c
@@ -79,13 +78,8 @@ class Commands(GesturePart):
         return None
 
     def _select(self, key: int) -> None:
-        """Select a message that the user has just made or, if it must wait for its turn, the one
-        to deliver first.
-        """
-        state = self.session.state
-        if key in state.flights and (first := find_next_delivery(state, key)) is not None:
-            self.play.selection.select(first, by_hand=False)
-            self.play.show_selection()
+        self.play.selection.select_in_turn(key)
+        self.play.show_selection()
 
     def _run_long(self, command: c.RunCommand) -> None:
         """Execute a long run behind a progress dialog. Stopping it keeps the steps taken so far."""

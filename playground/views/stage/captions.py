@@ -189,8 +189,9 @@ def describe_selection(
 def _explain_due_step(state: State, arrows: str) -> Line:
     """Say why the selection is no message."""
     count = len(state.flights)
-    why = f"{count:,} in flight cannot arrive" if count else "nothing is in flight"
-    return line((f"{arrows} ", "key"), (why, "dim"))
+    is_stuck = not state.world.choosing  # otherwise messages may wait only for the choice
+    why = f"{count:,} in flight cannot arrive" if is_stuck else f"{count:,} in flight"
+    return line((f"{arrows} ", "key"), (why if count else "nothing is in flight", "dim"))
 
 
 def _describe_node(session: Session, state: State, pid: Pid) -> Line:
