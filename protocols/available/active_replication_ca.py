@@ -121,9 +121,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, drop both Orders and crash p1. Does its push of A survive?",
-    answer="",
+    answer="No, although the push has already returned. As the sequencer, p1 applied it and "
+    "answered (rule 5) before any other replica had it, so p2 and p3 go on without A.",
     moves=["drop Order p1>p2", "drop Order p1>p3", "crash p1", 6],
-    lesson="",
+    lesson="ca_split_brain",
 )
 
 sequential = services.sequential

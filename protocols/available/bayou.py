@@ -291,9 +291,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("s2", Book("guest3", (10, 11, 12))), ("s1", Book("guest4", (10, 11, 12)))],
     experiment="at the start, ask (`a`) s2 to book guest3. Does guest3 keep hour 11?",
-    answer="",
+    answer="No, that result was only tentative. The primary s1 has committed guest1 for hour 10, "
+    "and committed bookings come first (rule 2). When s2 learns that and replays its log, guest2 "
+    "moves to 11 and guest3 to 12 (rule 3).",
     moves=["ask s2 Book who=guest3 hours=(10,11,12)", 6],
-    lesson="",
+    lesson="bayou_commit_order",
 )
 
 

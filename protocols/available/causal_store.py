@@ -341,9 +341,11 @@ demo = Demo(  # y=D depends on x=C, overtakes it, and is held back
     },
     waived=["regular", "atomic"],
     experiment="at the start, drop the Update to p3. Does p3 store y=B without x=A?",
-    answer="",
+    answer="Not if p2 had x=A when it wrote y=B: that Update's vector clock then counts x=A, so p3 "
+    "holds it back (rule 4). If p2 wrote before x=A arrived, the writes are concurrent, and p3 "
+    "stores y=B at once.",
     moves=["drop Update p1>p3", 4],
-    lesson="",
+    lesson="cs_lost_ring",
 )
 
 

@@ -481,9 +481,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p2", Update("remove", "milk")), ("p1", Update("add", "rice"))],
     experiment="at the start, ask (`a`) p2 to remove milk. Does the add or the remove win?",
-    answer="",
+    answer="The add wins. A remove deletes only the tags that it has seen (rule 5), and p2 had not "
+    "yet seen the tag of p1's milk. Had p1's Merge arrived first, the remove would have deleted "
+    "milk.",
     moves=["ask p2 Update verb=remove value=milk", 4],
-    lesson="",
+    lesson="crdt_cart",
 )
 
 

@@ -552,9 +552,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash n2 and n3, two of x's owners, at the start. Who stores A for them?",
-    answer="",
+    answer="The next nodes on the ring, n4 and n5, once the coordinator times out (rule 5). Each "
+    "keeps A with a hint that names the owner, and hands it over when that owner is back (rule "
+    "6).",
     moves=["crash n2", "crash n3", 10],
-    lesson="",
+    lesson="dy_hint_lost",
 )
 
 

@@ -217,9 +217,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p2", PayOut(1))],
     experiment="once p2's balance is 1, ask (`a`) it to PayOut 1. Can p1 pay it out too?",
-    answer="",
+    answer="Only one of the two is paid. Withdrawals go through the replicated log, so every "
+    "server grants the one that is logged first, and refuses the other, which the deposit no "
+    "longer covers (rule 4).",
     moves=[3, "ask p2 PayOut amount=1", 16],
-    lesson="",
+    lesson="mix_partition",
 )
 
 payments = trace(PaidIn, PayOut, PaidOut, Refused)

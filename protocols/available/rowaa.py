@@ -476,9 +476,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, drop the WriteAll to S1. Does the write finish without S1?",
-    answer="",
+    answer="Yes, after a timeout: c1 then presumes that S1 has crashed (rule 1), and needs only "
+    "the available servers (rule 2). But S1 is up, so c2 can read a stale value there until S1 is "
+    "brought up to date.",
     moves=["drop WriteAll c1>S1", 7],
-    lesson="",
+    lesson="rowaa_asymmetric_view",
 )
 
 regular = registers.regular.known_as("RW.S1")
