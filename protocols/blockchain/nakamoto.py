@@ -209,9 +209,11 @@ demo = Demo(
     recurring=list_lottery,
     requests=[("a", Pay(coin, MERCHANT)) for coin in "yzw"],
     experiment="first ask (`a`) b to Mine twice, then go on. Does shop keep its payment?",
-    answer="",
+    answer="No. The branch of b is longer and lacks the payment, so shop switches to it (rule 4), "
+    "even if it has already accepted the payment (rule 5). The coin is then unspent, so a later "
+    "block may include the payment again.",
     moves=["ask b Mine", "ask b Mine", 20],
-    lesson="",
+    lesson="nk_double_spend",
 )
 
 
