@@ -220,9 +220,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, drop Order #1 to p3, and go on. Does p3 deliver b anyway?",
-    answer="",
+    answer="No. The sequencer gives b number 2, and p3 holds back whatever follows a gap (rule 4). "
+    "Otherwise p3 would start with b, while the others start with a.",
     moves=["drop Order p1>p3", 4],
-    lesson="",
+    lesson="atm_nonuniform",
 )
 
 equal_payloads = broadcast.offer_equal_payloads(workload)

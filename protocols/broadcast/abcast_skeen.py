@@ -132,9 +132,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver Data b to p3 first, then go on. Which order do the nodes choose?",
-    answer="",
+    answer="First b, then a, unless p1 sends Final a before it receives b. The highest proposal "
+    "becomes final (rule 3): (2,p1) for b, but at least (2,p3) for a. All nodes deliver in the "
+    "order of these timestamps (rule 4).",
     moves=["deliver Data p2>p3", 11],
-    lesson="",
+    lesson="sk_two_senders",
 )
 
 equal_payloads = broadcast.offer_equal_payloads(workload)

@@ -82,9 +82,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, drop the Msg to p3, and go on. Does anyone send it again?",
-    answer="",
+    answer="No. Nobody relays or resends a message (rule 3), so p2 delivers it and p3 does not. A "
+    "sender that crashes between two sends has the same effect, even on reliable links.",
     moves=["drop Msg p1>p3", 1],
-    lesson="",
+    lesson="partial_broadcast",
 )
 
 equal_payloads = broadcast.offer_equal_payloads(workload)

@@ -124,9 +124,10 @@ demo = Demo(
     waived=["total_order"],
     requests=[("p2", Broadcast("d"))],
     experiment="drop b to p3, deliver the rest, ask (`a`) p2 to broadcast d. Is d held?",
-    answer="",
+    answer="Yes, at p3. Since p2 delivered b before it broadcast d, the vector clock of d counts "
+    "two messages from p1. Without b, p3 has delivered only one of them, so d must wait (rule 3).",
     moves=["drop CB p1>p3 m=b", 5, "ask p2 Broadcast m=d", 2],
-    lesson="",
+    lesson="cb_holdback",
 )
 
 

@@ -103,9 +103,10 @@ demo = Demo(
     cues={3: "deliver m4"},
     waived=["total_order"],
     experiment="let FB b reach p3 before FB a does. What does p3 do with b?",
-    answer="",
+    answer="It holds b back, because b has sequence number 2 and p3 still lacks p1's number 1 "
+    "(rule 4). Once that message arrives, p3 delivers both in order (rule 3).",
     moves=["deliver FB p1>p3 m=b"],
-    lesson="",
+    lesson="fb_causal_violation",
 )
 
 

@@ -105,9 +105,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, drop the RB to p3 and crash p1. Does p3 still deliver a?",
-    answer="",
+    answer="Yes, as long as p2 receives it. Every process relays a new message to all others (rule "
+    "2), so the sender need only reach one process that stays up.",
     moves=["drop RB p1>p3", "crash p1", 2],
-    lesson="",
+    lesson="rb_deliver_then_crash",
 )
 
 equal_payloads = broadcast.offer_equal_payloads(workload)

@@ -215,9 +215,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop the Token when p1 passes it to p2. Is p2's message b ever delivered?",
-    answer="",
+    answer="Not in this view. A process can number and send its message only while it holds the "
+    "token (rule 2), and nobody resends a lost token. It takes a new view to create another (rule "
+    "1).",
     moves=[3, "drop Token p1>p2"],
-    lesson="",
+    lesson="tok_lost",
 )
 
 equal_payloads = broadcast.offer_equal_payloads(workload)
