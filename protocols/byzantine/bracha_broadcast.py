@@ -187,9 +187,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="forge a Send of Y to p1, and deliver it first. Do all nodes still agree?",
-    answer="",
-    moves=["forge Send s>p1 value=Y", 26],
-    lesson="",
+    answer="Yes, all deliver X. Even if p1 echoes Y, it takes three matching Echoes to send the "
+    "first Ready (rule 3). Each of the four nodes echoes only once (rule 6), so only X gets "
+    "three.",
+    moves=["forge Send s>p1 value=Y", 24],
+    lesson="bb_split",
 )
 
 

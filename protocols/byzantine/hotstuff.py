@@ -416,10 +416,12 @@ def model(nodes: Nodes) -> Model:
 
 workload = pbft.workload
 demo = Demo(
-    experiment="drop r1's Prepare, PreCommit and Commit to r0. Can r0 still execute A?",
-    answer="",
-    moves=[1, "drop Prepare r1>r0", 4, "drop PreCommit r1>r0", 4, "drop Commit r1>r0", 8],
-    lesson="",
+    experiment="crash the leader r1 once it sends PreCommit. What do the NewViews carry?",
+    answer="Just one certificate each, highQC, where PBFT sends one per prepared request. The next "
+    "leader collects three and extends the chain of the highest (rule 2), so A keeps its place if "
+    "a PreCommit arrived in time.",
+    moves=[6, "crash r1", 14],
+    lesson="hs_dead_leader",
 )
 
 

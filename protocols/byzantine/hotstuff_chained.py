@@ -234,9 +234,11 @@ def model(nodes: Nodes) -> Model:
 workload = pbft.workload
 demo = Demo(
     experiment="crash r2, the next leader, at the start. Does block B1 still get a QC?",
-    answer="",
+    answer="Yes, if the other three have voted for it. Their Votes go to the crashed r2 (rule 3), "
+    "but after a timeout they resend them to the following leader, r3, which can then form the QC "
+    "(rule 6).",
     moves=["crash r2", 27],
-    lesson="",
+    lesson="hs_chained_dead",
 )
 
 one_order = hotstuff.one_order

@@ -125,9 +125,11 @@ def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
 
 demo = Demo(
     experiment="deliver the Request; make r0 a traitor (`C`), send r1 null. Is A written?",
-    answer="",
-    moves=[1, "corrupt r0", "edit PrePrepare r0>r1 d=null m=-", 24],
-    lesson="",
+    answer="Yes, if r0 otherwise follows the protocol: r0, r2 and r3 prepare A (rule 4), and their "
+    "three Commits suffice (rule 5). No other backup sends a Prepare for null, so r1 falls "
+    "behind, but executes nothing different.",
+    moves=[1, "corrupt r0", "edit PrePrepare r0>r1 d=null m=-", 23],
+    lesson="pbft_equivocate",
 )
 
 

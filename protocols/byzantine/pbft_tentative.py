@@ -177,10 +177,12 @@ def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
 
 
 demo = Demo(
-    experiment="drop each Commit when it is selected. Does c1's write still return?",
-    answer="",
-    moves=[21, "drop Commit *>*", 4],
-    lesson="",
+    experiment="deliver three Earlys before any Commit. Does c1's write already return?",
+    answer="Yes, on 2f+1 = 3 matching Earlys (rule 3), before any replica has applied the write. "
+    "Each shows that its sender is prepared (rule 1), and with three prepared, every later "
+    "primary must propose the write again.",
+    moves=[16, "deliver Early r2>c1", "deliver Early r3>c1", "deliver Early r0>c1"],
+    lesson="pbft_early",
 )
 
 
