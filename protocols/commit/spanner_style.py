@@ -173,10 +173,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     speed=10,
-    experiment="crash p1 once it has 3/3 yes votes. Can the others still commit?",
-    answer="",
-    moves=[31, "crash p1", 11],
-    lesson="",
+    experiment="once p2 and p3 have voted, crash the coordinator p1. Can they decide?",
+    answer="Yes. Consensus decides every vote and the outcome, and needs only two of the three "
+    "zones. After a timeout, another zone takes over (rule 6), and aborts unless p1's vote had "
+    "already reached p2 or p3.",
+    moves=[2, "crash p1", 25],
+    lesson="sp_crash",
 )
 
 

@@ -476,9 +476,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver the three CanCommits, then crash c. Can the others decide?",
-    answer="",
+    answer="Yes, they abort. After a timeout, p1 takes over and collects the states (rule 4). "
+    "Nobody is in precommit, so c cannot have committed, and it is safe to abort (rule 5).",
     moves=[3, "crash c", 9],
-    lesson="",
+    lesson="3pc_tm_crash_p",
 )
 
 

@@ -204,9 +204,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p2 as soon as it has voted yes. Who commits, and who must wait?",
-    answer="",
+    answer="If the Votes reach p1 before it times out, p1 and p3 commit (rule 2). But p4 and p5 "
+    "have voted yes and can ask only their parent p2, so they keep their locks until it recovers "
+    "(rule 4).",
     moves=[7, "crash p2", 3],
-    lesson="",
+    lesson="tree_inner_crash",
 )
 
 

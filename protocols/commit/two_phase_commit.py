@@ -321,9 +321,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver the three Prepares, then crash c. Can anyone decide?",
-    answer="",
+    answer="No. For all that a prepared participant knows, c may have logged either outcome, so it "
+    "must not decide alone (rule 5). All three keep their locks until c recovers.",
     moves=[3, "crash c"],
-    lesson="",
+    lesson="tpc_block",
 )
 
 agreement = commit.agreement
