@@ -105,9 +105,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p3 as soon as it becomes the leader. Can p1 and p2 decide?",
-    answer="",
+    answer="No. Only the leader sends Decide (rule 4), and nobody replaces it. Simply electing "
+    "another would be unsafe: for all that p1 and p2 know, p3 has already decided a value.",
     moves=[5, "crash p3", 2],
-    lesson="",
+    lesson="leader_decides",
 )
 
 

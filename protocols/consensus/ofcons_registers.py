@@ -180,9 +180,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, ask (`a`) p2 to propose B. Do both proposals succeed?",
-    answer="",
+    answer="Not if p2 stores ballot 2 before p1's last read: p1 then sees the higher ballot and "
+    "aborts (rules 3 and 5). If p1 is faster, both succeed, but p2 finds A and decides that "
+    "instead of B.",
     moves=["ask p2 Propose value=B", 12],
-    lesson="",
+    lesson="reg_of_duel",
 )
 
 

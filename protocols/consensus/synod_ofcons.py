@@ -320,9 +320,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="duplicate a Read at the start. Is v1 still chosen? Does p1 decide it?",
-    answer="",
+    answer="The copy is answered with Abort (rule 2), which ends p1's proposal (rule 6). If that "
+    "arrives after a Gather but before any Ack, v1 is chosen, yet p1 does not decide; if earlier, "
+    "nothing is chosen; if later, p1 decides.",
     moves=["duplicate Read p1>p2", 10],
-    lesson="",
+    lesson="of_chosen",
 )
 
 

@@ -231,9 +231,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver p1's first Announce, then crash p1. Does its add take effect?",
-    answer="",
+    answer="Yes, as soon as p2 goes on. Slot 1 gives priority to p1, so p2 reads p1's register "
+    "(rule 3), finds the add there, and helps by proposing it before its own (rule 4).",
     moves=[1, "crash p1", 10],
-    lesson="",
+    lesson="uc_starvation",
 )
 
 
