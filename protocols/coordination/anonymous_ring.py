@@ -151,9 +151,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, select Draw 1 for all three nodes. What breaks the tie?",
-    answer="",
+    answer="Only chance. Each Claim returns marked as a tie (rule 3), so the nodes draw again "
+    "(rule 5), until one alone has the highest number. Without random draws, identical nodes "
+    "would tie in every phase.",
     moves=["choose p1 Draw number=1", "choose p2 Draw number=1", "choose p3 Draw number=1", 23],
-    lesson="",
+    lesson="ar_alike",
 )
 
 claims = in_flight(Claim)

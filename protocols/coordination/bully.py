@@ -154,9 +154,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="when all follow p3, crash it and ask (`a`) p1 to Elect. Who takes over?",
-    answer="",
+    answer="The highest running process, p2. It answers p1 with Ok and starts its own election "
+    "(rule 3). No Ok comes from p3 in time, so p2 declares itself the leader (rule 2).",
     moves=[9, "crash p3", "ask p1 Elect", 5],
-    lesson="",
+    lesson="bully_slow",
 )
 
 one_leader = election.one_leader.known_as("LE.S1", needs=SYNCHRONY)

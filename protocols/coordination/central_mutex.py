@@ -111,9 +111,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop c1's Release when it appears. Nobody is inside: can c2 enter?",
-    answer="",
+    answer="No. Only the holder's Release frees the lock (rule 5), and nobody resends it. The "
+    "server cannot tell a lost Release from a client that is still inside.",
     moves=[4, "drop Release c1>s"],
-    lesson="",
+    lesson="cm_server_crash",
 )
 
 single_requests = exclusion.offer_single_requests(Client, workload)

@@ -195,9 +195,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver the Marker to p2 before Transfer 10. Is the snapshot still 300?",
-    answer="",
+    answer="No, the 10 are missing: p1 records its balance after sending them, and p2 before "
+    "receiving them. On the Marker, p2 also records the channel as empty (rule 3), which is right "
+    "only on a FIFO link (rule 1).",
     moves=["deliver Marker p1>p2", 7],
-    lesson="",
+    lesson="cl_non_fifo",
 )
 
 UNDISTURBED = TRUST | {"fifo", "reliable links", "no duplication", "crash bound"}

@@ -141,9 +141,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver p2's Request, then the Ack, but not p1's Request. Who enters?",
-    answer="",
+    answer="Both, which violates mutual exclusion. The Ack overtakes p1's older Request, so p2 has "
+    "a later message from p1 while its own request is still the oldest in its queue (rule 5). The "
+    "algorithm needs FIFO links.",
     moves=["deliver Request p2>p1", "deliver Ack p1>p2"],
-    lesson="",
+    lesson="lm_non_fifo",
 )
 
 single_requests = exclusion.offer_single_requests(Process, workload)

@@ -67,9 +67,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p2 as soon as it becomes the leader. Do the others elect a new one?",
-    answer="",
-    moves=[11, "crash p2", 6],
-    lesson="",
+    answer="No. There is only one instance of consensus (rule 1), and it has chosen p2, so any "
+    "later ballot decides p2 again. Replacing a leader takes a new election for each term, as in "
+    "Raft.",
+    moves=[11, "crash p2", 2],
+    lesson="le_by_paxos",
 )
 
 one_leader = election.one_leader

@@ -151,9 +151,10 @@ demo = Demo(
     requests=[("p2", Act())],
     waived=["caused"],  # the clocks are right even if no message arrives
     experiment="deliver News; ask (`a`) p2 to Tell p3. Does p3's vector learn of p1?",
-    answer="",
+    answer="Yes, although p1 has sent p3 nothing. The message carries p2's whole vector (rule 3), "
+    "which already counts p1's event, and p3 takes the maximum of each entry (rule 4).",
     moves=[1, "ask p2 Tell to=p3", 1],
-    lesson="",
+    lesson="lc_false_order",
 )
 
 

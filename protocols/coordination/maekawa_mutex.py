@@ -195,9 +195,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p3 at the start. Which of p1 and p2 can enter without its vote?",
-    answer="",
+    answer="Only p1. A process needs the votes of its own voting set, and no others (rule 6). The "
+    "set of p1 is p1 and p2, but that of p2 includes p3.",
     moves=["crash p3", 4],
-    lesson="",
+    lesson="mk_deadlock",
 )
 
 single_requests = exclusion.offer_single_requests(Process, workload)

@@ -133,9 +133,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="both ask at time 1. Deliver p2's Request before p1's: who enters first?",
-    answer="",
+    answer="p1, whichever Request arrives first. Of two equal timestamps, that of the lower "
+    "process is earlier. So p1 defers its Reply until it leaves (rule 3), while p2 replies at "
+    "once (rule 4).",
     moves=["deliver Request p2>p1", 2],
-    lesson="",
+    lesson="ra_crash",
 )
 
 single_requests = exclusion.offer_single_requests(Process, workload)

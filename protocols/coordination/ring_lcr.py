@@ -120,9 +120,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="edit (`e`) the first Election to number 2, p2's own. Who becomes leader?",
-    answer="",
+    answer="p2, although p3 has the highest number. A process that receives its own number assumes "
+    "that it has gone around the ring unbeaten (rule 4). That holds only if numbers are unique "
+    "and messages are not altered.",
     moves=["edit Election p1>p2 number=2", 1],
-    lesson="",
+    lesson="lcr_all",
 )
 
 bids = in_flight(Election)

@@ -181,9 +181,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="duplicate the first Token, and deliver both. Are there now two tokens?",
-    answer="",
+    answer="No. Both copies have the same hop count, and a process accepts only a higher one than "
+    "it has held (rule 3). So p2 ignores the second.",
     moves=[1, "duplicate Token p1>p2", 2],
-    lesson="",
+    lesson="tm_lost",
 )
 
 tokens = in_flight(Token)
