@@ -156,9 +156,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={6: "crash p3"},
     experiment="hold (`h`) p1's Heartbeat #2 to p2. What does #3 do to p2's timeout?",
-    answer="",
+    answer="It raises p2's timeout for p1 from 12 to 17, because it shows that p2 was wrong to "
+    "suspect p1 (rule 4). If delays have any bound, the timeout thus grows until the false "
+    "suspicions stop.",
     moves=[8, "hold Heartbeat p1>p2", 12],
-    lesson="",
+    lesson="fd_adaptive",
 )
 
 

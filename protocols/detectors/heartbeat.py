@@ -156,9 +156,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={6: "crash p3"},
     experiment="crash p3, then keep delivering. At what time do the others suspect it?",
-    answer="",
+    answer="After 13 time units without a new Heartbeat from p3: at time 13 if the last one "
+    "arrived at time 0. The timeout exceeds the period of 10 plus the longest delay of 2 (rule "
+    "2), so such a silence proves a crash.",
     moves=["crash p3", 12],
-    lesson="",
+    lesson="fd_perfect",
 )
 
 

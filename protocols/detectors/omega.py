@@ -211,9 +211,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={6: "crash p1"},
     experiment="hold (`h`) p1's Heartbeat #2 to p2, and go on. Can there be two leaders?",
-    answer="",
+    answer="Yes, for a while. Once p2 suspects p1, it follows itself, the next by name (rule 5), "
+    "while p1 still leads. A new Heartbeat from p1 ends that (rule 3): Omega promises only "
+    "eventual agreement.",
     moves=[8, "hold Heartbeat p1>p2", 9],
-    lesson="",
+    lesson="omega_converges",
 )
 
 

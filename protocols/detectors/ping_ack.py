@@ -144,9 +144,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={12: "crash p3"},
     experiment="drop p1's first Ping to p2, and go on. Who suspects whom?",
-    answer="",
+    answer="p1 suspects p2, although p2 is up: no Pong arrives for a whole period, so the lost "
+    "Ping looks like a crash (rule 3). The Pong for the next Ping ends the suspicion (rule 5).",
     moves=["drop Ping p1>p2", 12],
-    lesson="",
+    lesson="fd_ping",
 )
 
 

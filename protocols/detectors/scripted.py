@@ -94,9 +94,10 @@ demo = Demo(
     cues={3: "crash p1"},
     requests=[("p2", Accuse("p3"))],
     experiment="ask (`a`) p2 to Accuse p3. Can this still be a perfect detector, P?",
-    answer="",
+    answer="No. A perfect detector never suspects a process before it crashes, and p3 is up. It "
+    "can still be eventually perfect (◇P), which allows mistakes as long as they end.",
     moves=["ask p2 Accuse who=p3"],
-    lesson="",
+    lesson="fd_oracle",
 )
 
 
