@@ -446,9 +446,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p2", Leave())],
     experiment="crash p2 and p3 at the start, and go on. Can p1 admit p4 on its own?",
-    answer="",
+    answer="No. A new view needs a majority of the current one (rules 2 and 6), and p1 is only one "
+    "of three. For all that p1 knows, p2 and p3 are just partitioned from it, and are forming a "
+    "view of their own.",
     moves=["crash p2", "crash p3", 9],
-    lesson="",
+    lesson="gm_partition",
 )
 
 
