@@ -260,9 +260,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver the Update, then crash s2. Does A still reach the tail?",
-    answer="",
+    answer=(
+        "Yes. s1 keeps each update until the tail has acknowledged it. Once the master has "
+        "removed s2 from the chain, s3 reports the last update that it has, and s1 resends the "
+        "rest (rule 5)."
+    ),
     moves=[1, "crash s2", 8],
-    lesson="",
+    lesson="chain_failover",
 )
 
 ASSUMED: frozenset[Assumption] = TRUST | {"fifo", "reliable links", "crash-stop"}

@@ -330,9 +330,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash b3. What must change before the other two brokers can commit?",
-    answer="",
+    answer=(
+        "The set of in-sync replicas (isr). The leader commits only what all of them have (rule "
+        "4), so a majority is not enough: a record that b3 has not acknowledged waits until the "
+        "controller removes b3 (rule 2)."
+    ),
     moves=["crash b3", 10],
-    lesson="",
+    lesson="kafka_last_replica",
 )
 
 

@@ -339,9 +339,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop the four Oplogs. Does p1 add p4 before its no-op is committed?",
-    answer="",
+    answer=(
+        "No. p1 changes the members only once a majority of them has its committed entries, "
+        "including the no-op (rule 6). The configuration is sent apart from the oplog (rule 4), "
+        "so it could otherwise overtake the data."
+    ),
     moves=["drop Oplog *>*", 6],
-    lesson="",
+    lesson="mongo_lost_write",
 )
 
 

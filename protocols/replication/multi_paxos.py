@@ -440,9 +440,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop both Imposes of #1 A. Can B be committed before A?",
-    answer="",
+    answer=(
+        "No. Slot 2 can be decided first, since each slot is its own instance of Paxos (rule 1). "
+        "But servers commit in slot order (rule 6), so B waits until p1 has resent A and slot 1 "
+        "is decided."
+    ),
     moves=[5, "drop Impose p1>* slot=1", 4],
-    lesson="",
+    lesson="mp_holes",
 )
 
 

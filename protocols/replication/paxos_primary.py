@@ -228,9 +228,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p3. What must Paxos decide before p1 can commit A?",
-    answer="",
+    answer=(
+        "A new group without p3 (rule 5), unless p3 has already acknowledged A. The primary "
+        "commits only what every backup has (rule 4), because any of them may become the next "
+        "primary."
+    ),
     moves=["crash p3", 10],
-    lesson="",
+    lesson="pp_majority",
 )
 
 

@@ -306,9 +306,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="partition (`p`) the replicas, and go on. Is there still only one primary?",
-    answer="",
+    answer=(
+        "Not once the timeouts expire, because a partition looks like a crash. The side without "
+        "p1 suspects it and starts its own primary (rule 5), while p1 goes on without that side "
+        "(rule 4). This is split brain."
+    ),
     moves=["cut {p1} | {p2,p3}", 12],
-    lesson="",
+    lesson="pb_lease",
 )
 
 ASSUMED: frozenset[Assumption] = PUNCTUAL | {"fifo", "crash-stop"}

@@ -118,9 +118,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop the first AppendEntries to p2, then crash p1. Can p2 be elected?",
-    answer="",
+    answer=(
+        "Not while p3 has entries that p2 lacks. With p1 down, p2 needs p3's vote, and a server "
+        "refuses to vote for a log behind its own (rule 3). That is how every new leader comes to "
+        "have all committed entries."
+    ),
     moves=[5, "drop AppendEntries p1>p2", "crash p1", 7],
-    lesson="",
+    lesson="rf_election_restriction",
 )
 
 

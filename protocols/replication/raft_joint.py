@@ -245,9 +245,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     speed=10,
     experiment="crash p4 and p5. Can the old members alone commit the joint entry?",
-    answer="",
-    moves=["crash p4", "crash p5", 22],
-    lesson="",
+    answer=(
+        "No. The joint entry needs a majority of the old members and a majority of the new ones "
+        "(rule 3), and of p3, p4 and p5 only p3 is running. This keeps the two configurations "
+        "from deciding separately."
+    ),
+    moves=["crash p4", "crash p5", 17],
+    lesson="rf_joint",
 )
 
 

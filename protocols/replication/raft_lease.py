@@ -197,9 +197,13 @@ demo = Demo(
     cues={24: "ask p1 Confirm number=2", 33: "ask p1 Confirm number=3"},
     requests=[("p1", Confirm(2)), ("p1", Confirm(3))],
     experiment="once A commits, read (`a`). Read again under the lease. What is sent?",
-    answer="",
+    answer=(
+        "Nothing: while its lease lasts, p1 answers at once (rule 4). The first read's Heartbeats "
+        "earn the lease, because a follower that has just heard from its leader ignores "
+        "RequestVote for one timeout (rule 1)."
+    ),
     moves=[14, "ask p1 Confirm number=2", 4, "ask p1 Confirm number=3"],
-    lesson="",
+    lesson="rf_lease",
 )
 
 

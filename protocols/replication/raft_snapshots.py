@@ -216,9 +216,13 @@ workload = raft.workload
 
 demo = Demo(
     experiment="drop the first two AppendEntries to p3. How does it catch up?",
-    answer="",
-    moves=[6, "drop AppendEntries p1>p3", 3, "drop AppendEntries p1>p3", 3],
-    lesson="",
+    answer=(
+        "By InstallSnapshot, if p1 has meanwhile committed three entries with p2. It has then "
+        "replaced them with a snapshot (rule 1), and sends that instead of the entries that it no "
+        "longer has (rule 3)."
+    ),
+    moves=[6, "drop AppendEntries p1>p3", 3, "drop AppendEntries p1>p3", 4],
+    lesson="rf_snapshot",
 )
 
 

@@ -162,9 +162,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p3 and p4. p1 and p2 can still commit A. Can they commit B?",
-    answer="",
-    moves=["crash p3", "crash p4", 20],
-    lesson="",
+    answer=(
+        "Not if the change to {p2,p3,p4} gets an earlier slot than B. It names the acceptors of "
+        "the later slots (rule 1), so B needs two of them (rule 5), and only p2 is running. p1 "
+        "still leads, but its vote no longer counts."
+    ),
+    moves=["crash p3", "crash p4", 9],
+    lesson="mp_change",
 )
 
 same_log = multi_paxos.same_log

@@ -395,9 +395,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop the Prepare to p2, then crash p1. Does the next primary get A?",
-    answer="",
+    answer=(
+        "Yes, if p3 receives its Prepare before the view change: the new primary takes the most "
+        "recent log of a majority (rule 5), here of p2 and p3. Otherwise A is lost, which is safe "
+        "because it was not committed."
+    ),
     moves=["drop Prepare p1>p2", "crash p1", 11],
-    lesson="",
+    lesson="vr_view_change",
 )
 
 same_log = logs.same_log.known_as("VR.S1")

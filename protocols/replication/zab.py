@@ -383,9 +383,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="once a follower has A, crash p1. Does the next leader commit A?",
-    answer="",
+    answer=(
+        "Yes. With p1 down, the new leader needs the histories of both p2 and p3. It adopts the "
+        "latest epoch's longest one (rule 3), which contains A, and commits that history before "
+        "it proposes anything new (rule 4)."
+    ),
     moves=[12, "crash p1", 11],
-    lesson="",
+    lesson="zab_primary_order",
 )
 
 same_log = logs.same_log
