@@ -240,9 +240,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver w1's first Store and drop its other two. Who brings A to S2?",
-    answer="",
+    answer=(
+        "r1, if S1's reply is among its first two. A reader writes back the newest value before "
+        "it returns (rule 6), so that no later read returns an older one. w1 also resends its "
+        "Store, but only on a timeout (rule 7)."
+    ),
     moves=[1, "drop Store w1>S2", "drop Store w1>S3", 9],
-    lesson="",
+    lesson="abd_write_back",
 )
 
 

@@ -237,10 +237,14 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="at the start, drop w1's three Query messages. Does A or B win in the end?",
-    answer="",
-    moves=["drop Query w1>S1", "drop Query w1>S2", "drop Query w1>S3", 34],
-    lesson="",
+    experiment="crash S3, and drop w1's Query to S1. Do the servers end with A or B?",
+    answer=(
+        "A, if w1's repeated Query finds B at S1: a writer picks a number above all that it sees "
+        "(rule 3), so the later write wins. If both writers pick the same number, their names "
+        "break the tie for B (rule 1)."
+    ),
+    moves=["crash S3", "drop Query w1>S1", 23],
+    lesson="quiz1_many_writers",
 )
 
 

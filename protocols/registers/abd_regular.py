@@ -240,9 +240,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, drop the Store to S1. Does r1 still read A?",
-    answer="",
+    answer=(
+        "Yes, if S2 and S3 store A before r1's Query reaches them. Any majority then includes one "
+        "of them, and r1 returns the value with the highest timestamp (rule 5). A read that "
+        "overtakes the write may return nothing."
+    ),
     moves=["drop Store w1>S1", 9],
-    lesson="",
+    lesson="abd_inversion",
 )
 
 

@@ -260,9 +260,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver the first Store, then crash p1. Which of a and b reaches p2?",
-    answer="",
+    answer=(
+        "Only a. p1 makes one write at a time (rule 3), and crashes before it can write the log "
+        "with b. What is already in its register outlives p1, so p2 finds a when it polls (rule "
+        "4)."
+    ),
     moves=[1, "crash p1", 3],
-    lesson="",
+    lesson="chan_log",
 )
 
 

@@ -202,9 +202,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver r1's Load before w1's Store. What do r1's two reads return?",
-    answer="",
+    answer=(
+        "First nothing, then A, if the Store arrives before the second Load. An atomic register "
+        "applies each operation at one instant, so a read that overlaps a write takes effect "
+        "either wholly before it or wholly after it."
+    ),
     moves=["deliver Load r1>R", 6],
-    lesson="",
+    lesson="one_register",
 )
 
 

@@ -210,9 +210,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash S1 and S2 at the start. Is S3's one vote enough to read or write?",
-    answer="",
+    answer=(
+        "No. A read quorum and a write quorum each need 2 of the 3 votes, so both clients wait "
+        "until S1 or S2 recovers. Quorums must overlap (rule 2): S3 alone could miss a write that "
+        "S1 and S2 have stored."
+    ),
     moves=["crash S1", "crash S2", 4],
-    lesson="",
+    lesson="wv_weights",
 )
 
 
