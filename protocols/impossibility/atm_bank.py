@@ -187,9 +187,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop the bank's Ok, so that atm retries. Is the account debited twice?",
-    answer="",
+    answer=(
+        "No. The retry has the same number, and for a number that it knows, the bank only repeats "
+        "its answer (rule 4)."
+    ),
     moves=[1, "drop Ok bank>atm", 2],
-    lesson="",
+    lesson="atm_no_txid",
 )
 
 payments = trace(Cash)

@@ -212,9 +212,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver both of p3's Reports first, then go on. What breaks the tie?",
-    answer="",
-    moves=["deliver Report p3>p1", "deliver Report p3>p2", 6],
-    lesson="",
+    answer=(
+        "Coin tosses. Each process acts on two Reports, a 0 and a 1, so it sees no majority and "
+        "sends an empty Proposal (rule 3). Each then tosses a coin (rule 5), and with probability "
+        "1 some later round decides."
+    ),
+    moves=["deliver Report p3>p1", "deliver Report p3>p2", 8],
+    lesson="flp_random",
 )
 
 reported = sent(Report)

@@ -88,9 +88,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver q2's Vote before q1's. Does the order change the decision?",
-    answer="",
+    answer=(
+        "Yes. The judge decides the value of the first Vote that arrives (rule 2). While both are "
+        "in flight, either value can still win: the state is bivalent, and the first delivery is "
+        "the critical step."
+    ),
     moves=["deliver Vote q2>judge"],
-    lesson="",
+    lesson="flp_critical",
 )
 
 agreement = consensus.agreement

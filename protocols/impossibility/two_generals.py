@@ -146,9 +146,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop M #3, the last message, and go on. Do both generals attack?",
-    answer="",
+    answer=(
+        "No. A has the message that it needs and attacks, but B lacks message 3 and stays (rule "
+        "3). More acknowledgements would not help, because the sender of the last message cannot "
+        "know whether it arrived."
+    ),
     moves=[2, "drop M A>B", 2],
-    lesson="",
+    lesson="tg_chain",
 )
 
 plans = inputs(Start)
