@@ -65,9 +65,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p1 before round 1, then run (`r`). What do the lieutenants decide?",
-    answer="",
+    answer=(
+        "RETREAT. Interactive consistency still gives them all the same vector, in which the "
+        "silent p1 has the default entry, RETREAT. Each decides that entry (rule 3), so they "
+        "agree even without the order."
+    ),
     moves=["crash p1", "run live 200"],
-    lesson="",
+    lesson="bg_by_vector",
 )
 
 

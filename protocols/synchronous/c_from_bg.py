@@ -34,9 +34,13 @@ workload = c_from_ic.workload
 
 demo = Demo(
     experiment="crash p4 before round 1, then run (`r`). Does ATTACK keep its majority?",
-    answer="",
+    answer=(
+        "No. The silent p4's instance decides the default, RETREAT, so the vector has two entries "
+        "for each value, and all decide RETREAT (rule 3). That is valid, since the running "
+        "processes did not all propose ATTACK."
+    ),
     moves=["crash p4", "run live 200"],
-    lesson="",
+    lesson="c_by_orders",
 )
 
 agreed = c_from_ic.agreed

@@ -76,9 +76,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="first ask (`a`) p1 to propose RETREAT, then run (`r`). Which wins the tie?",
-    answer="",
+    answer=(
+        "RETREAT. All get the same vector, with two entries for each value. Without a majority, "
+        "each decides the fixed default, RETREAT (rule 3), so all break the tie in the same way."
+    ),
     moves=["ask p1 Propose value=RETREAT", "run live 200"],
-    lesson="",
+    lesson="red_least_value",
 )
 
 

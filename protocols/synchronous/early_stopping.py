@@ -156,9 +156,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p1 before round 1. Do the others still decide after two rounds?",
-    answer="",
+    answer=(
+        "No, they need three. Round 1 is not quiet, because p1 is missing, so the first quiet "
+        "round is round 2 (rule 3). They decide one round after it (rule 4). Without a crash, two "
+        "rounds are enough."
+    ),
     moves=["crash p1", 10],
-    lesson="",
+    lesson="uniform_gap",
 )
 
 agreement = consensus.agreement.known_as(

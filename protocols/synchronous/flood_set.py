@@ -141,9 +141,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="start round 1, crash p1 and drop its Vals to p2. Does p2 still learn A?",
-    answer="",
+    answer=(
+        "Yes, in round 2: p3 has received A, and sends all that it knows in every round (rule 2). "
+        "One of the f+1 rounds must be free of crashes, and after it all running processes know "
+        "the same values."
+    ),
     moves=[1, "crash p1", "drop Vals p1>p2", 6],
-    lesson="",
+    lesson="flood_short",
 )
 
 agreement = consensus.agreement.known_as("uniform agreement", needs=LOCK_STEP)

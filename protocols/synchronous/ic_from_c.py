@@ -46,7 +46,11 @@ knowledge = ic_from_bg.knowledge
 demo = Demo(
     speed=20,
     experiment="in round 1, drop p1's Order to p2; run (`r`). Does p2 learn p1's value?",
-    answer="",
+    answer=(
+        "Yes. p2 has received nothing, so it proposes RETREAT for p1's entry (rule 3), but the "
+        "other three propose ATTACK. The consensus used here follows the majority, and p2 takes "
+        "its decision as the entry (rule 4)."
+    ),
     moves=[1, "drop Order p1>p2", "run live 200"],
-    lesson="",
+    lesson="ic_by_consensus",
 )

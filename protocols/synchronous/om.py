@@ -192,9 +192,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l1 retreat?",
-    answer="",
+    answer=(
+        "Not if c sends ATTACK to the other two. The lieutenants relay their orders (rule 4), so "
+        "each holds one RETREAT and two ATTACKs, and all take the same majority (rule 5)."
+    ),
     moves=["corrupt c", 1, "edit Order c>l1 value=RETREAT", 11],
-    lesson="",
+    lesson="om1_n4_commander",
 )
 
 

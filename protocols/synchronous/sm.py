@@ -215,9 +215,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="make c a traitor (`C`) who sends RETREAT to l1. Does l2 find out?",
-    answer="",
+    answer=(
+        "Yes, if c sends ATTACK to l2. Each lieutenant relays its order with c's signature (rule "
+        "4), so both hold two different orders that c has signed, which proves its treason. Both "
+        "then decide RETREAT (rule 5)."
+    ),
     moves=["corrupt c", 1, "edit Order c>l1 order=Signed(RETREAT, c)", 6],
-    lesson="",
+    lesson="sm1_n3",
 )
 
 
