@@ -414,10 +414,14 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="hold (`h`) c1's first Write until c2 has read. Does s still accept it?",
-    answer="",
-    moves=[5, "hold Write c1>s", 19, "release Write c1>s", 1],
-    lesson="",
+    experiment="hold (`h`) c1's Write; crash c1. Release it after c2 reads. Is it stored?",
+    answer=(
+        "Not once s has served c2's read in a later epoch. s records that epoch (rule 4), and "
+        "refuses any lower one (rule 3). So a write that outlives its lease cannot change what "
+        "the next holder has read."
+    ),
+    moves=[5, "hold Write c1>s", "crash c1", 15, "release Write c1>s", 1],
+    lesson="gc_pause",
 )
 
 

@@ -299,9 +299,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, slow h1's clock (`K`) to 0.5. Can two nodes own the lease?",
-    answer="",
+    answer=(
+        "Yes, if h1 gets the lease first. It counts the term on its own slow clock (rule 4), so "
+        "it still relies on the lease when the term has ended at g, which then grants it to h2 "
+        "(rule 2). Leases need bounded clock drift."
+    ),
     moves=["clock h1 rate=0.5", 16],
-    lesson="",
+    lesson="lease_drift_declared",
 )
 
 

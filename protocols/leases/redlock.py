@@ -249,9 +249,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver c1's first Set and drop its other two. Who gets the lock first?",
-    answer="",
+    answer=(
+        "c2, once r2 and r3 have answered its Set. The lock needs Ok from a majority of the "
+        "masters (rule 3), and c1 has only r1. After half the time to live, c1 unlocks and later "
+        "tries again (rule 4)."
+    ),
     moves=[1, "drop Set c1>r2", "drop Set c1>r3", 7],
-    lesson="",
+    lesson="redlock_restart",
 )
 
 
