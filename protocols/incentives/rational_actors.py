@@ -203,9 +203,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     requests=[("p1", Deviate("selfish"))],
     experiment="at the start, ask (`a`) p1 to be selfish. Who gets the highest payoff?",
-    answer="",
+    answer=(
+        "p1. It sends nothing and so has no cost (rule 2), while the faithful actors keep sending "
+        "their Updates to it (rule 1). Unless something punishes a free rider, it pays to deviate "
+        "from the protocol."
+    ),
     moves=["ask p1 Deviate plan=selfish", 24],
-    lesson="",
+    lesson="ra_tit_for_tat",
 )
 
 
