@@ -191,9 +191,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="hold (`h`) the first Packet that sw sends to r1. Does x still reach r2?",
-    answer="",
+    answer=(
+        "Yes. Each sender has its own queue in the switch (rule 2), so x does not wait behind "
+        "s1's packets for the busy r1. In one shared queue (rule 4) it could be stuck behind "
+        "them: that is head-of-line blocking."
+    ),
     moves=[1, "hold Packet sw>r1", 8],
-    lesson="",
+    lesson="buf_head_of_line",
 )
 
 in_order = transports.in_order.known_as(

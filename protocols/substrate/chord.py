@@ -327,9 +327,12 @@ demo = Demo(
     speed=10,
     requests=[("n21", Lookup(3)), ("n40", Lookup(20)), ("n5", Lookup(50))],
     experiment="as soon as n5 has joined, ask (`a`) for a Lookup of key 3. Is n5 found?",
-    answer="",
-    moves=[9, "ask n21 Lookup key=3", 5],
-    lesson="",
+    answer=(
+        "Not yet. n0 still has n18 as its successor, so it answers that n18 owns key 3 (rule 3). "
+        "Lookups find n5 once stabilization has made it n0's successor (rule 5)."
+    ),
+    moves=[9, "ask n21 Lookup key=3", 4],
+    lesson="chord_two_owners",
 )
 
 

@@ -97,9 +97,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver Text b before Text a. Does a reliable link keep their order?",
-    answer="",
+    answer=(
+        "No. A reliable link delivers each message exactly once, but after any delay, so one may "
+        "overtake another (rule 2). Keeping the order takes a FIFO link, or sequence numbers."
+    ),
     moves=["deliver Text p1>p2 body=b", 1],
-    lesson="",
+    lesson="standard_assumptions",
 )
 
 

@@ -145,10 +145,14 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="set up (`O`) the rule ring, which has no lane 2. Can any Packet move?",
-    answer="",
-    moves=[],
-    lesson="",
+    experiment="hold (`h`) p1's Packet, which fills its link. Can Crossed still reach p2?",
+    answer=(
+        "Yes. Crossed travels on a second lane (rule 4), so it does not wait for the full first "
+        "one. With only one lane, each of the four packets would wait for the next full link "
+        "(rule 2): a deadlock."
+    ),
+    moves=["hold Packet p1>p2", 4],
+    lesson="ring_deadlock",
 )
 
 packets = in_flight(Packet)

@@ -222,9 +222,12 @@ demo = Demo(
     speed=2,
     cues={2: "drop m2"},  # the retry must not deposit again
     experiment="drop the first Result, so that c1 calls again. Is 10 deposited twice?",
-    answer="",
+    answer=(
+        "No. The repeated Call has the same number (rule 1), and for that number the server only "
+        "resends the Result that it has saved (rule 3)."
+    ),
     moves=[1, "drop Result s>c1", 3],
-    lesson="",
+    lesson="rpc_at_least_once",
 )
 
 

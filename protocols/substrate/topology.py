@@ -168,9 +168,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, ask (`a`) p2 to Unplug p3. How does the Packet reach p3?",
-    answer="",
+    answer=(
+        "The long way round: p2 sends it back, and it goes by p1, p5 and p4 (rule 2), provided "
+        "that Broken has reached p1 first (rule 4). Otherwise it bounces between p1 and p2, and "
+        "is dropped at its hop limit."
+    ),
     moves=["ask p2 Unplug near=p3", 16],
-    lesson="",
+    lesson="ring_cut",
 )
 
 packets = in_flight(Packet)
