@@ -136,9 +136,13 @@ estimates = _clock_reading.estimates
 demo = Demo(
     delays=(3, 1, 1, 2, 1, 1),  # the error is half the difference of the two delays
     experiment="at the start, advance time (`n`) by 4, then go on. How wrong is c1?",
-    answer="",
+    answer=(
+        "By 2, if the reply takes no time. c1 assumes that each message took half of the round "
+        "trip (rule 3), but the request took all of it. That is the worst case, so the error "
+        "equals c1's bound."
+    ),
     moves=["advance 4", 2],
-    lesson="",
+    lesson="cristian_slow_reply",
 )
 
 

@@ -127,9 +127,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop p1's first Hello to p2, and go on. Can p2 tell a loss from a crash?",
-    answer="",
+    answer=(
+        "No. When the round ends, p2 concludes that any process without a Hello has crashed (rule "
+        "5). That is sound only if links lose nothing and every message arrives within the known "
+        "bound."
+    ),
     moves=["drop Hello p1>p2", 10],
-    lesson="",
+    lesson="lockstep_slow",
 )
 
 reports = outputs(Heard)

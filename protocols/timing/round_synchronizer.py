@@ -249,9 +249,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p1 at the start. Can p2 and p3 finish round 2 without its Parcel?",
-    answer="",
-    moves=["crash p1", 10],
-    lesson="",
+    answer=(
+        "No. By default a round ends only with every process's Parcel (rule 3), even if p1 is "
+        "suspected, so they wait until p1 recovers. Going on without it could break agreement, "
+        "since p1 might only be slow."
+    ),
+    moves=["crash p1", 8],
+    lesson="mask_wait",
 )
 
 agreement = consensus.agreement

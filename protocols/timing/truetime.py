@@ -238,9 +238,13 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="first set s1's clock offset (`K`) to 20. Are c1's writes stamped in order?",
-    answer="",
+    answer=(
+        "No. Commit wait (rule 3) orders timestamps only if every clock is within 4 of real time "
+        "(rule 1). s1 stamps x far in the future, but waits by the same wrong clock, so y, "
+        "written right after it, gets a lower timestamp."
+    ),
     moves=["clock s1 offset=20", 13],
-    lesson="",
+    lesson="tt_bad_clock",
 )
 
 events = trace(Write, Read, Committed, Snapshot)
