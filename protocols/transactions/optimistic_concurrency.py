@@ -68,9 +68,13 @@ def model(nodes: Nodes) -> Model:
 workload = _database.workload
 demo = Demo(
     experiment="hold (`h`) t1's CommitReq until t2 commits, then release it. Who aborts?",
-    answer="",
+    answer=(
+        "t1. Nothing is locked (rule 3), so t2 is free to commit first. t1 then fails validation, "
+        "because t2 has written x, which t1 has read (rule 4). Otherwise t1 would overwrite t2's "
+        "update."
+    ),
     moves=[8, "hold CommitReq t1>db", 6, "release CommitReq t1>db", 2],
-    lesson="",
+    lesson="occ_starvation",
 )
 
 serializable = _serializability.serializable

@@ -152,9 +152,13 @@ def readers_commit(system: System) -> Verdict:
 workload = _database.workload
 demo = Demo(
     experiment="as soon as t1 has committed, ask (`a`) t2 to Read x. Does it get 50 or 60?",
-    answer="",
+    answer=(
+        "50, if t2 began before t1 committed and has not yet written x itself. A transaction "
+        "reads from the snapshot as of its start (rule 3), for which db keeps the old versions "
+        "(rule 1)."
+    ),
     moves=[10, "ask t2 Read key=x", 2],
-    lesson="",
+    lesson="si_first_committer",
 )
 
 serializable = _serializability.serializable

@@ -142,9 +142,13 @@ def model(nodes: Nodes) -> Model:
 workload = _database.workload
 demo = Demo(
     experiment="drop db's ReadOk to t2, and go on. Can t1 write x while t2 is stuck?",
-    answer="",
+    answer=(
+        "No. t2 keeps its shared lock on x until it commits or aborts (rule 3), and t1's write "
+        "must wait for it (rule 2). Since t2 waits for no lock, there is no deadlock that db "
+        "could break."
+    ),
     moves=[2, "drop ReadOk db>t2", 4],
-    lesson="",
+    lesson="2pl_deadlock",
 )
 
 serializable = _serializability.serializable
