@@ -68,7 +68,7 @@ class AttackOrder:
         self._usual = usual
         self._declared = declared
         self._honest: Sequel | None = None
-        self._sequels: dict[tuple[Draft, int], Sequel] = {}  # by attack and length of the run
+        self._sequels: dict[tuple[Draft, int, bool], Sequel] = {}  # by attack, length and order
         self._known = _name_alarms(forger.state)  # violated without a forgery
 
     def classify(self, attack: Attack) -> Harm:
@@ -137,20 +137,39 @@ class AttackOrder:
             assert attack.trial
             start = attack.trial.after
             sequel = yield from self._run_after(attack.draft, start, SHORT_RUN)
-            if label := self._find_new_alarm(sequel):
-                return attack._replace(violates_later=label)
+            if self._find_new_alarm(sequel):
+                return (yield from self._foretell_violation(attack, SHORT_RUN))
             weight = TOLERATED_WEIGHT if self._is_tolerated(attack) else 1
             left -= weight * (sequel.end.step - start.step)
             if left <= 0:
                 break
         return None
 
-    def _run_after(self, draft: Draft, start: State, limit: int) -> Slices[Sequel]:
+    def _run_after(
+        self, draft: Draft, start: State, limit: int, by_enter: bool = False
+    ) -> Slices[Sequel]:
         """Run on after an attack, but only once, since a part of the list may be sorted again."""
-        if (draft, limit) not in self._sequels:
+        run = draft, limit, by_enter
+        if run not in self._sequels:
             session = self._forger.session
-            self._sequels[draft, limit] = yield from run_on(session, start, limit, self._known)
-        return self._sequels[draft, limit]
+            self._sequels[run] = yield from run_on(session, start, limit, self._known, by_enter)
+        return self._sequels[run]
+
+    def _foretell_violation(self, attack: Attack, limit: int) -> Slices[Attack]:
+        """Return the attack with any violation that a live run or `enter` alone leads to."""
+        assert attack.trial
+        start = attack.trial.after
+        live = yield from self._run_after(attack.draft, start, limit)
+        by_enter = live
+        if live.departs:
+            by_enter = yield from self._run_after(attack.draft, start, limit, by_enter=True)
+        live_alarm = self._find_new_alarm(live)
+        enter_alarm = self._find_new_alarm(by_enter)
+        if live_alarm == enter_alarm:
+            return attack._replace(violates_later=live_alarm)
+        if enter_alarm:
+            return attack._replace(violates_later=enter_alarm, only_by="enter")
+        return attack._replace(violates_later=live_alarm, only_by="run")
 
     def _find_new_alarm(self, sequel: Sequel) -> str:
         alarms = sequel.end.list_alarms()
@@ -160,10 +179,11 @@ class AttackOrder:
         """Return the attack with what becomes of it in a long run, if it has any effect."""
         if not (attack.trial and attack.outcome and self._honest):
             return attack
+        foretold = yield from self._foretell_violation(attack, LONG_RUN)
+        if foretold.violates_later:
+            return foretold
         start = attack.trial.after
         sequel = yield from self._run_after(attack.draft, start, LONG_RUN)
-        if label := self._find_new_alarm(sequel):
-            return attack._replace(violates_later=label)
         if _name_alarms(sequel.end) != _name_alarms(self._forger.state):
             return attack  # the run fails with and without it
         if not (sequel.has_settled and self._honest.has_settled):

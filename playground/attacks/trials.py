@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from playground.attacks.forger import Forger, to_tree
 from playground.attacks.lookahead import find_turn
@@ -34,6 +34,12 @@ Outcome = tuple[Any, ...]
 
 NO_OUTCOME: Outcome = ()
 
+WAYS_ON = {
+    "": "in a live run",
+    "enter": "if you go on with enter",
+    "run": "if you deliver it, then run",
+}
+
 
 class Harmless(NamedTuple):
     """What a live run shows after an attack that takes effect, but leads to no violation.
@@ -63,7 +69,8 @@ class Attack(NamedTuple):
     waits            whether other events come before its delivery, as on a FIFO link
     is_duplicate     whether an equal message is in flight
     varies_selected  whether it was made from the selected message
-    violates_later   the label of a property that a live run then violates, if one is known
+    violates_later   the label of a property that is then violated, if one is known
+    only_by          how the user must go on for that, if it matters
     """
 
     name: str
@@ -75,6 +82,7 @@ class Attack(NamedTuple):
     is_duplicate: bool = False
     varies_selected: bool = False
     violates_later: str = ""
+    only_by: Literal["", "enter", "run"] = ""
     harmless: Harmless | None = None
 
     @property
@@ -150,7 +158,9 @@ def describe_attack(forger: Forger, attack: Attack, columns: int) -> Line:
         caption = caption or next((each.caption for each in trial.step.alarms), "")
     if caption:
         trial = replace(trial, step=replace(trial.step, broken=()))
-    sequel = _describe_violation(caption, columns) if caption else _describe_harmless(attack)
+    sequel = (
+        _describe_violation(caption, attack, columns) if caption else _describe_harmless(attack)
+    )
     room = columns - line_width(sequel) - 1
     if sequel and room >= MIN_EFFECT_COLUMNS:
         return line(*_describe_delivery(forger, trial, attack.waits, room), " ", *sequel)
@@ -162,10 +172,11 @@ def _describe_delivery(forger: Forger, trial: TriedStep, waits: bool, columns: i
     return opening + describe_trial(trial, columns - line_width(opening))
 
 
-def _describe_violation(caption: str, columns: int) -> Line:
-    brief = f"✗ Later violates {make_visible(quote_title(caption))}"
-    full = line((f"{brief} in a live run.", "bad"))
-    return full if line_width(full) <= columns else elide_line(line((f"{brief}.", "bad")), columns)
+def _describe_violation(caption: str, attack: Attack, columns: int) -> Line:
+    title = make_visible(quote_title(caption))
+    full = line((f"✗ Later violates {title} {WAYS_ON[attack.only_by]}.", "bad"))
+    brief = f"✗ May later violate {title}." if attack.only_by else f"✗ Later violates {title}."
+    return full if line_width(full) <= columns else elide_line(line((brief, "bad")), columns)
 
 
 def _describe_harmless(attack: Attack) -> Line:

@@ -68,6 +68,10 @@ def find_next_delivery(state: State, key: int) -> int | None:
         return key
     if why.kind in LASTING_OBSTACLES:
         return None
+    return find_oldest_deliverable(state)
+
+
+def find_oldest_deliverable(state: State) -> int | None:
     return next((f.key for f in state.in_flight() if why_not_deliverable(state, f) is None), None)
 
 

@@ -19,6 +19,8 @@ from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
 from playground.text.syntax_trees import BracketedItems
 from playground.tui.forms.console import build_console
+from playground.tui.keys.enter import spell_enter
+from playground.views.selection import Selection
 from tests.first_forgery import (
     classify_first,
     go_back,
@@ -77,7 +79,7 @@ def check_prediction(forger: Forger, attack: Attack, said: str) -> None:
     assert session.world.nodes == attack.trial.after.world.nodes, attack.name
     if "Later violates" in said or attack.harmless:
         session.say(f"run live {LONG_RUN}")
-        later = re.findall(r'✗ Later violates "?(.*?)"? in a live run', said)
+        later = re.findall(r'✗ Later violates "?(.*?)"? (?:in a live|if you deliver)', said)
         assert set(later) <= list_violated(session)
         assert later or len(session.state.list_alarms()) == len(forger.state.list_alarms())
 
@@ -122,6 +124,20 @@ def test_the_first_attack_violates_or_says_why_not(name: str, result: str, words
     forger, found = press_f(open_protocol(name))
     assert words in plain_text(describe_attack(forger, found[0], 200))
     assert classify_first(forger, found) == result
+
+
+@pytest.mark.parametrize("name", ["central_mutex", "ricart_agrawala"])
+def test_a_violation_that_only_enter_leads_to_is_foretold(name: str) -> None:
+    session = open_protocol(name)
+    session.say("deliver m1")
+    session.say("deliver m2")
+    forger, [first, *_] = press_f(session)
+    said = plain_text(describe_attack(forger, first, 200))
+    assert said.endswith("✗ Later violates Mutual Exclusion if you go on with enter.")
+    assert plain_text(describe_attack(forger, first, 45)) == "✗ May later violate Mutual Exclusion."
+    press_enter_twice(forger, first)
+    session.say(spell_enter(Selection(session.state)))
+    assert list_violated(session) == {"Mutual Exclusion"}
 
 
 def test_a_violation_that_the_run_has_anyway_does_not_count() -> None:
