@@ -38,6 +38,7 @@ from playground.catalog.changes import (
     find_unchanged,
     runs_change,
 )
+from playground.catalog.experiments import check_experiment
 from playground.catalog.given_settings import give_states, has_names, split_setup
 from playground.catalog.importing import import_program, import_protocol
 from playground.catalog.masks import Mask, find_mask, find_unused
@@ -568,6 +569,7 @@ def load_python_protocol(name: str, folder: Path | None, again: bool) -> Protoco
     protocol = _validate_module(*import_protocol(name, folder, again))
     if name.lower().endswith(".py"):
         warn_of_mistakes(protocol)
+        check_experiment(protocol)
     return protocol
 
 

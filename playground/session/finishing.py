@@ -1,15 +1,18 @@
-"""The command `finish`, which ends a run under friendly conditions."""
+"""Ends a run under friendly conditions: the command `finish`, and settling in free play."""
 
 from __future__ import annotations
 
+from collections.abc import Generator
 from typing import TYPE_CHECKING
 
-from playground.core import Action, Ask, Deliver, Fire, Heal
+from playground.core import Action, Ask, CannotStep, Deliver, Fire, Heal
 from playground.core.perfect_detector import oracle_corrections
+from playground.session.live import SettlingSchedule
 from playground.session.schedule import FairSchedule
 from playground.session.state import State
-from playground.session.transitions import MessageAction, SessionAction
-from playground.session.verdicts import FAIR_STEPS, FairRun
+from playground.session.transitions import MessageAction, SessionAction, advance
+from playground.session.verdicts import FAIR_STEPS, LIVE_STEPS, FairRun
+from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
     from playground.session.session import Session
@@ -36,6 +39,32 @@ def finish(session: Session) -> None:
     if fair.storm:
         history.roll_back(mark)
         session.settle()
+
+
+def spell_settling(session: Session) -> Generator[int, None, list[str]]:
+    """Return the commands that heal, release held messages and run live until the run settles.
+
+    They are found on a copy of the state, yielding the number of steps. Raises BadInput.
+    """
+    state = session.state
+    repairs: dict[str, SessionAction] = {"heal": Heal()} if state.world.cuts else {}
+    for flight in state.in_flight():
+        if flight.held:
+            repairs[f"release {flight.name}"] = MessageAction("release", flight.key)
+    live = SettlingSchedule(session.properties, session.reached, session.seed)
+    steps = 0
+    try:
+        for repair in repairs.values():
+            state = advance(state, repair, session.monitor).state
+        while steps < LIVE_STEPS and (action := live.next(state)):
+            state = advance(state, action, session.monitor).state
+            steps += 1
+            yield steps
+    except CannotStep as error:
+        raise BadInput(str(error)) from error
+    if steps == LIVE_STEPS and state.world.time is not None:
+        return ["finish"]  # with clocks, only it notices that a run repeats itself
+    return [*repairs, f"run live {steps}"] if steps else [*repairs]
 
 
 def finish_program(session: Session) -> bool:

@@ -217,14 +217,20 @@ def _is_over(request: ClientRequest, state: State) -> bool:
 
 
 def request_lines(
-    state: State, columns: int, rows: int, again_key: str = ""
+    state: State, columns: int, rows: int, again_key: str = "", preloaded: int = 0
 ) -> list[tuple[Pid, Line]]:
-    """List up to `rows` requests with their nodes, preferring the newest and the unanswered."""
+    """List up to `rows` requests with their nodes, preferring the newest and the unanswered.
+
+    The first `preloaded` requests are not the user's. One of them that was ignored comes last.
+    """
     requests = state.requests
-    newest = len(requests) - 1
-    best_first = sorted(
-        range(len(requests)), key=lambda i: (i == newest, requests[i].pending, i), reverse=True
-    )
+
+    def rank(index: int) -> tuple[bool, bool, bool, int]:
+        request = requests[index]
+        is_noise = index < preloaded and request.ignored is not None and request.reply is None
+        return not is_noise, index == len(requests) - 1, request.pending, index
+
+    best_first = sorted(range(len(requests)), key=rank, reverse=True)
     shown = [requests[index] for index in sorted(best_first[:rows])]
     names = [elide(f"{request.pid} {event_text(request.input)}", columns // 2) for request in shown]
     widest = max(map(width, names), default=0)

@@ -10,13 +10,16 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from playground.session import long_run
+from playground.session.finishing import spell_settling
 from playground.session.state import State
+from playground.session.verdicts import LIVE_STEPS
 from playground.session.waiting import NothingToDo
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.styled_text import line, make_visible
 from playground.tui.gestures.part import GesturePart, PlayView
+from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.timers import TimerSlot
 
@@ -178,6 +181,20 @@ class Commands(GesturePart):
         ahead = until.look_ahead(self.session, condition)
         looking = long_run.LongTask(f"until {condition}", until.MAX_STEPS, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
+
+    def settle(self) -> None:
+        """Heal, release held messages, and run the live schedule until the run settles."""
+        looking = long_run.LongTask("finish", LIVE_STEPS, spell_settling(self.session))
+
+        def execute() -> None:
+            if looking.result:
+                self.act_on_all(looking.result)
+            elif not (looking.stopped or self.play.explains_idle):
+                is_reached = self.session.reached(self.session.state)
+                why = "no goal is open" if is_reached else "the nodes no longer change"
+                self.play.notice(f"{why}; `{key_of('run')}` runs on regardless", wrong=False)
+
+        self.report(self.wait_for(looking, execute))
 
     def wait_for(self, work: long_run.LongTask[Any], then: Callable[[], str | None]) -> str | None:
         """Run a task and then `then`, with a progress dialog if the task is slow.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from playground.catalog.program_names import is_program
 from playground.core import Ask, Fire
 from playground.protocol import Pid
 from playground.tui.gestures.auto_run import AutoRun
@@ -64,6 +65,17 @@ class FaultGestures(GesturePart):
         leaders = (view.pid for view in views if view.leads and not view.cut_off)
         return next(leaders, self.node)
 
+    def _find_named_victim(self) -> Pid | None:
+        """Return the next node that the experiment crashes, unless the user has selected a node,
+        or has gone on to recover all.
+        """
+        world = self.session.world
+        has_recovered = "crash" in self.session.state.faults and not world.down
+        if self.play.selection.node or has_recovered:
+            return None
+        crashes = {f"crash {pid}": pid for pid in world.rules.pids if pid not in world.down}
+        return next((crashes[move] for move in self.opened.demo.moves if move in crashes), None)
+
     def action_ask(self) -> None:
         pid = self.play.selection.node
         values = {"pid": pid} if pid else self.play.narrator.request_values
@@ -77,7 +89,7 @@ class FaultGestures(GesturePart):
     def action_crash(self) -> None:
         """Offer to crash a node or, if the user has selected one that is down, to recover it."""
         world = self.session.world
-        pid = self._victim
+        pid = self._find_named_victim() or self._victim
         if pid in world.down and self.play.selection.node is None:
             pid = next((each for each in world.rules.pids if each not in world.down), pid)
         self._dialogs.open_form(faults.crash_form, {"pid": pid})
@@ -123,7 +135,11 @@ class FaultGestures(GesturePart):
         self._dialogs.open_form(faults.random_form)
 
     def action_finish(self) -> None:
-        self._commands.act("finish")
+        """In free play, settle the run: the fair schedule would depose a healthy leader."""
+        if self.opened.is_free_play and not is_program(self.session.protocol.name):
+            self._commands.settle()
+        else:
+            self._commands.act("finish")
 
     def action_until(self) -> None:
         self._dialogs.open_form(faults.until_form)

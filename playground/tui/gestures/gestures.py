@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
+from playground.tui.gestures.answer_page import AnswerPage
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
@@ -51,7 +52,7 @@ class Gestures(GesturePart):
         self.restart = RestartGestures(play, commands, auto)
         self.searching = SearchGestures(play, commands, auto, dialogs)
         self.valence = ValenceBadge(play, self.searching)
-        self.why = Why(play, commands, dialogs)
+        self.why = Why(play, commands, dialogs, AnswerPage(play, commands, dialogs))
         self.actors: tuple[GesturePart, ...] = (
             self,
             self.messages,

@@ -2,7 +2,7 @@
 
 The *answer* is the last explanation. The user can go to the steps that it cites and open it again
 there. If the failure is due to a *race* between two events, the list also offers to play them in
-the *other order*, as a new branch.
+the *other order*, as a new branch. In an experiment, the list ends with a row for its `AnswerPage`.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from playground.session.state import BrokenProperty
 from playground.session.transcript import TranscriptEntry
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
+from playground.tui.gestures.answer_page import AnswerPage
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
@@ -40,6 +41,7 @@ WIDEST_COLUMNS = 116
 OTHER_ORDER_KEY = "o"
 OTHER_ORDER = "other order"
 SHOW_CODE = "show code"
+EXPERIMENT = "experiment"
 
 
 class _Answer(NamedTuple):
@@ -79,8 +81,11 @@ class _Visit(NamedTuple):
 class Why(GesturePart):
     """The answer is kept, so that it can be opened again from any of the steps that it cites."""
 
-    def __init__(self, play: PlayView, commands: Commands, dialogs: Dialogs) -> None:
+    def __init__(
+        self, play: PlayView, commands: Commands, dialogs: Dialogs, page: AnswerPage
+    ) -> None:
         super().__init__(play)
+        self._answer_page = page
         self._commands = commands
         self._dialogs = dialogs
         self._answer: _Answer | None = None
@@ -164,12 +169,15 @@ class Why(GesturePart):
             self._say_no_failure(name)
             return
         work = LongTask("why", why.MAX_REPLAYED_STEPS, why.explain_survival(self.session))
+        first = "" if self.session.state.has_faults else EXPERIMENT  # which the footer has offered
 
         def show() -> None:
             if work.stopped:
                 return
             if work.result and work.result.rows:
-                self._open_survival(work.result.rows)
+                self._open_survival(work.result.rows, first)
+            elif self.opened.demo.answer:
+                self._answer_page.open()
             else:
                 self._say_no_failure(name)
 
@@ -206,12 +214,21 @@ class Why(GesturePart):
         has_race: bool = False,
     ) -> None:
         """Open the list, with its cursor on the item whose value is `first`."""
+
+        def choose(choice: str | None) -> None:
+            if choice == EXPERIMENT:
+                self._answer_page.open()
+            else:
+                follow(choice)
+
+        if self.opened.demo.answer:
+            items = [*items, pick_screen.Item(line(("The experiment's answer", "key")), EXPERIMENT)]
         keys = {OTHER_ORDER_KEY: OTHER_ORDER} if has_race else {}
         hints = [(key, value, f"dismiss({value!r})") for key, value in keys.items()]
         page = pick_screen.PickScreen(
             "why", items, WIDEST_COLUMNS, keys, enter="go there", at=first, hints=hints
         )
-        self.screen.call_later(self.screen.app.push_screen, page, follow)
+        self.screen.call_later(self.screen.app.push_screen, page, choose)
 
     def _follow(self, choice: str | None) -> None:
         if choice == OTHER_ORDER:

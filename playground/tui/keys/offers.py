@@ -35,7 +35,7 @@ WAY_BACK_PRIORITY = 98
 TAUGHT_PRIORITY = 120
 """For a tutorial's most relevant key. Each further key has one less."""
 
-FREE_PLAY_PRIORITIES: dict[ActionId, int] = {"corrupt": 80, "crash": RULES_ACTION.footer + 1}
+FREE_PLAY_PRIORITIES: dict[ActionId, int] = {"crash": 81, "corrupt": 80}
 """Without a script, faults are the main moves."""
 
 MESSAGE_PRIORITIES: dict[ActionId, int] = {
@@ -72,6 +72,7 @@ class Situation(NamedTuple):
     ran       whether the last command has taken several events
     covered   whether the details or a maximised pane have replaced the usual view
     is_lane   whether the session is a copy of a comparison's lane, to which `menu` returns
+    has_tried whether the user has moved in an experiment that has an answer
     """
 
     selection: Selection
@@ -93,6 +94,7 @@ class Situation(NamedTuple):
     ran: bool = False
     covered: bool = False
     is_lane: bool = False
+    has_tried: bool = False
 
     @property
     def has_message(self) -> bool:
@@ -145,6 +147,8 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     labels = _label_script_keys(situation.upcoming)
     labels["corrupt"] = "traitor"
     labels["run"] = "pause" if situation.running else "run"
+    if situation.has_tried and not situation.failed:
+        labels["why"] = "answer"
     if situation.is_lane:
         labels["menu"] = "all lanes"
     offers: list[UserAction] = []
@@ -208,7 +212,7 @@ def _check_actions(situation: Situation) -> Possibilities:
         "drop": situation.has_message,
         "duplicate": situation.has_message,
         "run": running or situation.demo or _can_move(selection),
-        "why": situation.failed,
+        "why": situation.failed or situation.has_tried,
         "undo": selection.state.step > 0,
         "reload": situation.edited,
         "rules": situation.has_rules,

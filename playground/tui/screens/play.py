@@ -118,7 +118,9 @@ class Play(QuizScreen, CommandScreen):
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
         self.stage_panes.allow_travel(self.gestures.why.find_mark)
         self.stage_panes.stage.describe_idle = opened.why_idle
-        self.stage_panes.stage.experiment = opened.experiment
+        self.stage_panes.stage.experiment = opened.demo.experiment
+        if opened.is_free_play:
+            self.stage_panes.requests.preloaded = len(opened.session.read_workload())
 
     def __getattr__(self, name: str) -> Any:
         """Look up an `action_` method in the screen's parts.
@@ -458,6 +460,7 @@ class Play(QuizScreen, CommandScreen):
             diverged=opened.has_left_script and bool(narrator.withheld),
             ran=opened.played and opened.session.state.step - opened.began > 1,
             is_lane=opened.is_lane,
+            has_tried=opened.played and bool(opened.demo.answer),
             covered=self.panes.details or bool(self.panes.alone),
         )
         return offer_actions(situation)

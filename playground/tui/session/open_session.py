@@ -27,9 +27,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, course, scenario, scenarios
+from playground.catalog.experiments import defines_demo
 from playground.catalog.parts import Until
 from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.settings import create_nodes, format_settings
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector
 from playground.session.branch import Branch
 from playground.session.demo import demo_of, start_free_play
@@ -45,6 +47,7 @@ from playground.tui import host
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.scores import find_following
+from playground.values import replace
 from playground.views.hues import Hues
 
 if TYPE_CHECKING:
@@ -315,13 +318,22 @@ class OpenSession:
         return why_idle(state, properties, _find_remedy_key)
 
     @property
-    def experiment(self) -> str:
-        """What to try, if this is free play in the set-up and model that it was written for."""
+    def is_free_play(self) -> bool:
+        return self.playback is None and not self.is_lane
+
+    @cached_property
+    def demo(self) -> Demo:
+        """The demo, if this is free play in the set-up and model that its experiment was written
+        for, and else an empty one.
+        """
         session = self.session
-        if self.playback or self.is_lane or session.setup:
-            return ""
-        has_own_model = session.world.rules.model == session.protocol.model(session.nodes)
-        return demo_of(session.protocol).experiment if has_own_model else ""
+        protocol = session.protocol
+        if session.setup or not self.is_free_play:
+            return Demo()
+        if session.world.rules.model != protocol.model(session.nodes):
+            return Demo()
+        demo = demo_of(protocol)
+        return replace(demo, answer="") if demo.answer and not defines_demo(protocol) else demo
 
     @cached_property
     def is_about_detectors(self) -> bool:
@@ -329,7 +341,9 @@ class OpenSession:
         where the detector is only a layer, and in a lesson that expects nothing of them.
         """
         if self.playback is None or not self.playback.total:
-            return any(isinstance(node, Detector) for node in self.session.nodes)
+            # Every class is complete, so its ✓ would contradict a detector that gives that up.
+            is_complete = "completeness" not in self.session.world.rules.model.gives_up
+            return is_complete and any(isinstance(node, Detector) for node in self.session.nodes)
         script = self.playback.scenario
         return "detector" in script.end or any("detector" in step.expect for step in script.step)
 

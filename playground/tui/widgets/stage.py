@@ -177,9 +177,8 @@ class Stage(Lines):
             return
         self.drawing = self.choose_layout(columns).draw(max(rows - self.caption_rows, 0))
         if self.experiment and self.drawing.surface.is_blank(0):
-            advice = style_prose(f"Try: {self.experiment}")
-            quiet = tuple((text, tag or "dim") for text, tag in advice)
-            self.drawing.surface.put(1, 0, elide_line(quiet, columns - 2))
+            advice = line(("Try: ", "key"), *style_prose(self.experiment))
+            self.drawing.surface.put(1, 0, elide_line(advice, columns - 2))
         caption = self._draw_caption(columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)
