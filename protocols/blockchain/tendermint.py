@@ -297,6 +297,7 @@ class Validator(Role):
             locked=show_since(self.locked_value, self.locked_round),
             prevote=show_votes(Prevote),
             precommit=show_votes(Precommit),
+            proposal=as_list(proposal.value for proposal in self.list_proposals(self.round)),
             valid=show_since(self.valid_value, self.valid_round),
         )
 
@@ -323,10 +324,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="at the start, drop the Proposal to v2. How does v2 learn the block?",
-    answer="",
-    moves=["drop Proposal v1>v2", 25],
-    lesson="",
+    experiment="make v1 a traitor (`C`) who proposes B to v2. Can v2 lock B?",
+    answer="Not in this round. A lock takes Prevotes from three of the four validators (rule 3), "
+    "and v3 and v4 give theirs to A. Any two such quorums share a correct validator, so at most "
+    "one block is locked per round.",
+    moves=["corrupt v1", "edit Proposal v1>v2 value=B", 15],
+    lesson="tm_equivocate",
 )
 
 
@@ -405,7 +408,16 @@ def describe_proposal(proposal: Proposal) -> str:
     return phrase(f"{proposal.value} r{proposal.round}", since)
 
 
+def _describe_relay(relay: Relay) -> str:
+    """Name the proposed blocks in a relayed log, and count its votes."""
+    proposals = [message.body for message in relay.log if isinstance(message.body, Proposal)]
+    blocks = " ".join(sorted({proposal.value for proposal in proposals}))
+    votes = len(relay.log) - len(proposals)
+    counted = "1 vote" if votes == 1 else f"{votes} votes"
+    return phrase(blocks and f"proposal {blocks}", counted, relay.decided and "decided")
+
+
 label_as(Proposal, describe_proposal)
 label_as(Prevote, lambda vote: f"{name_value(vote.value)} r{vote.round}")
 label_as(Precommit, lambda vote: f"{name_value(vote.value)} r{vote.round}")
-label_as(Relay, lambda relay: phrase(f"log of {len(relay.log)}", relay.decided and "decided"))
+label_as(Relay, _describe_relay)

@@ -79,10 +79,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="at the start, drop both Orders and crash p1. Which value is decided?",
-    answer="",
-    moves=["drop Order p1>p2", "drop Order p1>p3", "crash p1", 6],
-    lesson="",
+    experiment="crash p1 at the start, and drop both its Orders. Which value is decided?",
+    answer="Not v1, which only p1 knew. The new sequencer orders v2 and v3, and all decide "
+    "whichever comes first (rule 2). They agree because the broadcast delivers in the same order "
+    "everywhere.",
+    moves=["crash p1", "drop Order p1>p2", "drop Order p1>p3", 6],
+    lesson="abcast_decides",
 )
 
 agreement = consensus.agreement

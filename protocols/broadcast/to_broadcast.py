@@ -35,7 +35,7 @@ from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.detector import Appoint
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_list, as_log
+from playground.protocol.display import Pane, as_list, as_log, describe
 from playground.protocol.roles import stack
 from protocols.broadcast._total_order import Item
 
@@ -139,6 +139,7 @@ class Process(Role):
             delivered=as_log(self.known[name] for name in self.log),
             unordered=as_list(self.known[name] for name in self.open()),
             consensus="running" if self.proposed == self.k else "idle",
+            ids=as_list(f"{name}={describe(item)}" for name, item in self.known.items()),
         )
 
 
@@ -178,9 +179,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p1 at the start, and go on. Do the others still order its message?",
-    answer="",
+    answer="Yes, once a has reached one of them. Reliable broadcast spreads it (rule 1), and any "
+    "process that has it proposes its id, p1.1, to consensus (rule 3). Two of the three processes "
+    "suffice to decide.",
     moves=["crash p1", 23],
-    lesson="",
+    lesson="to_rounds",
 )
 
 equal_payloads = broadcast.offer_equal_payloads(workload)

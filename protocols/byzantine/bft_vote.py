@@ -119,7 +119,7 @@ demo = Demo(
     answer="No. The client keeps one Answer per replica (rule 3), so both copies count as one, and "
     "a result needs f+1 = 2 replicas (rule 4). To fool c, two different replicas would have to "
     "answer 10.",
-    moves=[3, "forge Answer p1>c x=3 y=10", "duplicate Answer p1>c y=10", 5],
+    moves=[3, "forge Answer p1>c x=3 y=10", "duplicate Answer p1>c y=10", 2],
     lesson="vote_groupthink",
 )
 

@@ -47,7 +47,7 @@ from playground.protocol import Digest, Instant, Map, Message, Model, Nodes, Pid
 from playground.protocol import digest, pids, upon
 from playground.protocol.aliases import former_names
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_list, as_log, label_as
+from playground.protocol.display import Pane, as_list, as_log, label_as, tally
 from playground.protocol.services import Kind
 from protocols.byzantine import pbft
 from protocols.byzantine.pbft import NULL, BaseReplica, Operation, PrePrepare, Snapshot, Stable
@@ -235,8 +235,11 @@ class Replica(BaseReplica):
         v = max((change.v for change in self.heard.values()), default=0)
         acks = Counter(of for (src, of), c in self.heard.items() if src != of and c.v == v)
         counts = as_list(f"{of}:{acks[of]}" for of in sorted(acks))
-        pane = super().__pane__().plus(acks=counts if self.is_unstarted(v) else "")
-        pane = pane.formerly(waiting=pane.rows["waiting"])
+        needed = self.quorum() - 1  # the author confirms it too
+        tallies = as_list(f"{of}:{tally(acks[of], needed)}" for of in sorted(acks))
+        is_open = self.is_unstarted(v)
+        pane = super().__pane__().plus(acks=tallies if is_open else "")
+        pane = pane.formerly(waiting=pane.rows["waiting"], acks=counts if is_open else "")
         return pane.only("slot", "prepares", "commits", "state", "acks")
 
 
@@ -270,9 +273,11 @@ def model(nodes: Nodes) -> Model:
 workload = pbft.workload
 demo = Demo(
     experiment="crash r0 at the start. Without signatures, what confirms a ViewChange?",
-    answer="",
-    moves=["crash r0", 12],
-    lesson="",
+    answer="The Acks of other replicas. A MAC proves nothing to a third party, so the next "
+    "primary counts a ViewChange only once three replicas, including its author, have confirmed "
+    "it (rule 2).",
+    moves=["crash r0", 15],
+    lesson="mac_view_change",
 )
 
 

@@ -40,7 +40,7 @@ from playground.protocol import commit, consensus, layer, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.consensus import Propose
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, tally
+from playground.protocol.display import Pane, label_as, tally
 from playground.protocol.pictures import Table, picture
 
 
@@ -142,6 +142,9 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         )
 
 
+label_as(Prepare, "to commit")  # Paxos has a Prepare too
+
+
 def setup(
     n: int = 3, everybody: bool = False, outcome: Layers = Layers("consensus/paxos")
 ) -> Nodes:
@@ -160,9 +163,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver both Prepares, then crash p1. All voted yes: what is decided?",
-    answer="",
+    answer="Abort. Only p1 collects the votes, so a site that times out does not know that all "
+    "said yes, and proposes abort (rule 4). Unlike in 2PC nobody blocks, since two of the three "
+    "sites suffice for consensus.",
     moves=[2, "crash p1", 6],
-    lesson="",
+    lesson="cc_slow_coordinator",
 )
 
 

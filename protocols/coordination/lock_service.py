@@ -309,10 +309,12 @@ demo = Demo(
     speed=10,
     cues={25: "ask c1 Unlock"},
     requests=[("c2", Unlock())],
-    experiment="crash c1 once it shows token 1, then run (`r`). Does c2 ever get the lock?",
-    answer="",
-    moves=[17, "crash c1", "run live 70"],
-    lesson="",
+    experiment="c1 asked first. Crash it now and run (`r`). When does c2 get the lock?",
+    answer="Only after c1's session has gone a whole term of 20 without renewal. The servers "
+    "cannot tell a dead holder from a slow one, so they wait that long to free its lock (rule 5). "
+    "Then c2's next KeepAlive takes it.",
+    moves=["crash c1", "run live 87"],
+    lesson="lk_holder_crash",
 )
 
 

@@ -103,9 +103,11 @@ demo = Demo(
     speed=1,
     cues={0: "crash p3", 1: "recover p3"},
     experiment="crash p3, then recover it (`v`). When do the others learn of the crash?",
-    answer="",
+    answer="Only after p3 is back, when its notice arrives: a higher incarnation proves that it "
+    "crashed (rule 1). Nobody concludes anything from silence (rule 5), so a crash without "
+    "recovery is never detected.",
     moves=["crash p3", "recover p3", 1],
-    lesson="",
+    lesson="fd_accurate_not_live",
 )
 
 

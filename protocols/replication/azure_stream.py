@@ -351,9 +351,9 @@ class StreamManager(_azure_stream_messages.BaseStreamManager):
     def __pane__(self) -> Pane:
         return Pane(
             "sealing" if self.waiting else "manager",
-            last=OnDisk(f"E{self.extents[-1].number} at {self.extents[-1].nodes[0]}"),
             lengths=as_list(self.lengths[pid] for pid in sorted(self.lengths)),
             sealed=as_pairs({f"E{n}": length for n, length in self.sealed.items()}, sign="="),
+            last=OnDisk(f"E{self.extents[-1].number} at {self.extents[-1].nodes[0]}"),
         )
 
 
@@ -397,9 +397,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop one Replicate. What becomes of extent E1, and where does A end up?",
-    answer="",
+    answer="Without both secondaries A is not acknowledged (rule 2), so c1 times out and asks for "
+    "a seal. E1 is sealed at the smallest reported length, 0 if every replica reports, and c1 "
+    "appends A again in a new extent (rule 6).",
     moves=[1, "drop Replicate en1>en3", 23],
-    lesson="",
+    lesson="azure_seal",
 )
 
 

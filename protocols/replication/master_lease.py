@@ -40,7 +40,7 @@ from fractions import Fraction
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, System, Timer, Verdict, always, logs, majority, upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_pairs, expiry_label, label_as
+from playground.protocol.display import Pane, as_pairs, describe, expiry_label, label_as
 from playground.protocol.logs import Confirm, Confirmed, Slot
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, lease_table, picture
@@ -139,6 +139,13 @@ class Server(multi_paxos.Server):
         return pane.only("log", "accepted", "promised", "lease", "expiry")
 
 
+def _describe_abort(abort: Abort) -> str:
+    """Give the reason for a refusal. If it is no higher ballot, it is rule 2 or 3."""
+    why = f"seen {describe(abort.seen)}" if abort.seen > abort.ballot else "awaits lease expiry"
+    return f"{describe(abort.ballot)} · {why}"
+
+
+label_as(Abort, _describe_abort)
 label_as(Renew, "{ballot} · asked at {asked}")
 label_as(Promise, "{ballot} · asked at {asked}")
 
@@ -170,10 +177,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     cues={30: "ask p1 Confirm number=2"},  # a read while the lease is held
-    experiment="once B is committed, crash p1. How long must p2 wait to lead?",
-    answer="",
-    moves=[21, "crash p1", 18],
-    lesson="",
+    experiment="once p3 shows a lease for p1, crash p1. How long must p2 wait to lead?",
+    answer="Until the promises to p1 have expired, after one term of 20, and then until its next "
+    "retry. For that long p1 might still serve reads alone, so the servers refuse every other "
+    "leader (rule 2).",
+    moves=[7, "crash p1", 22],
+    lesson="ml_failover_wait",
 )
 
 

@@ -193,7 +193,7 @@ class Reader(Replica):
 
 
 label_as(Request, lambda m: f"{services.call_label(m.f, m.value)} · {m.client} #{m.number}")
-label_as(Reply, lambda m: f"#{m.number} · {services.result_label(m.result)}")
+label_as(Reply, lambda m: f"result {services.result_label(m.result)} · request #{m.number}")
 
 
 def setup(
@@ -239,10 +239,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="drop the Reply to c1. Does its retry add 1 a second time?",
-    answer="",
+    experiment="once p1 sends c1 a Reply, drop it. Does c1's retry add 1 a second time?",
+    answer="No. The retry has the same number, and every replica remembers the last number that "
+    "it has applied for c1, with its result. So even another replica only repeats that result "
+    "(rule 5).",
     moves=[16, "drop Reply p1>c1", 9],
-    lesson="",
+    lesson="mp_dup_request",
 )
 
 linearizable = services.linearizable.known_as("SM.S2")

@@ -46,7 +46,7 @@ Aliases  TCP, reliable channel, reliable links, perfect links, ARQ, sliding wind
 from typing import Any
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Output, Pid, Role, Timer
-from playground.protocol import pids, stable, transports, upon
+from playground.protocol import name_fields, pids, stable, transports, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as, phrase
 from playground.protocol.model import TRUST
@@ -196,6 +196,8 @@ label_as(Data, lambda m: phrase(f"#{m.seq} {describe(m.body)}", _describe_incarn
 label_as(Ack, lambda m: phrase(f"next #{m.next}", _describe_incarnations(m)))
 label_as(Reset, "incarnation {mine}>{yours}")
 label_as(Unsure, "{bodies} · to {to}")
+name_fields(Data, Ack, Reset, mine="sender's incarnation", yours="receiver's incarnation")
+name_fields(Data, Ack, seq="sequence number", next="expected number")
 
 
 def setup(
@@ -231,9 +233,10 @@ demo = Demo(
     speed=2,
     cues={3: "drop m1"},
     experiment="drop Data #0 at the start, and go on. Does p2 accept b before a?",
-    answer="",
+    answer="No. p2 expects #0, so it discards b, whose number is 1 (rule 2). After a timeout p1 "
+    "sends both again (rule 5), and p2 delivers b only after a.",
     moves=["drop Data p1>p2 seq=0", 4],
-    lesson="",
+    lesson="rt_loss",
 )
 
 

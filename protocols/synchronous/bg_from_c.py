@@ -148,10 +148,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="in round 1, drop p1's Order to p2, then run (`r`). Does p2 still attack?",
-    answer="",
-    moves=[1, "drop Order p1>p2", "run live 200"],
-    lesson="",
+    experiment="make p1 a traitor (`C`) who sends p2 RETREAT; run (`r`). Does p2 retreat?",
+    answer="Not if p1 tells no other lie. p2 proposes RETREAT, but decides the result of "
+    "consensus (rule 4), here the majority of the four entries. Whatever p1 does, the three "
+    "lieutenants decide alike.",
+    moves=["corrupt p1", 1, "edit Order p1>p2 value=RETREAT", "run live 200"],
+    lesson="red_all_take_part",
 )
 
 

@@ -11,10 +11,12 @@ import pytest
 import tomli
 
 from playground.catalog import catalog, scenarios
+from playground.catalog.experiments import find_lesson, quote_rules
 from playground.session.demo import demo_of, start_free_play
+from playground.session.simulate import workload
 from playground.text.commands import EditCommand, MessageCommand
 from playground.text.grammar import parse
-from playground.tui.session.experiment import find_cited_rules, list_cited_numbers, spell_experiment
+from playground.tui.session.experiment import spell_experiment
 from playground.views.explain.page import build_page
 from playground.views.explain.page_text import render_markdown
 from tests.tui.driver import on_screen, playing
@@ -35,7 +37,10 @@ async def make_move(d, move):
         flights = d.session.resolver.flights(d.session.state, command)
         d.play.selection.select(flights[-1].key)
     before = d.step
-    await d.command(move)
+    if move.startswith("deliver "):  # `enter` must allow it, even out of turn
+        await d.press("enter")
+    else:
+        await d.command(move)
     assert d.step > before, d.text()
 
 
@@ -52,7 +57,7 @@ async def test_the_moves_lead_to_the_evidence(name):
         await d.pass_time(1)  # a verdict waits for a pause
         assert re.search(EVIDENCE[name], d.text()), d.text()
         rehearsal = start_free_play(protocol, {})
-        for command in spell_experiment(protocol):
+        for command in [*workload(rehearsal), *spell_experiment(protocol)]:
             rehearsal.say(command)
         assert rehearsal.world == d.session.world, "the answer's page would play another run"
 
@@ -75,14 +80,16 @@ def test_every_protocol_has_a_tested_experiment_with_its_answer(name):
     for field in ("experiment", "answer", "moves", "lesson"):
         assert getattr(demo, field), f"add `demo = Demo({field}=...)` to {name}"
     assert short in EVIDENCE, f"add its evidence to tests/tui/experiments/{family}.toml"
-    assert list(find_cited_rules(protocol)) == list_cited_numbers(demo.answer)
-    assert scenarios.exists(demo.lesson)
+    assert all(quote_rules(protocol, demo.answer).values()), "a cited rule does not exist"
+    assert find_lesson(protocol, demo.lesson).parent.name != scenarios.CHALLENGES
     assert sum(1 if isinstance(move, str) else move for move in demo.moves) <= MAX_KEYS
 
 
 def test_the_readme_quotes_an_experiment():
     readme = (Path(__file__).parents[2] / "README.md").read_text("utf-8")
     assert f"Try: {demo_of(catalog.load('raft')).experiment}" in readme
+    answer, _, _ = demo_of(catalog.load("raft")).answer.partition("(rule 3).")
+    assert answer in readme.replace("\n> ", " ")
 
 
 @pytest.mark.parametrize("command", ["setup n=4", "cut {p1} | {p2,p3}"])
@@ -118,6 +125,11 @@ async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tm
         ("raft_joint", [], "{p1,p2,p3}"),
         ("primary_backup", [], "pending: only in messages in flight"),
         ("master_lease", [21, "crash p1", 3], "p3 would trust p2."),
+        ("master_lease", [], "p2 Submit B  pending"),
+        ("master_lease", [7, "crash p1", 6], "refused with Abort (awaits lease expiry)"),
+        ("tendermint", ["drop Proposal v1>v2", 25], "Relay proposal A · 6 votes · decided"),
+        ("consensus_commit", [], "Prepare to commit"),
+        ("to_broadcast", [], "p2.1=b"),
         ("kafka", ["crash b3", 4], "ctl is told by the failure detector to suspect b3"),
         ("fencing", [2], "lease until 10."),
         ("pbft", [13, "drop Commit *>*", 16], "r0 would have 3 of 3 votes for view 1."),
