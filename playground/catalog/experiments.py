@@ -26,7 +26,7 @@ _CITATION = re.compile(r"\b[Rr]ules? (\d+(?:(?:,|,? and) \d+)*)")
 def defines_demo(protocol: ProtocolFile) -> bool:
     """Check that the demo is the file's own. An imported one answers for another protocol."""
     source = try_read_text(Path(str(protocol.module.__file__)))
-    return re.search(r"^\s*demo\s*[:=]", source, re.MULTILINE) is not None
+    return re.search(r"\bDemo\(", source) is not None
 
 
 def quote_rules(protocol: ProtocolFile, answer: str) -> dict[int, str]:

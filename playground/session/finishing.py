@@ -62,8 +62,8 @@ def spell_settling(session: Session) -> Generator[int, None, list[str]]:
             yield steps
     except CannotStep as error:
         raise BadInput(str(error)) from error
-    if steps == LIVE_STEPS and state.world.time is not None:
-        return ["finish"]  # with clocks, only it notices that a run repeats itself
+    if steps == LIVE_STEPS:
+        return ["finish"]  # which notices a run that repeats itself while terms or clocks grow
     return [*repairs, f"run live {steps}"] if steps else [*repairs]
 
 

@@ -412,11 +412,16 @@ class Playground(BaseApp):
             )
 
     def action_example(self, name: str) -> None:
-        """Open the scenario that illustrates a term."""
+        """Open the scenario that illustrates a term, or follows an experiment."""
+        try:
+            opened = open_session.OpenSession.open_example(name)
+        except BadInput as error:
+            self._report_bad_input(error)
+            return
         if isinstance(self.screen, play.Play):
             self.screen.gestures.auto.pause()
             self.screen.show_status()
-        self._cover_with(open_session.OpenSession.open_example(name), "where you were")
+        self._cover_with(opened, "where you were")
 
     def _cover_with(self, opened: OpenSession, below: str) -> None:
         """Show a session above the current screen, which the notice calls `below`."""

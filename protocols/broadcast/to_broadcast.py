@@ -179,9 +179,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash p1 at the start, and go on. Do the others still order its message?",
-    answer="Yes, once a has reached one of them. Reliable broadcast spreads it (rule 1), and any "
-    "process that has it proposes its id, p1.1, to consensus (rule 3). Two of the three processes "
-    "suffice to decide.",
+    answer="Yes, if a reaches one of them. Reliable broadcast spreads it (rule 1), and once its "
+    "timer Help fires, any process that has it proposes its id, p1.1 (rule 3). Two of the three "
+    "suffice for consensus.",
     moves=["crash p1", 23],
     lesson="to_rounds",
 )

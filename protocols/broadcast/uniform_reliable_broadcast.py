@@ -101,9 +101,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="at the start, drop both RB messages. Does p1 deliver its own broadcast?",
-    answer="No. A process delivers a message only once it knows that a majority has it (rule 3), "
-    "and no relay comes back to p1. Otherwise p1 could act on the message and crash, and nobody "
-    "else would ever deliver it.",
+    answer="No. A process delivers a message only once it knows that a majority has it (rules 2 "
+    "and 3), and no relay comes back to p1. Otherwise p1 could act on the message and crash, and "
+    "nobody else would ever deliver it.",
     moves=["drop RB p1>p2", "drop RB p1>p3"],
     lesson="urb_deliver_then_crash",
 )

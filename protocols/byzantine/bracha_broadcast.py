@@ -186,11 +186,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="forge a Send of Y to p1, and deliver it first. Do all nodes still agree?",
-    answer="Yes, all deliver X. Even if p1 echoes Y, it takes three matching Echoes to send the "
-    "first Ready (rule 3). Each of the four nodes echoes only once (rule 6), so only X gets "
-    "three.",
-    moves=["forge Send s>p1 value=Y", 24],
+    experiment="make s a traitor (`C`) who sends Y to p1. Do all nodes still agree?",
+    answer="Yes. It takes three matching Echoes to send the first Ready (rule 3), and a correct "
+    "node echoes only once (rule 6). So Y gets at most those of p1 and s, and X is delivered if s "
+    "echoes it too.",
+    moves=["corrupt s", "edit Send s>p1 value=Y", 23],
     lesson="bb_split",
 )
 

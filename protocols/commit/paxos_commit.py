@@ -483,9 +483,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="crash the leader l1 at the start. Can the transaction still commit?",
-    answer="Yes. p1 times out and turns to l2 (rule 5). The votes are kept by the acceptors and "
-    "not by a leader, so l2 can read them in a higher ballot. It proposes to abort only if it "
-    "finds a vote missing (rule 6).",
+    answer="Yes, if all votes reach the acceptors in time. p1 times out and turns to l2 (rule 5), "
+    "which asks for the other votes. The acceptors keep them, not a leader, so l2 can read them "
+    "after its own timeout (rule 6).",
     moves=["crash l1", 27],
     lesson="pc_leader_crash",
 )

@@ -175,8 +175,8 @@ demo = Demo(
     speed=10,
     experiment="once p2 and p3 have voted, crash the coordinator p1. Can they decide?",
     answer="Yes. Consensus decides every vote and the outcome, and needs only two of the three "
-    "zones. After a timeout, another zone takes over (rule 6), and aborts unless p1's vote had "
-    "already reached p2 or p3.",
+    "zones. After a timeout, another zone takes over (rule 6). It aborts unless an Accept with "
+    "p1's vote has reached p2 or p3 by then.",
     moves=[2, "crash p1", 25],
     lesson="sp_crash",
 )

@@ -141,9 +141,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver p2's Request, then the Ack, but not p1's Request. Who enters?",
-    answer="Both, which violates mutual exclusion. The Ack overtakes p1's older Request, so p2 has "
-    "a later message from p1 while its own request is still the oldest in its queue (rule 5). The "
-    "algorithm needs FIFO links.",
+    answer="Both. On a tie p1's request is the older (rule 7), so p1 may enter. But its Ack "
+    "overtakes its Request, so p2 has a later message from p1 and knows no older request (rule "
+    "5). The algorithm needs FIFO links.",
     moves=["deliver Request p2>p1", "deliver Ack p1>p2"],
     lesson="lm_non_fifo",
 )

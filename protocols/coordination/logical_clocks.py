@@ -148,7 +148,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     speed=1,
     cues={3: "ask p2 Tell to=p3", 5: "ask p1 Act", 6: "ask p3 Tell to=p1"},
-    requests=[("p2", Act())],
+    requests=[("p2", Tell("p3")), ("p2", Act())],
     waived=["caused"],  # the clocks are right even if no message arrives
     experiment="deliver News; ask (`a`) p2 to Tell p3. Does p3's vector learn of p1?",
     answer="Yes, although p1 has sent p3 nothing. The message carries p2's whole vector (rule 3), "

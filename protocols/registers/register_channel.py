@@ -260,11 +260,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver the first Store, then crash p1. Which of a and b reaches p2?",
-    answer=(
-        "Only a. p1 makes one write at a time (rule 3), and crashes before it can write the log "
-        "with b. What is already in its register outlives p1, so p2 finds a when it polls (rule "
-        "4)."
-    ),
+    answer="Only a, once p2's timer Poll fires (rule 4): what is already in p1's register "
+    "outlives p1. But p1 makes one write at a time (rule 3), and crashes before it can write the "
+    "log with b.",
     moves=[1, "crash p1", 3],
     lesson="chan_log",
 )

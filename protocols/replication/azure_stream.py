@@ -397,8 +397,8 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop one Replicate. What becomes of extent E1, and where does A end up?",
-    answer="Without both secondaries A is not acknowledged (rule 2), so c1 times out and asks for "
-    "a seal. E1 is sealed at the smallest reported length, 0 if every replica reports, and c1 "
+    answer="Without both secondaries A is not acknowledged, so c1 times out and asks for a seal "
+    "(rule 4). E1 is sealed at the smallest reported length, 0 if every replica reports, and c1 "
     "appends A again in a new extent (rule 6).",
     moves=[1, "drop Replicate en1>en3", 23],
     lesson="azure_seal",

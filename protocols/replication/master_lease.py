@@ -180,7 +180,7 @@ demo = Demo(
     experiment="once p3 shows a lease for p1, crash p1. How long must p2 wait to lead?",
     answer="Until the promises to p1 have expired, after one term of 20, and then until its next "
     "retry. For that long p1 might still serve reads alone, so the servers refuse every other "
-    "leader (rule 2).",
+    "leader (rules 1 and 2).",
     moves=[7, "crash p1", 22],
     lesson="ml_failover_wait",
 )

@@ -480,11 +480,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="drop the Accept to r3. What must happen to c3 before A is written?",
-    answer=(
-        "It must be invalidated or lose its lease (rule 5), unless a repeated Accept reaches r3. "
-        "A replica with a valid coordinator reads locally (rule 2), so r3 would otherwise miss A "
-        "and return a stale result."
-    ),
+    answer="It must be invalidated or lose its lease (rule 5), unless a repeated Accept reaches "
+    "r3. A replica with a valid coordinator reads locally (rules 1 and 2), so r3 would otherwise "
+    "miss A and return a stale result.",
     moves=[4, "drop Accept r1>r3", 7],
     lesson="megastore_cut_off",
 )

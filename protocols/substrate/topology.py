@@ -167,6 +167,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
+    requests=[("p2", Unplug("p3"))],
     experiment="at the start, ask (`a`) p2 to Unplug p3. How does the Packet reach p3?",
     answer="The long way round: p2 sends it back, and it goes by p1, p5 and p4 (rule 2) once "
     "Broken has reached p1 (rule 4). Until then it bounces between p1 and p2, and may be dropped "

@@ -80,7 +80,7 @@ async def test_the_page_plays_the_moves_on_a_new_branch():
         await open_page(d)
         await d.press("enter")
         await d.until(lambda: "p3 ★ LEADER" in d.text())
-        assert d.session.world.down == {"p1"} and "branch b1" in d.notices()
+        assert d.session.world.down == {"p1"} and "branch 1" in d.notices()
         await d.command("goto b1")
         assert d.session.world == own.world
 
@@ -96,12 +96,14 @@ async def test_the_page_opens_the_lesson_above_the_run():
         assert "Decided commit" in d.text()
 
 
-@pytest.mark.parametrize(("name", "first"), [("px_happy", "crash a1"), ("paxos", "setup n=5")])
+@pytest.mark.parametrize(
+    ("name", "commands"), [("px_happy", ["crash a2"]), ("paxos", ["setup n=5", "crash p2"])]
+)
 @on_screen
-async def test_a_lesson_and_another_setup_have_no_answer(name, first):
+async def test_a_lesson_and_another_setup_have_no_answer(name, commands):
     async with playing(name, SIZE) as d:
-        await d.command(first)
-        await d.command("crash a2")
+        for command in commands:
+            await d.command(command)
         await d.press("exclamation_mark")
         await d.until(lambda: d.where == "PickScreen")
         assert ROW not in d.text() and "Answer:" not in d.text()
@@ -112,6 +114,13 @@ async def test_the_crash_form_proposes_the_nodes_that_the_experiment_names():
     async with playing("dynamo", SIZE) as d:
         await d.press("c", "enter", "c", "enter")
         assert d.session.world.down == {"n2", "n3"}
+
+
+@on_screen
+async def test_during_a_live_run_the_crash_form_proposes_the_leader():
+    async with playing("kafka", SIZE) as d:
+        await d.press("r", "c", "enter")
+        assert d.session.world.down == {"b1"}
 
 
 @on_screen
@@ -140,9 +149,22 @@ async def test_moves_that_fail_leave_the_run_alone(tmp_path, moves):
 
 
 @on_screen
-async def test_an_imported_demo_has_no_answer(tmp_path):
+async def test_a_broken_lesson_is_reported(tmp_path):
+    (tmp_path / "bad.toml").write_text('title = "Bad"\nprotocol = \n', "utf-8")
+    async with playing(write_protocol(tmp_path, 'answer="So.", lesson="bad.toml"'), SIZE) as d:
+        await open_page(d)
+        await d.press("enter")
+        await d.until(lambda: "bad.toml" in d.notices())
+        assert d.where == "Play"
+
+
+@pytest.mark.parametrize("more", ["", "demo = demo"])
+@on_screen
+async def test_an_imported_demo_has_no_answer(tmp_path, more):
     path = tmp_path / "variant.py"
-    path.write_text('"""Mine."""\nfrom protocols.commit.two_phase_commit import *\n', "utf-8")
+    path.write_text(
+        f'"""Mine."""\nfrom protocols.commit.two_phase_commit import *\n{more}', "utf-8"
+    )
     async with playing(str(path), SIZE) as d:
         await d.press("enter")
         assert "Try:" in d.text() and "!" not in footer(d)

@@ -1,5 +1,7 @@
 """In free play, `enter` and `F` add no reordering and no timeout of their own."""
 
+import pytest
+
 from tests.tui.driver import on_screen, playing
 
 
@@ -46,12 +48,15 @@ async def test_finishing_is_recorded_as_plain_commands_and_undone_as_one():
         assert d.step == before
 
 
+@pytest.mark.parametrize(("name", "victims"), [("lease_service", "g"), ("raft", "p2 p3")])
 @on_screen
-async def test_finishing_with_clocks_stops_soon_if_a_goal_is_out_of_reach():
-    async with playing("lease_service") as d:
-        await d.command("crash g")
+async def test_finishing_stops_soon_if_a_goal_is_out_of_reach(name, victims):
+    async with playing(name) as d:
+        for pid in victims.split():
+            await d.command(f"crash {pid}")
+        before = d.step
         await d.press("F")
-        await d.until(lambda: d.where == "Play" and d.step > 3)
+        await d.until(lambda: d.where == "Play" and d.step > before)
         assert d.step < 50
 
 

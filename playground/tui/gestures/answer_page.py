@@ -85,7 +85,8 @@ class AnswerPage(GesturePart):
         self._commands.act("goto 0")
         self._commands.act_on_all(simulate.workload(self.session))
         self._commands.act_on_all(commands)
+        notice = f"this is the experiment's end; `{key_of('undo')}` steps back"
         if history.branch is not branch:
-            back = f"`{key_of('history')}` lists the branches"
-            self.play.notice(f"your own run is branch b{branch.number}; {back}", wrong=False)
+            notice += f", and `{key_of('history')}` lists your own run as branch {branch.number}"
+        self.play.notice(notice, wrong=False)
         self.play.sync()  # or all changes since the start would seem to be the last event's

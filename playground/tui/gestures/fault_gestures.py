@@ -66,13 +66,12 @@ class FaultGestures(GesturePart):
         return next(leaders, self.node)
 
     def _find_named_victim(self) -> Pid | None:
-        """Return the next node that the experiment crashes, unless the user has selected a node,
-        or has gone on to recover all.
+        """Return the next node that the experiment crashes, unless the user has selected a node
+        or a live run is on.
         """
-        world = self.session.world
-        has_recovered = "crash" in self.session.state.faults and not world.down
-        if self.play.selection.node or has_recovered:
+        if self.play.selection.node or self._auto.running:
             return None
+        world = self.session.world
         crashes = {f"crash {pid}": pid for pid in world.rules.pids if pid not in world.down}
         return next((crashes[move] for move in self.opened.demo.moves if move in crashes), None)
 

@@ -221,10 +221,11 @@ class Why(GesturePart):
             else:
                 follow(choice)
 
-        if self.opened.demo.answer:
-            items = [*items, pick_screen.Item(line(("The experiment's answer", "key")), EXPERIMENT)]
         keys = {OTHER_ORDER_KEY: OTHER_ORDER} if has_race else {}
         hints = [(key, value, f"dismiss({value!r})") for key, value in keys.items()]
+        if self.opened.demo.answer:
+            items = [*items, pick_screen.Item(line(("The experiment's answer", "key")), EXPERIMENT)]
+            hints.append(("end", "answer", f"dismiss({EXPERIMENT!r})"))
         page = pick_screen.PickScreen(
             "why", items, WIDEST_COLUMNS, keys, enter="go there", at=first, hints=hints
         )
