@@ -29,7 +29,7 @@ NARROW = 15  # a card's width with five nodes at 80x24
         ("hotstuff", f"{WRITE}; run live 24", "votes +2/3"),
         ("hotstuff_chained", f"{WRITE}; step; fire r1 Timeout", "1/3 NewViews"),
         ("pbft", f"{WRITE}; run live 20", "Reply view 0 · ok"),
-        ("pbft_mac", f"{WRITE}; step; fire r0 Timeout; deliver ViewChange r0>r1", "acks +r0:1"),
+        ("pbft_mac", f"{WRITE}; step; fire r0 Timeout; deliver ViewChange r0>r1", "acks +r0:1/2"),
         ("pbft_tentative", "ask c2 Call f=read", "Read by c2"),
         ("two_phase_commit", "ask c Begin; finish", "votes +-"),
         ("three_phase_commit", "ask p3 Refuse; ask c Begin; finish", "yes votes +-"),

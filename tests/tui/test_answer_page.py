@@ -60,13 +60,13 @@ async def test_with_nothing_to_explain_the_page_opens_at_once():
         assert "Answer: No." in d.text()
 
 
-@pytest.mark.parametrize("name", ["paxos", "pbft"])
+@pytest.mark.parametrize(("name", "own"), [("paxos", "! answer"), ("pbft", "C traitor  ! why")])
 @on_screen
-async def test_the_footer_offers_the_answer_after_the_first_move_and_keeps_the_faults(name):
+async def test_the_footer_offers_the_answer_after_the_first_move_and_keeps_the_faults(name, own):
     async with playing(name, SIZE) as d:
         assert "!" not in footer(d)
         await d.press("enter")
-        for key in ("enter deliver", "x drop", "d dup", "f forge", "c crash", "! answer"):
+        for key in ("enter deliver", "x drop", "d dup", "f forge", "c crash", own):
             assert key in footer(d)
         await d.press("x")
         assert "! why" in footer(d) and "c crash" in footer(d)

@@ -35,7 +35,7 @@ async def test_a_small_picture_is_whole_above_two_lines_of_verdicts():
             "delivered 1 2 3 4 deliveries",
             "p1 a b c d",
             "p2 c a b d",
-            "p3 c a",
+            "p3 a c",
             "the orders first differ at position 1",
         ]
         goal, remark = list_lines(d, "verdicts")

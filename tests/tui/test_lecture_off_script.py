@@ -50,7 +50,7 @@ async def test_keys_act_on_the_message_that_the_audience_sees():
         paste(d, "drop m7\n:drop m8\n")
         await d.until(lambda: d.step == 10)
         await d.press("escape")
-        assert d.where == "Play" and d.highlighted == "m10"
+        assert d.where == "Play" and d.highlighted == "m9"
 
 
 @on_screen

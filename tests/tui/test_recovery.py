@@ -307,7 +307,7 @@ async def test_a_command_that_raises_half_way_takes_no_step(plant: Plant, home: 
     async with recovering() as d:
         before = d.session.state
         plant(Session, "reached", lambda: d.step > before.step + 2)
-        await d.press("F")
+        await d.command("finish")
         assert shows_notice(d)
         assert d.session.state == before
     assert_one_error(home)

@@ -46,7 +46,7 @@ async def test_the_fate_of_a_harmless_fault_leads_to_its_event_and_opens_again_t
         await d.command("finish")
         await d.press(WHY)
         await d.until(lambda: "A majority answered without it" in d.text())
-        await d.press("end", "enter")
+        await d.press("end", "up", "enter")  # the last row is the experiment's answer
         assert "p1 received Promise" in d.text()
         await d.press(WHY)
         await d.until(lambda: "A majority answered without it" in d.text())

@@ -110,7 +110,8 @@ class PickScreen(Modal[str]):
         longest = max((line_width(item.text) for item in self._items), default=0)
         box = self.query_one("#picker")
         room = columns - FRAME_COLUMNS - MARGINS
-        inner = max(min(longest + 1, self._widest, room), self.query_one(KeyHints).breadth)
+        hints = min(self.query_one(KeyHints).breadth, columns - FRAME_COLUMNS)
+        inner = max(min(longest + 1, self._widest, room), hints)
         picks = self.query_one(PickList)
         picks.fit(inner)
         box.styles.width = inner + FRAME_COLUMNS

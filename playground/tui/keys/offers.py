@@ -35,7 +35,7 @@ WAY_BACK_PRIORITY = 98
 TAUGHT_PRIORITY = 120
 """For a tutorial's most relevant key. Each further key has one less."""
 
-FREE_PLAY_PRIORITIES: dict[ActionId, int] = {"crash": 81, "corrupt": 80}
+FREE_PLAY_PRIORITIES: dict[ActionId, int] = {"corrupt": 80, "crash": RULES_ACTION.footer + 1}
 """Without a script, faults are the main moves."""
 
 MESSAGE_PRIORITIES: dict[ActionId, int] = {
@@ -147,7 +147,9 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     labels = _label_script_keys(situation.upcoming)
     labels["corrupt"] = "traitor"
     labels["run"] = "pause" if situation.running else "run"
-    if situation.has_tried and not situation.failed:
+    # In 80 columns, the longer label would displace the key for a traitor.
+    has_room = not situation.selection.state.world.rules.model.byzantine
+    if situation.has_tried and has_room and not situation.failed:
         labels["why"] = "answer"
     if situation.is_lane:
         labels["menu"] = "all lanes"
@@ -198,7 +200,13 @@ def _prioritize(situation: Situation) -> dict[ActionId, int]:
         return {"run": SIDE_PATH_PRIORITY}
     if situation.diverged:
         return {**FREE_PLAY_PRIORITIES, **for_message, "next": SIDE_PATH_PRIORITY}
-    return {} if situation.challenge else FREE_PLAY_PRIORITIES | for_message
+    if situation.challenge:
+        return {}
+    priorities = FREE_PLAY_PRIORITIES | for_message
+    world = situation.selection.state.world
+    if situation.has_message and not (world.down or world.cuts):  # then it outlasts `run`
+        priorities["crash"] = priorities["corrupt"]
+    return priorities
 
 
 def _check_actions(situation: Situation) -> Possibilities:
