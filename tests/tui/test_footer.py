@@ -163,7 +163,8 @@ async def test_the_footer_alone_leads_through_a_loss_a_run_and_back() -> None:
 @pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_free_play_classifies_only_a_detector_that_runs_by_itself(name):
     opened = OpenSession(Session(catalog.load(name)), None, None)
-    assert opened.is_about_detectors == name.startswith("detectors/")
+    has_no_class = name == "detectors/recovery_notice"  # it gives up completeness
+    assert opened.is_about_detectors == (name.startswith("detectors/") and not has_no_class)
 
 
 @pytest.mark.parametrize(("name", "key"), [("paxos", "c crash"), ("om", "C traitor")])

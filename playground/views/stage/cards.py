@@ -420,9 +420,11 @@ def _draw_name_and_value(
 def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
     """Draw a field's value: highlighted if it has changed, dim if absent or the node is down."""
     text = fit_value(row, columns)
-    # A cut word says more than none: "write comm…" rather than "write …".
+    # A cut word says more than none: "write comm…" rather than "write …". A list that shows a whole
+    # entry gets no part of another.
     next_word = row.now[:columns].removeprefix(text.removesuffix("…"))
-    if text == "…" or (text.endswith(" …") and _STUMP.fullmatch(next_word)):
+    shows_entry = row.listing is not None and text.startswith(tuple(row.listing.items[:1]))
+    if text == "…" or (text.endswith(" …") and _STUMP.fullmatch(next_word) and not shows_entry):
         text = clip(row.now, columns)
     if up and row.was is not None:
         return line((text, "now"))
