@@ -19,7 +19,7 @@ from benchmarks.measure import Figure, start_session
 from playground.catalog.catalog import names
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
-from playground.why import explain, explain_unanswered
+from playground.why import explain, explain_survival
 
 FAULTS = ("crash", "drop", "partition")
 SEEDS = 4
@@ -76,7 +76,7 @@ def _measure(case: str, session: Session) -> Result:
     verdict = process_time() - began
     found = explain(session)
     if found is None:
-        run_to_end(explain_unanswered(session))
+        run_to_end(explain_survival(session))
     why = process_time() - began
     return Result(case, verdict, why, bool(outlook.unknown), bool(found and found.limit))
 
