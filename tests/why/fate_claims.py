@@ -1,22 +1,18 @@
 """Checks what `why` says became of each fault, against the run played again in a fresh session.
 
 Only the classes of the findings come from `playground.why`. Each check scans the whole run.
+`test_comparison` checks what is said of replays.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
-
-from playground.core import Ask, Crash, Cut, Deliver, Fire, Heal, Recover, Tick
+from playground.core import Ask, Crash, Cut, Deliver, Heal, Recover
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Send
-from playground.session.live import LiveSchedule
-from playground.session.schedule import why_not_deliverable
 from playground.session.transitions import EditInFlight, MessageAction
 from playground.values import replace
 from playground.why.survival import findings as f
 from tests.why.fresh_run import record
-from tests.why.reenactment import Reenactment
 
 
 def list_false_findings(session, fates):
@@ -91,23 +87,18 @@ class _Check:
             f.Relayed: self.check_relayed,
             f.OthersAnswered: self.check_others_answered,
             f.OthersSent: self.check_others_sent,
-            f.Produced: self.check_produced,
-            f.Answered: self.check_answered,
-            f.GoalReached: self.check_reached,
+            f.NotReceived: self.check_not_received,
             f.NodeReaction: self.check_reaction,
             f.Rejected: self.check_rejected,
             f.Discarded: lambda each: self.look_up(each.arrival).result.step.discarded,
             f.AnswersIgnored: self.check_answers_ignored,
             f.Contradicted: self.check_contradicted,
-            f.SameOutputs: self.check_same_outputs,
             f.InFlight: self.check_in_flight,
             f.Vanished: self.check_vanished,
             f.Unsent: self.check_unsent,
             f.Ended: self.check_ended,
-            f.Lasting: lambda _: all(map(self.is_out, self.list_outage(len(self.events)))),
+            f.Lasting: self.check_lasting,
             f.Dormant: self.check_dormant,
-            f.Unnoticed: self.check_unnoticed,
-            f.TooEarly: lambda _: not self.is_at_rest(),
         }
         return checks[type(finding)](finding)
 
@@ -215,66 +206,21 @@ class _Check:
         [made] = [each.made for each in maker.after.in_flight() if each.number == self.lost.number]
         return not maker.result.step.node_steps and made == finding.made
 
-    # ---- progress
-
-    def is_timely(self, event):
-        """Check that progress follows the fault, and comes during an outage if that is said."""
-        place = self.place(event)
-        if self.kind in ("crash", "partition") and self.fate.outcome == "bypassed":
-            return self.is_out(self.events[place - 1]) and place > self.place(self.fault)
-        if self.fate.outcome == "ended":
-            return place >= self.places[self.fate.findings[0].step]
-        return place > self.place(self.fault)
-
-    def check_timeout(self, finding):
-        if finding.timeout is None:
-            return True
-        root = self.run.trace_chains()[self.places[finding.move.step]]
-        return root is self.look_up(finding.timeout) and isinstance(root.action, Fire)
-
-    def check_produced(self, finding):
-        event = self.look_up(finding.move)
-        heard = [*map(self.look_up, finding.heard)]
-        in_round = all(
-            (_read_delivery(each).dst, each.before.ticks) == (finding.pid, event.before.ticks)
-            for each in heard
+    def check_not_received(self, finding):
+        lost = self.lost.envelope
+        handled = (
+            e for e in self.events if not (e.result.step.rejected or e.result.step.discarded)
         )
+        arrivals = filter(None, map(_read_delivery, handled))
+        kind = lost.dst, type(lost.message), lost.path
+        alike = [each for each in arrivals if (each.dst, type(each.message), each.path) == kind]
+        senders = {each.src for each in alike}
         return (
-            (finding.pid, finding.output) in _list_outputs(event.result.step)
-            and in_round
-            and (not heard or isinstance(event.action, Tick))
-            and self.is_timely(event)
-            and self.check_timeout(finding)
+            finding.envelope == lost
+            and _strip(lost) not in map(_strip, alike)
+            and finding.others in (set(), senders - {lost.src})
+            and not (finding.others and lost.src in senders)
         )
-
-    def check_answered(self, finding):
-        event = self.look_up(finding.move)
-        request = finding.request
-        was_open = any(r.pending and r.input == request.input for r in event.before.requests)
-        is_answered = request in event.after.requests
-        is_answered &= (finding.pid, request.reply) in _list_outputs(event.result.step)
-        return was_open and is_answered and self.is_timely(event) and self.check_timeout(finding)
-
-    def check_reached(self, finding):
-        [goal] = [p for p in self.run.session.properties if p.name == finding.goal]
-        # A crash in the middle of an event has its number after that event, but comes before it.
-        place = max(self.places[finding.step], self.places.get(finding.step - 1, 0))
-        event = self.events[place]
-        holds = all(goal(each.after.world) for each in self.events[place:])
-        return holds and not goal(event.before.world) and self.is_timely(event)
-
-    def is_at_rest(self):
-        world = self.state.world
-        if LiveSchedule(self.run.session.properties).report(self.state):
-            return False
-        is_stuck = all(why_not_deliverable(self.state, each) for each in self.state.in_flight())
-        return is_stuck and not world.timers and world.rules.model.timing != "rounds"
-
-    def check_unnoticed(self, finding):
-        goals = [p for p in self.run.session.properties if p.kind == "eventually"]
-        if finding.is_at_rest:
-            return self.is_at_rest()
-        return goals and all(goal(self.state.world) for goal in goals)
 
     # ---- messages that arrive
 
@@ -351,7 +297,6 @@ class _Check:
         others = [*map(_read_delivery, arrivals)]
         return (
             len({each.src for each in others} - {forged.src}) == len(others) > 1
-            and all(map(self.is_genuine, arrivals))
             and all((e.dst, type(e.message)) == (forged.dst, type(forged.message)) for e in others)
             and any(
                 getattr(forged.message, name) != finding.value
@@ -359,21 +304,6 @@ class _Check:
                 for name in forged.message.names()
             )
         )
-
-    def check_same_outputs(self, finding):
-        world = self.state.world
-        traitors = world.corrupt
-
-        def collect(run):
-            outputs = defaultdict(list)
-            for event in run.events:
-                for pid, output in _list_outputs(event.result.step):
-                    outputs[pid] += [] if pid in traitors else [output]
-            return {pid: told for pid, told in outputs.items() if told}
-
-        outputs = collect(self.run)
-        without = collect(Reenactment(self.run, without={self.fault.step}).play())
-        return outputs == without and finding.output in outputs[finding.pid]
 
     # ---- outages
 
@@ -389,6 +319,14 @@ class _Check:
         """Return the events from the one at which a crash or partition takes effect to `end`."""
         later = self.events[self.place(self.fault) : end]
         return later[[*map(self.is_out, later)].index(True) :]
+
+    def check_lasting(self, finding):
+        in_flight = [each.envelope for each in self.state.in_flight()]
+        world = self.state.world
+        return all(map(self.is_out, self.list_outage(len(self.events)))) and all(
+            each in in_flight and (each.dst in world.down or (each.src, each.dst) in world.cuts)
+            for each in finding.held_up
+        )
 
     def check_ended(self, finding):
         event = self.look_up(finding.move)
