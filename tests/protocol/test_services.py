@@ -64,3 +64,27 @@ def test_an_old_value_after_a_newer_one_has_been_returned_is_not_linearizable() 
     done = [("c1", Call("add", 1)), ("c1", Returned(1)), ("c2", Call("read", None))]
     assert judged(*done, ("c2", Returned(1)))
     assert not judged(*done, ("c2", Returned(0)))
+
+
+def explain(kind: Kind, *calls: tuple[str, Any, Any]) -> str:
+    """Explain why these consecutive calls of c1, each with its result, are not linearizable."""
+    events = [event for f, value, result in calls for event in (Call(f, value), Returned(result))]
+    history = services.history_of([("c1", event) for event in events], kind)
+    return linearizable(history, OBJECTS[kind]).clash
+
+
+@pytest.mark.parametrize(
+    ("kind", "call", "clash"),
+    [
+        ("counter", ("add", 1, 2), "added 1 and got 2, but the counter could only hold 0 then"),
+        ("counter", ("add", 1, None), "added 1 and got nothing, but the counter could only"),
+        ("queue", ("enqueue", "A", "Z"), "enqueued A and got Z, but enqueue has no result"),
+        ("queue", ("dequeue", "A", "Z"), "did dequeue A, answer Z, which was never enqueued"),
+        ("stack", ("push", "A", "Z"), "did push A, answer Z, but push has no result"),
+        ("register", ("cas", ("A", "B"), "Z"), "did cas (A, B), answer Z, but"),
+        ("lock", ("acquire", "c1", False), "could not acquire the lock, but"),
+        ("lock", ("acquire", "c1", "Z"), "did acquire c1, answer Z, but"),
+    ],
+)
+def test_a_violation_names_the_result(kind: Kind, call: tuple[str, Any, Any], clash: str) -> None:
+    assert explain(kind, call).startswith(f"c1 {clash}")

@@ -246,21 +246,30 @@ def format_operation(op: Operation) -> str:
     return f"{format_process(op.process)} {_describe(op)}"
 
 
+def format_offence(op: Operation) -> str:
+    """Describe an operation whose result is wrong, as in "c1 added 1 and got 2"."""
+    omits_result = op.f in _PAST_TENSES and op.result is not UNKNOWN
+    return format_operation(op) + (f" and got {format_value(op.result)}" if omits_result else "")
+
+
 def _describe(op: Operation) -> str:
     """Describe an operation without its process, as in "wrote 2 to x"."""
+    is_yes_or_no = op.result is UNKNOWN or isinstance(op.result, bool)  # unless it is forged
     match op.f, op.value:
         case (("read" | "get"), _):
             return _describe_read(op)
         case f, value if f in _PAST_TENSES:
             verb = _format_verb(op, _PAST_TENSES[f], "write" if f == "put" else f)
             return f"{verb} {format_value(value)}{_format_key(op, 'to')}"
-        case "cas", (old, new):
+        case "cas", (old, new) if is_yes_or_no:
             verb = _format_verb(op, "changed", "change")
             change = f"{format_value(old)}{_format_key(op, 'of')} to {format_value(new)}"
             return f"could not change {change}" if op.result is False else f"{verb} {change}"
-        case (("acquire" | "release"), _):
+        case (("acquire" | "release"), _) if op.result is False:
+            return f"could not {op.f} the lock"
+        case (("acquire" | "release"), _) if is_yes_or_no:
             return f"{_format_verb(op, op.f + 'd', op.f)} the lock"
-        case "dequeue", _:
+        case "dequeue", value if value is None or is_yes_or_no:
             return _describe_dequeue(op)
         case "txn", ((_, _, _), *_):
             return f"{_describe_transaction(op)} in one step"

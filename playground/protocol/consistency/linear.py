@@ -35,7 +35,7 @@ from playground.protocol.consistency.history import (
     History,
     Operation,
     by_key,
-    format_operation,
+    format_offence,
     until,
 )
 from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
@@ -63,6 +63,9 @@ MAX_NAMED_STATES = 20
 
 EXAMPLE_STATES = 6
 """The number of states that it names if there are more. It counts the rest."""
+
+_UPDATES = frozenset({"write", "put", "append", "enqueue", "push"})
+"""The operations that usually have no result, so that no state explains a wrong one."""
 
 _NUMBER_WIDTH = 20
 """Numbers are padded to the digits of a 64-bit integer, so that they sort by size as text."""
@@ -321,18 +324,22 @@ def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering |
 def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
     """Explain the offending operation. `found` has the states that were possible, if known."""
     obj = prefix.obj
-    offence = format_operation(prefix.offender)
-    if prefix.offender.outcome == "fail":
+    offender = prefix.offender
+    offence = format_offence(offender)
+    if offender.outcome == "fail":
         return f"{offence} and failed, but other results require that it took effect"
     is_out_of_thin_air = obj.outlook(prefix.operations).unexplained == prefix.end
     if is_out_of_thin_air:
         sentence = f"{offence}, which was never {obj.put}"
         if found and found.states:
-            sentence += f": {_describe_states(prefix.offender, obj, found)}"
+            sentence += f": {_describe_states(offender, obj, found)}"
         return sentence
-    if found:
-        return f"{offence}, but {_describe_states(prefix.offender, obj, found)} then"
-    return f"{offence}, which no linearization explains"
+    if found is None:
+        return f"{offence}, which no linearization explains"
+    results = (obj.apply(state, offender.call)[1] for state in found.states)
+    if offender.f in _UPDATES and all(result is None for result in results):
+        return f"{offence}, but {offender.f} has no result"
+    return f"{offence}, but {_describe_states(offender, obj, found)} then"
 
 
 def _describe_states(offender: Operation, obj: Sequential[Any], found: Ordering) -> str:

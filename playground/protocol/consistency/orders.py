@@ -31,7 +31,7 @@ from playground.protocol.consistency.history import (
     History,
     Operation,
     by_process,
-    format_operation,
+    format_offence,
     format_operations,
     format_process,
 )
@@ -125,7 +125,7 @@ def _check(
     culprit = _find_culprit(chains, store, budget)
     clash = f"no {what} all results"
     if culprit:
-        clash += f"; the offending one: {format_operation(culprit[0])}"
+        clash += f"; the offending one: {format_offence(culprit[0])}"
     return CheckResult(False, clash, culprit)
 
 
