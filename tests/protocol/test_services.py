@@ -88,3 +88,8 @@ def explain(kind: Kind, *calls: tuple[str, Any, Any]) -> str:
 )
 def test_a_violation_names_the_result(kind: Kind, call: tuple[str, Any, Any], clash: str) -> None:
     assert explain(kind, call).startswith(f"c1 {clash}")
+
+
+def test_a_counter_that_returns_no_number_is_not_linearizable() -> None:
+    clash = explain("counter", ("add", 1, 1), ("read", None, "Z"))
+    assert clash == "c1 read Z, but the counter could only hold 1 then"

@@ -151,7 +151,9 @@ class Counter(Sequential[int]):
         amounts = (op.value for op in history if op.f == "add")
         if not all(isinstance(amount, int) and amount >= 0 for amount in amounts):
             return Lookahead()
-        reads = sorted(answered_ops(history, "read"), key=lambda op: op.result)
+        # A forged result need not be a number. The search rejects such a read without pruning.
+        numeric = (op for op in answered_ops(history, "read") if isinstance(op.result, int))
+        reads = sorted(numeric, key=lambda op: op.result)
         results = [read.result for read in reads]
         # Entry k is the last invocation among the k reads with the lowest results.
         last_invoked = [NO_POSITION, *accumulate((read.invoked for read in reads), max)]
