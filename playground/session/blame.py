@@ -13,7 +13,7 @@ from playground.catalog.changes import runs_change
 from playground.core.assumptions import Breach, describe_breaches, name_breaches
 from playground.core.assumptions import is_guaranteed as is_guaranteed
 from playground.protocol import Property
-from playground.protocol.model import CARRIED, Assumption
+from playground.protocol.model import CARRIED, Assumption, Model
 from playground.protocol.properties import LOST_GOAL_HINT
 from playground.session.state import BrokenProperty, State
 from playground.text.english import capitalise, join_words
@@ -114,17 +114,21 @@ class Blame(NamedTuple):
         return f"{capitalise(self.clause())}.{beyond}"
 
 
-def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
-    """Classify a violation. Every report of a violation uses this function.
-
-    The model's assumptions about links, its fixed crash groups and its lack of any crash count for
-    safety too, even if the property does not name them.
+def find_implied_needs(model: Model) -> set[Assumption]:
+    """Return the assumptions that every property needs, even if it does not name them: those about
+    links, and the crash bound of a model with fixed groups or without any crash.
     """
-    model = state.world.rules.model
     # The values of CARRIED are the assumptions about links: no loss, no duplication, and FIFO.
-    needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
-    if state.world.rules.groups or not model.declares_crashes:
-        needed |= {"crash bound"}
+    needs = {a for a in CARRIED.values() if model.makes(a)}
+    if model.fixed_groups or not model.declares_crashes:
+        needs.add("crash bound")
+    return needs
+
+
+def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
+    """Classify a violation. Every report of a violation uses this function."""
+    model = state.world.rules.model
+    needed = p.needs | find_implied_needs(model)
     breaches = [o.breach for o in state.outside if o.step <= broken.step]
     found = Blame.of(is_guaranteed(model, p), [b for b in breaches if b.assumption in needed])
     return found._replace(

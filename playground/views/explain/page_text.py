@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from playground.catalog.rules import RULES_LABEL, find_rules_section, read_rules
 from playground.protocol.model import EVERYTHING, TRUST, Model
+from playground.session.blame import find_implied_needs
 from playground.text.english import join_words
 from playground.text.property_names import caption, distinct_label, literature_ids
 from playground.text.shell import quote
@@ -175,9 +176,9 @@ def _format_fields(kind: EventPage) -> str:
 _KIND_PHRASES = {"always": "always", "between": "from event to event", "eventually": "eventually"}
 
 _DEFAULT_NEEDS_TEXT = """\
-Safety properties (*always*, *from event to event*) hold under any link faults{crashes}, provided
-that no message is forged, no more nodes are Byzantine than the model allows, and disks keep their
-data. Further assumptions are listed. Goals (*eventually*) need all of the model's assumptions."""
+Safety properties (*always*, *from event to event*) hold {conditions} stay within the model, no
+message is forged, no more nodes are Byzantine than the model allows, and disks keep their data.
+Further assumptions are listed. Goals (*eventually*) need all of the model's assumptions."""
 
 
 def _render_properties(page: ProtocolPage) -> Iterator[str]:
@@ -190,8 +191,10 @@ def _render_properties(page: ProtocolPage) -> Iterator[str]:
         needs = _describe_needs(p, page.model)
         lines.append(f"- {title}, {_KIND_PHRASES[p.kind]}: {_render_inline(p.doc)}{needs}")
     if lines:
-        crashes = " and crashes" if page.model.declares_crashes else ""
-        yield " ".join(_DEFAULT_NEEDS_TEXT.format(crashes=crashes).split())
+        conditions = "under any number of crashes, provided that links and inputs"
+        if "crash bound" in find_implied_needs(page.model):
+            conditions = "provided that links, crashes and inputs"
+        yield " ".join(_DEFAULT_NEEDS_TEXT.format(conditions=conditions).split())
         yield "\n".join(lines)
 
 
@@ -207,9 +210,10 @@ def _describe_needs(p: PropertyPage, model: Model) -> str:
         return ""
     if needs > TRUST:
         return f" It also needs {', '.join(sorted(needs - TRUST))}."
+    needs |= find_implied_needs(model)
     if not needs:
         return " It needs none of these assumptions."
-    return f" It needs only {', '.join(p.needs)}."
+    return f" It needs only {', '.join(sorted(needs))}."
 
 
 def _render_inline(doc: str) -> str:
