@@ -62,7 +62,7 @@ FATE_MARKS: dict[Fate, Cell] = {
 class RequestOutcome(NamedTuple):
     fate: Fate
     text: str
-    obstructed: bool = False  # a crash or a partition is in its way
+    obstructed: bool = False  # a crash or a partition affects its node, command or messages
     stranded: bool = False  # no reachable node holds its command, and none is about to get it
 
     @property
@@ -144,6 +144,8 @@ def _find_obstacle(request: ClientRequest, state: State) -> RequestOutcome | Non
     if why := _unreachable_nodes(state).get(pid):
         return _report_obstruction(f"{pid} is {why}")
     if not field and (peers := _unreachable_receivers(pid, state)):
+        if _has_other_activity(pid, state):  # the blocked messages may not be needed
+            return _describe_wait(request, state)._replace(obstructed=True)
         return _report_obstruction(f"{pid} cannot reach {node_list(peers)}")
     return None
 
@@ -323,6 +325,15 @@ def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
     receivers = {envelope.dst for envelope in envelopes if envelope.src == pid}
     blocked = all(dst in world.down or (pid, dst) in world.cuts for dst in receivers)
     return naturally(receivers) if blocked else []
+
+
+def _has_other_activity(pid: Pid, state: State) -> bool:
+    """Check whether a message can arrive, another node's timer can fire, or a round can end."""
+    world = state.world
+    if world.rules.model.timing == "rounds" or any(owner != pid for owner, _ in world.timers):
+        return True
+    envelopes = (flight.envelope for flight in islice(state.flights.values(), MAX_SCANNED_MESSAGES))
+    return any(e.dst not in world.down and (e.src, e.dst) not in world.cuts for e in envelopes)
 
 
 def _locate_payload(payload: Any, state: State) -> RequestOutcome | None:

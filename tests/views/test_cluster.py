@@ -54,6 +54,9 @@ def outcomes(session):
             ["entered", "pending, and nothing is under way"],
         ),
         ("dynamo", ["crash n1", "ask w1 Put value=X key=x"], ["pending: w1 cannot reach n1"]),
+        ("pbft", ["crash r0", WRITE], ["pending: c1 cannot reach r0"]),
+        ("pbft", ["crash r0", WRITE, "run live 4"], ["pending"]),  # the backups have its retry
+        ("flood_set", ["crash p1", "ask p2 Propose value=B", "run live 3"], ["pending"]),
         ("logical_clocks", ["ask p1 Act"], ["no reply expected"]),
     ],
 )
