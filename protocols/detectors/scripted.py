@@ -24,11 +24,14 @@ Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distribut
 Aliases  oracle, failure detector oracle
 """
 
+from dataclasses import replace
+
 from playground.protocol import Ask, Model, Nodes, Pid, System, Verdict
 from playground.protocol import detector, pids, showpiece, stable, upon
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse, Appoint, Clear, Detector, Leader, Suspect, Trust
 from playground.protocol.display import Pane
+from playground.protocol.model import TRUST
 
 
 class Process(Detector):
@@ -81,7 +84,12 @@ def setup(n: int = 3) -> Nodes:
 
 def model(nodes: Nodes) -> Model:
     """Any process may crash and recover."""
-    return Model(links=("lossy", "duplicating", "reordering"), crashes=len(nodes), wait_free=True)
+    return Model(
+        links=("lossy", "duplicating", "reordering"),
+        crashes=len(nodes),
+        wait_free=True,
+        gives_up=("accuracy",),
+    )
 
 
 def workload(nodes: Nodes) -> list[Ask]:
@@ -101,7 +109,7 @@ demo = Demo(
 )
 
 
-accuracy = detector.accuracy
+accuracy = replace(detector.accuracy, needs=TRUST)  # no clock or link causes your suspicions
 outputs_faithful = detector.outputs_faithful
 completeness = detector.completeness
 eventual_accuracy = detector.eventual_accuracy

@@ -28,6 +28,7 @@ from playground.protocol.detector import (
     heard,
     satisfied,
 )
+from playground.session.blame import blame
 from playground.session.oracle import scenes
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
@@ -378,6 +379,13 @@ def test_what_the_oracle_says_prints_as_it_was_typed() -> None:
     lines = ["suspect p1 p2", "trust p1 p2", "leader p1 p3"]
     told = run("scripted", *lines)
     assert [event.command for event in told.past()] == lines
+
+
+def test_a_false_suspicion_of_the_oracle_is_not_blamed_on_clocks_or_links() -> None:
+    told = run("scripted", "suspect p1 p2")
+    [broken] = told.state.broken
+    excuse = blame(told.state, told.protocol.property("accuracy"), broken)
+    assert excuse.clause() == "not a bug: this model does not promise it"
 
 
 def test_the_oracle_speaks_to_all_that_are_up() -> None:
