@@ -17,7 +17,8 @@ Rules    1. View v's leader is replica v mod n. A quorum certificate (QC) is n-f
             the first.
          6. On a timeout or f+1 later NewViews, it advances its view, broadcasts its highest QC in
             NewView, and resends its last Vote to the new leader.
-Limits   As in HotStuff.
+Limits   As in HotStuff. The clients do not fill the pipeline, since each waits for a reply before
+         its next request. With a single client, three empty blocks follow every request.
 Why      Rule 5, the three-chain rule, needs consecutive views because another chain may have been
          certified in a gap. Without the resent votes of rule 6, nothing would ever be decided with
          n = 4 and one crashed replica, because no four consecutive leaders would be up.

@@ -28,7 +28,8 @@ Limits   A proposal takes a bounded number of the proposer's own steps (see Cost
          counts them. One that is made during another at the same process is ignored. An aborted
          proposal is not repeated, so nothing is decided until a process is asked again. Its next
          ballot is only n higher, so it may need several proposals to overtake the one that aborted
-         it.
+         it. A decision is not written to a register, so other processes can go on aborting each
+         other after one has decided. The lecture's termination property (C3) forbids that.
 Changes  Disk Paxos copies each register to several disks, of which a majority must work; here that
          is left to `memory`.
 Source   Gafni and Lamport, "Disk Paxos" (2003); Guerraoui and Raynal, "The alpha of indulgent
