@@ -76,8 +76,8 @@ def explain(kind: Kind, *calls: tuple[str, Any, Any]) -> str:
 @pytest.mark.parametrize(
     ("kind", "call", "clash"),
     [
-        ("counter", ("add", 1, 2), "added 1 and got 2, but the counter could only hold 0 then"),
-        ("counter", ("add", 1, None), "added 1 and got nothing, but the counter could only"),
+        ("counter", ("add", 1, 2), "added 1 and got 2, which no linearization explains"),
+        ("counter", ("add", 1, None), "added 1 and got nothing, which no linearization explains"),
         ("queue", ("enqueue", "A", "Z"), "enqueued A and got Z, but enqueue has no result"),
         ("queue", ("dequeue", "A", "Z"), "did dequeue A, answer Z, which was never enqueued"),
         ("stack", ("push", "A", "Z"), "did push A, answer Z, but push has no result"),

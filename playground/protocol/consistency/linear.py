@@ -334,7 +334,8 @@ def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
         if found and found.states:
             sentence += f": {_describe_states(offender, obj, found)}"
         return sentence
-    if found is None:
+    # The result of an addition is the sum after it, which may equal a possible state before it.
+    if found is None or offender.f == "add":
         return f"{offence}, which no linearization explains"
     results = (obj.apply(state, offender.call)[1] for state in found.states)
     if offender.f in _UPDATES and all(result is None for result in results):
