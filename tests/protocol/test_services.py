@@ -93,3 +93,8 @@ def test_a_violation_names_the_result(kind: Kind, call: tuple[str, Any, Any], cl
 def test_a_counter_that_returns_no_number_is_not_linearizable() -> None:
     clash = explain("counter", ("add", 1, 1), ("read", None, "Z"))
     assert clash == "c1 read Z, but the counter could only hold 1 then"
+
+
+def test_a_correct_read_is_not_blamed_for_the_wrong_result_of_a_write() -> None:
+    clash = explain("register", ("write", "A", "Z"), ("read", None, "A"))
+    assert clash == "c1 wrote A and got Z, but write has no result"

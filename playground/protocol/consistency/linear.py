@@ -38,8 +38,8 @@ from playground.protocol.consistency.history import (
     format_offence,
     until,
 )
-from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
-from playground.protocol.consistency.objects import Sequential
+from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead, answered_ops
+from playground.protocol.consistency.objects import Register, Sequential
 
 EFFORT_PER_RESPONSE = 3
 """The number of configurations per response to try before switching strategy."""
@@ -324,6 +324,8 @@ def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering |
 def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
     """Explain the offending operation. `found` has the states that were possible, if known."""
     obj = prefix.obj
+    if write := _find_write_with_result(prefix):
+        return f"{format_offence(write)}, but write has no result"
     offender = prefix.offender
     offence = format_offence(offender)
     if offender.outcome == "fail":
@@ -341,6 +343,16 @@ def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
     if offender.f in _UPDATES and all(result is None for result in results):
         return f"{offence}, but {offender.f} has no result"
     return f"{offence}, but {_describe_states(offender, obj, found)} then"
+
+
+def _find_write_with_result(prefix: _Prefix) -> Operation | None:
+    """Find a write to a register that has returned something. The search checks a write's result
+    only once its value is read, so the prefix may end with a read that is not at fault.
+    """
+    if not isinstance(prefix.obj, Register):
+        return None
+    writes = answered_ops(prefix.operations, "write")
+    return next((op for op in writes if op.result is not None), None)
 
 
 def _describe_states(offender: Operation, obj: Sequential[Any], found: Ordering) -> str:
