@@ -78,9 +78,9 @@ def explain(kind: Kind, *calls: tuple[str, Any, Any]) -> str:
     [
         ("counter", ("add", 1, 2), "added 1 and got 2, which no linearization explains"),
         ("counter", ("add", 1, None), "added 1 and got nothing, which no linearization explains"),
-        ("queue", ("enqueue", "A", "Z"), "enqueued A and got Z, but enqueue has no result"),
+        ("queue", ("enqueue", "A", "Z"), "enqueued A and got Z, which no linearization explains"),
         ("queue", ("dequeue", "A", "Z"), "did dequeue A, answer Z, which was never enqueued"),
-        ("stack", ("push", "A", "Z"), "did push A, answer Z, but push has no result"),
+        ("stack", ("push", "A", "Z"), "did push A, answer Z, which no linearization explains"),
         ("register", ("cas", ("A", "B"), "Z"), "did cas (A, B), answer Z, but"),
         ("lock", ("acquire", "c1", False), "could not acquire the lock, but"),
         ("lock", ("acquire", "c1", "Z"), "did acquire c1, answer Z, but"),
@@ -97,4 +97,4 @@ def test_a_counter_that_returns_no_number_is_not_linearizable() -> None:
 
 def test_a_correct_read_is_not_blamed_for_the_wrong_result_of_a_write() -> None:
     clash = explain("register", ("write", "A", "Z"), ("read", None, "A"))
-    assert clash == "c1 wrote A and got Z, but write has no result"
+    assert clash == "c1 wrote A and got Z, which no linearization explains"

@@ -64,8 +64,8 @@ MAX_NAMED_STATES = 20
 EXAMPLE_STATES = 6
 """The number of states that it names if there are more. It counts the rest."""
 
-_UPDATES = frozenset({"write", "put", "append", "enqueue", "push"})
-"""The operations that usually have no result, so that no state explains a wrong one."""
+_UPDATES = frozenset({"write", "put", "append", "add", "enqueue", "push"})
+"""The operations whose result is not the state before them, which would mislead as a reason."""
 
 _NUMBER_WIDTH = 20
 """Numbers are padded to the digits of a 64-bit integer, so that they sort by size as text."""
@@ -324,25 +324,19 @@ def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering |
 def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
     """Explain the offending operation. `found` has the states that were possible, if known."""
     obj = prefix.obj
-    if write := _find_write_with_result(prefix):
-        return f"{format_offence(write)}, but write has no result"
-    offender = prefix.offender
+    offender = _find_write_with_result(prefix) or prefix.offender
     offence = format_offence(offender)
     if offender.outcome == "fail":
         return f"{offence} and failed, but other results require that it took effect"
-    is_out_of_thin_air = obj.outlook(prefix.operations).unexplained == prefix.end
+    is_out_of_thin_air = obj.outlook(prefix.operations).unexplained == offender.responded
     if is_out_of_thin_air:
         sentence = f"{offence}, which was never {obj.put}"
         if found and found.states:
             sentence += f": {_describe_states(offender, obj, found)}"
         return sentence
-    # The result of an addition is the sum after it, which may equal a possible state before it.
-    if found is None or offender.f == "add":
-        return f"{offence}, which no linearization explains"
-    results = (obj.apply(state, offender.call)[1] for state in found.states)
-    if offender.f in _UPDATES and all(result is None for result in results):
-        return f"{offence}, but {offender.f} has no result"
-    return f"{offence}, but {_describe_states(offender, obj, found)} then"
+    if found and offender.f not in _UPDATES:
+        return f"{offence}, but {_describe_states(offender, obj, found)} then"
+    return f"{offence}, which no linearization explains"
 
 
 def _find_write_with_result(prefix: _Prefix) -> Operation | None:
