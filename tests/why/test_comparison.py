@@ -82,16 +82,16 @@ def test_faults_that_hide_each_other_are_compared_together():
 
 
 def test_an_edited_order_is_said_to_be_relayed():
-    assert compare("om", "edit m1 value=RETREAT; finish")[1] == (
-        "What differs: l1 sends Order RETREAT · path c>l1 to l2 and l3; "
-        'in the end, l1\'s "heard" for (c) is RETREAT instead of ATTACK.'
-    )
+    assert compare("om", "edit m1 value=RETREAT; finish")[1:] == [
+        "Only with the fault does l1 send Order RETREAT · path c>l1 to l2 and l3.",
+        'In the end, l1\'s "heard" for (c) is RETREAT instead of ATTACK.',
+    ]
 
 
 def test_equal_outputs_do_not_hide_the_damage():
     same, traces = compare("central_mutex", "duplicate m1; finish")
     assert same.startswith(SAME)
-    assert traces == 'What differs: in the end, s\'s "inside" is c1 instead of none.'
+    assert traces == 'In the end, s\'s "inside" is c1 instead of none.'
 
 
 def test_a_rejected_edit_still_costs_the_original():

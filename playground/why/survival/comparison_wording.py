@@ -19,23 +19,33 @@ from playground.why.survival.comparison import Comparison, Difference, Told
 TIMES = {1: "once", 2: "twice"}
 
 
-def describe_comparison(found: Comparison, faults: str = "this fault") -> list[str]:
-    """Say whether the outputs differ, and if they do not, what else does."""
+def describe_comparison(found: Comparison) -> list[str]:
+    """Say whether a fault changes the outputs, and what else it leaves behind."""
+    sentences = [describe_outputs(found, "this fault")]
+    if sent := found.passed_on:
+        message = f"{format_value(sent[0].message)} to {name_nodes(each.dst for each in sent)}"
+        sentences.append(f"Only with the fault does {sent[0].src} send {message}.")
+    if found.variable and not found.differences:
+        sentences.append(f"In the end, {_describe_variable(found.world, *found.variable)}.")
+    return sentences
+
+
+def describe_outputs(found: Comparison, faults: str) -> str:
+    """Contrast the run's outputs with those of the replay without these `faults`."""
     run = _name_run(found)
     replay = f"a replay without {faults}"
     if found.differences:
-        return [f"{run} differs from {replay}: {'; '.join(_list_differences(found))}."]
+        return f"{run} differs from {replay}: {'; '.join(_list_differences(found))}."
     where = _name_compared(found)
     if found.example is None and found.is_same_state:
-        return [f"{run} leaves {where or 'the nodes'} in the same state as {replay}."]
+        return f"{run} leaves {where or 'the nodes'} in the same state as {replay}."
     same = f"{run} {f'gives {where}' if where else 'has'} the same outputs as {replay}"
     if delayed := next(iter(found.delayed.values()), None):
         output = f"{delayed.pid} {_conjugate([delayed.pid], delayed.output)}"
         same += f", but {output} only after {_name_timeout(delayed, [delayed.pid])}"
     elif found.example:
         same += f", such as {found.example.pid}'s {format_value(found.example.output)}"
-    traces = _list_traces(found)
-    return [f"{same}.", f"What differs: {'; '.join(traces)}."] if traces else [f"{same}."]
+    return f"{same}."
 
 
 def _name_run(found: Comparison) -> str:
@@ -53,17 +63,6 @@ def _name_compared(found: Comparison) -> str:
     excluded = world.down | world.corrupt if is_by_state else found.left_out
     kinds = {"loyal": excluded & world.corrupt, "running": excluded & world.down}
     return f"the {' '.join(kind for kind, pids in kinds.items() if pids)} nodes" if excluded else ""
-
-
-def _list_traces(found: Comparison) -> list[str]:
-    """Say what a fault has left behind, apart from outputs."""
-    traces = []
-    if sent := found.passed_on:
-        receivers = name_nodes(each.dst for each in sent)
-        traces.append(f"{sent[0].src} sends {format_value(sent[0].message)} to {receivers}")
-    if found.variable:
-        traces.append(f"in the end, {_describe_variable(found.world, *found.variable)}")
-    return traces
 
 
 def _describe_variable(world: World, variable: Variable, there: Any, here: Any) -> str:
