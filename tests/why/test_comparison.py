@@ -134,3 +134,9 @@ def test_the_differences_are_those_from_a_fresh_session(name):
         loyal = ours.keys() - session.world.corrupt
         differing = {pid for pid in loyal if ours[pid] != theirs[pid]}
         assert fates[0].comparison.differences.keys() == differing, verb
+
+
+def test_many_faults_are_only_left_out_together():
+    session = play("ic_from_bg", *(f"drop m{number}" for number in range(1, 10)))
+    replays = [line for line in read_answer(session) if "a replay" in line]
+    assert len(replays) == 1 and "without any fault" in replays[0]
