@@ -26,7 +26,7 @@ from playground.why.subsets import shrink
 from playground.why.waiting.deadlock import find_deadlock
 from playground.why.waiting.repairs import continue_after, list_repairs
 from playground.why.waiting.standstill import observe_standstill
-from playground.why.waiting.waits import MessageWait, find_waits
+from playground.why.waiting.waits import MessageWait, find_waits, list_usual_kinds
 
 
 def explain_stall(
@@ -48,7 +48,9 @@ def explain_stall(
     repairs = yield from list_repairs(replayer, stalled.last, found.faults, needed, found.release)
     if found.deadlock:
         repairs = [*found.deadlock.repairs, *repairs]
-    waits = yield from find_waits(replayer, standstill, repairs)
+    fault_free = (each for each in repairs if not each.is_late and len(each.faults) == len(needed))
+    kinds = list_usual_kinds(standstill, fault_free)
+    waits = yield from find_waits(replayer, standstill, repairs, kinds)
     row = found.row
     cut_off = {*list_cut_off(stalled.last)}
     holds_for_others = bool(standstill.stuck) and cut_off.issuperset(standstill.stuck)
