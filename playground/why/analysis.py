@@ -20,7 +20,6 @@ from dataclasses import replace
 from typing import TypeVar
 
 from playground.core import Ask, Fire, Heal, Recover
-from playground.core.perfect_detector import has_detector
 from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
 from playground.session.outlook import Outlook
@@ -221,11 +220,13 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
         if not (needed or found.deadlock) and _has_timeout_after_fault(found, found.stalled):
             found.needed = None
         yield from _examine_alternatives(found, replayer)
-        if found.alternatives and has_detector(session.world):
+        if found.alternatives:
             yield from _drop_tolerated(found, replayer, session.properties)
     decisive = found.bug.steps if found.bug else ()
     clues = Clues(found.needed or [], decisive, clashing={fact.step for fact in found.facts})
-    for fault in _list_relevant_crashes(found.faults, clues):
+    # If the run goes on by itself, the state that a crash has lost is not what holds it up.
+    is_passing = found.stall is not None and found.stall.ends_in_live_run
+    for fault in [] if is_passing else _list_relevant_crashes(found.faults, clues):
         if lost := (yield from find_lost_state(replayer, fault, found.stall)):
             found.lost.append(lost)
     found.race = yield from find_race(session, replayer, clues)

@@ -68,16 +68,16 @@ def examine_unanswered(session: Session) -> Slices[tuple[list[Row], list[Fault]]
     requests = _list_open(r for r in state.requests if can_be_answered(r, state.world))
     is_program = any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes)
     if not unanswered or not requests or is_program or state.step > MAX_STEPS:
-        return _list_inputs(unanswered, unanswered), []
+        return _list_inputs(unanswered, set()), []
     run = yield from read_run(session, state.step)
     found = yield from _replay(_RequestReplayer(run, requests))
     if found is None or (yield from _are_answered_live(session, requests)):
         subject = "It" if len(unanswered) == 1 else "The pending requests"
         how = "under the live schedule" if found else "fairly"
         outlook = make_row(f"{subject} will be answered if the run goes on {how}.")
-        return [*_list_inputs(unanswered, []), outlook], []
-    lasting = list_unanswered(found.stalled.last, event_text) if found.stalled else unanswered
-    return _list_inputs(unanswered, lasting) + found.rows(verdict=False), found.needed or []
+        return [*_list_inputs(unanswered, requests), outlook], []
+    lasting = _list_open(found.stalled.last.requests) if found.stalled else requests
+    return _list_inputs(unanswered, requests - lasting) + found.rows(verdict=False), found.needed or []
 
 
 def _are_answered_live(session: Session, requests: set[tuple[Pid, Input]]) -> Slices[bool]:
@@ -88,9 +88,13 @@ def _are_answered_live(session: Session, requests: set[tuple[Pid, Input]]) -> Sl
     return requests <= pending and outlook.settled is not None and not outlook.unanswered
 
 
-def _list_inputs(unanswered: list[Unanswered], lasting: list[Unanswered]) -> list[Row]:
-    """Describe the inputs. Those that are pending get their answers, unless they are `lasting`."""
-    notes = ((each, "" if each.why or each in lasting else " yet") for each in unanswered)
+def _list_inputs(unanswered: list[Unanswered], due: set[tuple[Pid, Input]]) -> list[Row]:
+    """Describe the inputs. Nothing is blamed for those whose answers are `due`."""
+    texts = {(pid, event_text(asked)) for pid, asked in due}
+    notes = []
+    for each in unanswered:
+        is_due = each.submitted and (each.node, each.input) in texts
+        notes.append((each._replace(why=""), " yet") if is_due else (each, ""))
     return [make_row((sentence, "warn")) for sentence in summarize_unanswered(notes)]
 
 

@@ -1,5 +1,8 @@
 """An explanation of a wait or a block claims no more than the run and its replays show."""
 
+import pytest
+
+from playground.session.waiting import list_unanswered
 from playground.why import explain
 from tests.why.test_failover import play, read
 
@@ -11,3 +14,41 @@ def test_a_sender_waits_for_the_acknowledgement_and_not_for_the_notice_of_a_rest
 
 def test_nobody_waits_for_a_message_that_only_a_recovery_brings_about():
     assert explain(play("recovery_notice", "crash p3")).waits == []
+
+
+@pytest.mark.parametrize(
+    ("name", "script"),
+    [
+        ("links", "ask p1 Transmit to=p2 body=a; crash p1"),
+        ("best_effort_broadcast", "ask p1 Broadcast m=a; crash p1"),
+    ],
+)
+def test_a_crash_is_not_blamed_for_an_answer_that_will_come(name, script):
+    assert "p1 crashed" not in read(play(name, script))
+
+
+def test_play_does_not_blame_the_senders_crash_for_a_message_in_flight():
+    [unanswered] = list_unanswered(play("links", "ask p1 Transmit to=p2 body=a; crash p1").state)
+    assert unanswered.why == ""
+
+
+def test_a_crash_that_a_new_view_overcomes_is_not_enough_to_miss_the_goal():
+    drops = "ask p1 Propose value=A; drop Order p1>p2; drop Order p1>p3"
+    found = explain(play("consensus_from_abcast", f"{drops}; ask p2 Propose value=B; crash p1"))
+    assert {fault.kind for faults in found.sufficient for fault in faults} == {"drop"}
+
+
+def test_losses_that_each_block_the_goal_have_a_row_each():
+    sends = "ask p1 Transmit to=p2 body=a; ask p1 Transmit to=p2 body=b"
+    assert explain(play("links", f"{sends}; drop m1; drop m2")).lines[-3:] == [
+        "Each of these faults alone is enough to miss the goal:",
+        "    3  Text a from p1 to p2 is lost",
+        "    4  Text b from p1 to p2 is lost",
+    ]
+
+
+def test_lost_state_is_not_blamed_if_the_run_goes_on_by_itself():
+    start = "leader p1 p1; leader p2 p1; leader p3 p1; ask p1 Submit command=A"
+    found = explain(play("zab", f"{start}; crash p2; recover p2"))
+    assert found.lines[0].startswith("Blocked until the failure detector reports")
+    assert found.lost == []
