@@ -123,11 +123,12 @@ class Trials:
     def run(self, repairs: tuple[Repair, ...]) -> Computation[FairOutcome | None]:
         """Return the fair continuation after these repairs, or None if one can't be made."""
         if repairs not in self._results:
-            repaired = yield from self._apply(Release(self._state.world, repairs))
+            repaired = yield from self.apply(Release(self._state.world, repairs))
             self._results[repairs] = (yield from self._continue(repaired)) if repaired else None
         return self._results[repairs]
 
-    def _apply(self, release: Release) -> Computation[State | None]:
+    def apply(self, release: Release) -> Computation[State | None]:
+        """Return the state just after these repairs, or None if one can't be made."""
         state = self._state
         for repair in release.repairs:
             if isinstance(repair, Reports):

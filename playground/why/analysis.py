@@ -19,7 +19,7 @@ from collections.abc import Generator
 from dataclasses import replace
 from typing import TypeVar
 
-from playground.core import Ask, Fire, Heal, Recover
+from playground.core import Ask, Fire, Heal, OrdinaryAction, Recover
 from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
 from playground.session.outlook import Outlook
@@ -32,9 +32,11 @@ from playground.session.verdicts import (
     count_steps_to_look_back,
     run_to_end,
 )
+from playground.session.waiting import list_unanswered
 from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
 from playground.text.verdict import STUCK
+from playground.views.event_text import event_text
 from playground.views.progress import list_rows
 from playground.views.violation import find_violation
 from playground.why.change import ReplayChange
@@ -319,6 +321,9 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
             if found and not found.lacks_request and (found.culprits or found.cycle):
                 found.ended = yield from _find_end_of_block(past, run, states, name)
                 found.reached = session.state.goals.get(name)
+                reaching = (move.result.action for move in run.moves if move.step == found.reached)
+                found.is_earned = any(isinstance(each, OrdinaryAction) for each in reaching)
+                found.unanswered = list_unanswered(session.state, event_text)
                 return found
     return None
 

@@ -15,6 +15,7 @@ from playground.protocol import Pid, Property
 from playground.protocol.detector import Oracle
 from playground.session.outlook import Stall
 from playground.session.verdicts import Blame, Status
+from playground.session.waiting import Unanswered
 from playground.text.styled_text import plain_text
 from playground.views.progress import NEW_REQUEST_HINT
 from playground.views.property_rows import PropertyRow
@@ -68,6 +69,8 @@ class Explanation:
     race     a race that the schedule needs, if one was found
     ended    for a goal that failed only for a while: a later step at which it no longer does
     reached  the step since which such a goal holds, if it does
+    is_earned  whether that step is the protocol's own, and no fault or repair
+    unanswered  the inputs that still have no answer, although such a goal is no longer stuck
     stale    for a real program under test, the outdated answers of its storage services, by step
     suspects likewise, its writes over an unread value, or messages that multiply without end
     goes_on  whether the session has further events after `run`, which are not examined
@@ -104,6 +107,8 @@ class Explanation:
     replies: list[Replies] = field(default_factory=list)
     ended: Move | None = None
     reached: int | None = None
+    is_earned: bool = False
+    unanswered: list[Unanswered] = field(default_factory=list)
     stale: dict[int, str] = field(default_factory=dict)
     suspects: dict[int, str] = field(default_factory=dict)
     goes_on: bool = False

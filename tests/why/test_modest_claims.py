@@ -2,9 +2,15 @@
 
 import pytest
 
+from playground.session.verdicts import run_to_end
 from playground.session.waiting import list_unanswered
+from playground.views.progress import list_notes
 from playground.why import explain
-from tests.why.test_failover import play, read
+from tests.why.test_failover import CUT, play, read
+
+LEADER_CUT_OFF = (
+    f"ask p1 Submit command=A; ask p2 Submit command=B; run live 9; {CUT}; run live 60"
+)
 
 
 def test_a_sender_waits_for_the_acknowledgement_and_not_for_the_notice_of_a_restart():
@@ -52,3 +58,36 @@ def test_lost_state_is_not_blamed_if_the_run_goes_on_by_itself():
     found = explain(play("zab", f"{start}; crash p2; recover p2"))
     assert found.lines[0].startswith("Blocked until the failure detector reports")
     assert found.lost == []
+
+
+def test_a_request_that_healing_does_not_answer_is_named_apart_from_the_verdict():
+    session = play("raft", LEADER_CUT_OFF)
+    lines = explain(session).lines
+    assert lines[0].endswith("until the network heals: Progress (committed) not reached.")
+    lost = "no answer to p2's Submit B, even if the network heals"
+    assert f"There is {lost}." in lines
+    assert (f"⊘ {lost}", "bad") in list_notes(session.state, run_to_end(session.foresee()))
+
+
+def test_a_request_that_a_recovery_does_not_answer_is_named_apart_too():
+    lost = "ask p2 Submit command=A; drop Forward p2>p1; ask p1 Submit command=B"
+    lines = explain(play("raft", f"run live 30; crash p3; {lost}; crash p1")).lines
+    assert any(line.startswith("There is no answer to p2's Submit A") for line in lines)
+    assert "Submit A" not in lines[0]
+
+
+def test_a_request_that_healing_answers_stays_in_the_verdict():
+    session = play("ricart_agrawala", "cut {p1} | {p2,p3}; ask p1 Enter; ask p2 Enter")
+    assert "no answer to p1's Enter and 1 more." in explain(session).lines[0]
+    assert "even if" not in read(session)
+
+
+def test_a_run_that_leaves_a_request_unanswered_has_not_recovered():
+    lines = explain(play("raft", f"{LEADER_CUT_OFF}; heal; run live 60")).lines
+    assert lines[0].startswith("Progress (committed) is reached at event")
+    assert lines[1] == "Submit B at p2 has no answer."
+
+
+def test_a_goal_that_holds_only_because_a_node_is_up_again_is_not_called_reached():
+    lines = explain(play("recovery_notice", "crash p3; recover p3")).lines
+    assert lines[0] == "Strong Completeness (completeness) is no longer blocked."
