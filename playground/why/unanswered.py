@@ -77,7 +77,8 @@ def examine_unanswered(session: Session) -> Slices[tuple[list[Row], list[Fault]]
         outlook = make_row(f"{subject} will be answered if the run goes on {how}.")
         return [*_list_inputs(unanswered, requests), outlook], []
     lasting = _list_open(found.stalled.last.requests) if found.stalled else requests
-    return _list_inputs(unanswered, requests - lasting) + found.rows(verdict=False), found.needed or []
+    inputs = _list_inputs(unanswered, requests - lasting)
+    return inputs + found.rows(verdict=False), found.needed or []
 
 
 def _are_answered_live(session: Session, requests: set[tuple[Pid, Input]]) -> Slices[bool]:

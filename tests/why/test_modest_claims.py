@@ -8,9 +8,8 @@ from playground.views.progress import list_notes
 from playground.why import explain
 from tests.why.test_failover import CUT, play, read
 
-LEADER_CUT_OFF = (
-    f"ask p1 Submit command=A; ask p2 Submit command=B; run live 9; {CUT}; run live 60"
-)
+SUBMITS = "ask p1 Submit command=A; ask p2 Submit command=B"
+LEADER_CUT_OFF = f"{SUBMITS}; run live 9; {CUT}; run live 60"
 
 
 def test_a_sender_waits_for_the_acknowledgement_and_not_for_the_notice_of_a_restart():
@@ -70,14 +69,14 @@ def test_a_request_that_healing_does_not_answer_is_named_apart_from_the_verdict(
 
 
 def test_a_request_that_a_recovery_does_not_answer_is_named_apart_too():
-    lost = "ask p2 Submit command=A; drop Forward p2>p1; ask p1 Submit command=B"
-    lines = explain(play("raft", f"run live 30; crash p3; {lost}; crash p1")).lines
-    assert any(line.startswith("There is no answer to p2's Submit A") for line in lines)
-    assert "Submit A" not in lines[0]
+    lines = explain(play("raft", f"{SUBMITS}; crash p2; crash p3")).lines
+    assert lines[0].startswith("Blocked until p2 or p3 recovers")
+    assert lines[0].endswith("no answer to p1's Submit A.")
+    assert "There is no answer to p2's Submit B, even if p3 recovers." in lines
 
 
 def test_a_request_that_healing_answers_stays_in_the_verdict():
-    session = play("ricart_agrawala", "cut {p1} | {p2,p3}; ask p1 Enter; ask p2 Enter")
+    session = play("ricart_agrawala", "cut {p1} | {p2}; ask p1 Enter; ask p2 Enter")
     assert "no answer to p1's Enter and 1 more." in explain(session).lines[0]
     assert "even if" not in read(session)
 
