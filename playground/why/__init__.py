@@ -28,7 +28,7 @@ from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
 from playground.why.survival.report import Survival, explain_survival
 from playground.why.unanswered import explain_unanswered
-from playground.why.wording import describe_no_failure
+from playground.why.wording import describe_no_failure, restrict_to_promised
 
 __all__ = [
     "MAX_REPLAYED_STEPS",
@@ -39,4 +39,5 @@ __all__ = [
     "explain_in_slices",
     "explain_survival",
     "explain_unanswered",
+    "restrict_to_promised",
 ]

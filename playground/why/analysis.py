@@ -87,11 +87,17 @@ def explain(session: Session, name: str | None = None) -> Explanation | None:
     return run_to_end(explain_in_slices(session, name))
 
 
-def explain_in_slices(session: Session, name: str | None = None) -> Slices[Explanation | None]:
-    """Work like `explain`, yielding the number of steps replayed or looked ahead so far."""
+def explain_in_slices(
+    session: Session, name: str | None = None, *, follows_faults: bool = False
+) -> Slices[Explanation | None]:
+    """Work like `explain`, yielding the number of steps replayed or looked ahead so far.
+
+    If it `follows_faults`, and the run has any, it passes over the unpromised properties that fail
+    without them too, since the user wants to know what the faults have done.
+    """
     replayed = 0
     looked_ahead = 0
-    work = _explain(session, name)
+    work = _explain(session, name, follows_faults and not name and session.state.has_faults)
     while True:
         try:
             progress = next(work)
@@ -105,19 +111,25 @@ def explain_in_slices(session: Session, name: str | None = None) -> Slices[Expla
         yield min(looked_ahead + replayed, MAX_REPLAYED_STEPS)
 
 
-def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
-    """Choose a failure and run both stages. Real programs are not replayed."""
+def _explain(session: Session, name: str | None, follows_faults: bool) -> _Work[Explanation | None]:
+    """Choose a failure, present or past, and explain it."""
     wanted = session.protocol.property(name).name if name else None
-    failures = yield from _list_failures(session, wanted)
-    chosen = wanted or next(iter(failures), "")
-    if chosen not in failures:  # nothing fails now, or not the wanted property
-        unknown = (yield from session.judge()).unknown
-        if unknown and wanted in (None, *unknown):  # no block is known to have ended
-            return None
-        earlier = yield from _explain_earlier(session, wanted)
-        # Its other failures are the present ones, not those of that time.
-        return replace(earlier, others=tuple(failures)) if earlier else None
-    found = yield from _examine_run(session, chosen, failures)
+    failures = yield from _list_failures(session, wanted, follows_faults)
+    for chosen in (each for each in failures if wanted in (None, each)):
+        found = yield from _examine(session, chosen, failures)
+        if not (follows_faults and found.is_incidental):
+            return found
+    unknown = (yield from session.judge()).unknown
+    if unknown and wanted in (None, *unknown):  # no block is known to have ended
+        return None
+    earlier = yield from _explain_earlier(session, wanted)
+    # Its other failures are the present ones, not those of that time.
+    return replace(earlier, others=tuple(failures)) if earlier else None
+
+
+def _examine(session: Session, name: str, failures: dict[str, Status]) -> _Work[Explanation]:
+    """Run both stages. Real programs are not replayed."""
+    found = yield from _examine_run(session, name, failures)
     if any(session.protocol.hosts_program(session.world, pid) for pid in session.world.nodes):
         _examine_program(found)
         return found
@@ -130,7 +142,9 @@ def _explain(session: Session, name: str | None) -> _Work[Explanation | None]:
     return found
 
 
-def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Status]]:
+def _list_failures(
+    session: Session, wanted: str | None, follows_faults: bool
+) -> _Work[dict[str, Status]]:
     """Return the status of each failed property, in the screen's order: the violation that the
     banner names, other violations, stuck goals, and last the violations that are waived.
 
@@ -141,7 +155,8 @@ def _list_failures(session: Session, wanted: str | None) -> _Work[dict[str, Stat
     alarms = [banner, *state.list_alarms()] if banner else []
     failures: dict[str, Status] = {each.property: "violated" for each in alarms}
     violated: dict[str, Status] = {each.property: "violated" for each in state.broken}
-    is_violation = wanted in violated if wanted else bool(alarms)
+    certain = [each for each in alarms if not (follows_faults and each.given_up)]
+    is_violation = wanted in violated if wanted else bool(certain)
     if not is_violation:
         failures |= yield from _list_stuck_goals(session)
     return failures | violated
@@ -316,7 +331,7 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
             if name not in goals or verdict not in FAILURES:
                 continue
             # The goal fails in `past`, so `_explain` does not call this function again.
-            found = yield from _explain(past, name)
+            found = yield from _explain(past, name, follows_faults=False)
             # A goal that only lacked an input is no block.
             if found and not found.lacks_request and (found.culprits or found.cycle):
                 found.ended = yield from _find_end_of_block(past, run, states, name)

@@ -55,3 +55,31 @@ def test_a_request_that_play_reports_as_unanswered_is_explained(cli):
     assert "Write B at w1 has no answer: w1 crashed." in ran.out and "w1 crashes" in ran.out
     played, explained = (cli(verb, "abd_writer_crash_atomic", "--json") for verb in ("play", "why"))
     assert explained.json["unanswered"] == played.json["unanswered"] != []
+
+
+def write_broadcasts(tmp_path, fault):
+    """Write a run of cbcast that violates total order, whatever the fault after that does."""
+    commands = ["ask p1 Broadcast m=a", "ask p2 Broadcast m=b", "finish", *fault]
+    path = tmp_path / "run.toml"
+    path.write_text(f'title = "Two senders"\nprotocol = "cbcast"\n[[step]]\ndo = {commands}\n')
+    return str(path)
+
+
+def test_a_harmless_fault_precedes_an_unpromised_property_that_fails_anyway(cli, tmp_path):
+    path = write_broadcasts(tmp_path, ["crash p3"])
+    lines = cli("why", path).out.splitlines()
+    assert lines[:2] == ["No promised property has failed.", "What became of the fault:"]
+    assert lines[-1].startswith("Failed even without faults: total_order (not promised);")
+    assert cli("why", path, "--property", "total_order").out.startswith("total_order is violated")
+    assert cli("why", path, "--json").json["why"]["property"] == "total_order"
+
+
+def test_a_block_precedes_an_unpromised_property_that_fails_anyway(cli, tmp_path):
+    path = write_broadcasts(tmp_path, ["ask p1 Broadcast m=c", "drop CB p1>p2"])
+    lines = cli("why", path).out.splitlines()
+    assert lines[0].startswith("Blocked: validity not reached")
+    assert lines[-1].startswith("Also failed: total_order (not promised)")
+
+
+def test_an_unpromised_property_is_explained_in_a_run_without_faults(cli, tmp_path):
+    assert cli("why", write_broadcasts(tmp_path, [])).out.startswith("total_order is violated")

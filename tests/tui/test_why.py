@@ -120,3 +120,18 @@ async def test_an_unanswered_request_is_explained_although_nothing_has_failed():
         await d.press(WHY)
         await d.until(lambda: d.where == "PickScreen")
         assert "at w1 has no answer: w1 crashed" in d.text()
+
+
+@on_screen
+async def test_a_fault_precedes_an_unpromised_property_that_fails_anyway():
+    async with playing("cbcast", size=(80, 24)) as d:
+        await d.command("finish")
+        await d.press(WHY)
+        await d.until(lambda: "The facts that clash" in d.text())
+        await d.press("escape")
+        await d.command("crash p3")
+        await d.press(WHY)
+        await d.until(lambda: "What became of the fault" in d.text())
+        assert "Failed even without faults: Total Order (not promised)" in d.text()
+        await d.press("end", "up", "enter")  # the last row is the experiment's answer
+        await d.until(lambda: "The facts that clash" in d.text())
