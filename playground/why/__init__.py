@@ -23,7 +23,7 @@ These terms are used throughout. The module on the right has the details.
     fate          what became of a fault that made nothing fail                       survival
 """
 
-from playground.why.analysis import explain, explain_in_slices
+from playground.why.analysis import explain, explain_in_slices, list_minor
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
 from playground.why.survival.report import Survival, explain_survival
@@ -39,5 +39,6 @@ __all__ = [
     "explain_in_slices",
     "explain_survival",
     "explain_unanswered",
+    "list_minor",
     "restrict_to_promised",
 ]

@@ -15,7 +15,7 @@ instead, in a copy of the session that is moved back to it. A *move* is a step o
 
 from __future__ import annotations
 
-from collections.abc import Generator
+from collections.abc import Collection, Generator
 from dataclasses import replace
 from typing import TypeVar
 
@@ -23,6 +23,8 @@ from playground.core import Ask, Fire, Heal, OrdinaryAction, Recover
 from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
 from playground.session.outlook import Outlook
+from playground.session.playback.playback import Playback
+from playground.session.playback.waivers import list_expected_failures
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import (
@@ -88,16 +90,15 @@ def explain(session: Session, name: str | None = None) -> Explanation | None:
 
 
 def explain_in_slices(
-    session: Session, name: str | None = None, *, follows_faults: bool = False
+    session: Session, name: str | None = None, minor: Collection[str] = ()
 ) -> Slices[Explanation | None]:
     """Work like `explain`, yielding the number of steps replayed or looked ahead so far.
 
-    If it `follows_faults`, and the run has any, it passes over the unpromised properties that fail
-    without them too, since the user wants to know what the faults have done.
+    Without `name`, pass over the `minor` properties that fail without the run's faults too.
     """
     replayed = 0
     looked_ahead = 0
-    work = _explain(session, name, follows_faults and not name and session.state.has_faults)
+    work = _explain(session, name, () if name else minor)
     while True:
         try:
             progress = next(work)
@@ -111,13 +112,28 @@ def explain_in_slices(
         yield min(looked_ahead + replayed, MAX_REPLAYED_STEPS)
 
 
-def _explain(session: Session, name: str | None, follows_faults: bool) -> _Work[Explanation | None]:
+def list_minor(session: Session, playback: Playback | None) -> set[str]:
+    """Return the properties that matter less to the user than what the run's faults have done:
+    those that the protocol does not promise, unless the lesson may be about them.
+    """
+    if not session.state.has_faults or (playback and playback.scenario.challenge):
+        return set()
+    minor = {*session.world.rules.model.gives_up}
+    if playback:
+        tables = [playback.scenario.end, *(step.expect for step in playback.scenario.step)]
+        minor -= list_expected_failures(session.properties, tables)
+    return minor
+
+
+def _explain(
+    session: Session, name: str | None, minor: Collection[str]
+) -> _Work[Explanation | None]:
     """Choose a failure, present or past, and explain it."""
     wanted = session.protocol.property(name).name if name else None
-    failures = yield from _list_failures(session, wanted, follows_faults)
+    failures = yield from _list_failures(session, wanted, minor)
     for chosen in (each for each in failures if wanted in (None, each)):
         found = yield from _examine(session, chosen, failures)
-        if not (follows_faults and found.is_incidental):
+        if chosen not in minor or not _fails_without_faults(found):
             return found
     unknown = (yield from session.judge()).unknown
     if unknown and wanted in (None, *unknown):  # no block is known to have ended
@@ -143,7 +159,7 @@ def _examine(session: Session, name: str, failures: dict[str, Status]) -> _Work[
 
 
 def _list_failures(
-    session: Session, wanted: str | None, follows_faults: bool
+    session: Session, wanted: str | None, minor: Collection[str]
 ) -> _Work[dict[str, Status]]:
     """Return the status of each failed property, in the screen's order: the violation that the
     banner names, other violations, stuck goals, and last the violations that are waived.
@@ -155,7 +171,7 @@ def _list_failures(
     alarms = [banner, *state.list_alarms()] if banner else []
     failures: dict[str, Status] = {each.property: "violated" for each in alarms}
     violated: dict[str, Status] = {each.property: "violated" for each in state.broken}
-    certain = [each for each in alarms if not (follows_faults and each.given_up)]
+    certain = [each for each in alarms if each.property not in minor]
     is_violation = wanted in violated if wanted else bool(certain)
     if not is_violation:
         failures |= yield from _list_stuck_goals(session)
@@ -234,7 +250,7 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     found.needed = needed
     if found.stalled:
         yield from explain_stall(found, replayer, found.stalled, needed, session.read_workload())
-        if not (needed or found.deadlock) and _has_timeout_after_fault(found, found.stalled):
+        if not (needed or found.deadlock) and _has_timeout_after_fault(found):
             found.needed = None
         yield from _examine_alternatives(found, replayer)
         if found.alternatives:
@@ -249,14 +265,19 @@ def _examine_replays(session: Session, found: Explanation) -> Slices[None]:
     found.race = yield from find_race(session, replayer, clues)
 
 
-def _has_timeout_after_fault(found: Explanation, stalled: Rerun) -> bool:
+def _fails_without_faults(found: Explanation) -> bool:
+    return found.needed == [] and not (found.awaited or _has_timeout_after_fault(found))
+
+
+def _has_timeout_after_fault(found: Explanation) -> bool:
     """Check for a timeout that a fault may have caused. A replay without the fault keeps it, and
     may then lose a request in a change of leader. So that replay does not acquit the fault.
     """
     if not found.faults:
         return False
     later = [move.action for move in found.run.moves[found.faults[0].position :]]
-    later += [taken.action for taken in stalled.steps]
+    if found.stalled:
+        later += [taken.action for taken in found.stalled.steps]
     return any(isinstance(action, Fire) for action in later)
 
 
@@ -331,7 +352,7 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
             if name not in goals or verdict not in FAILURES:
                 continue
             # The goal fails in `past`, so `_explain` does not call this function again.
-            found = yield from _explain(past, name, follows_faults=False)
+            found = yield from _explain(past, name, minor=())
             # A goal that only lacked an input is no block.
             if found and not found.lacks_request and (found.culprits or found.cycle):
                 found.ended = yield from _find_end_of_block(past, run, states, name)

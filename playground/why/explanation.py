@@ -126,12 +126,6 @@ class Explanation:
         return [fault for fault in self.faults if fault.position in named]
 
     @property
-    def is_incidental(self) -> bool:
-        """Whether the property is not promised, and fails without any of the faults too."""
-        is_given_up = self.row is not None and self.row.given_up
-        return is_given_up and self.needed == [] and not self.awaited
-
-    @property
     def lacks_request(self) -> bool:
         """Whether the goal is missed only because nothing has been requested yet."""
         return self.row is not None and self.row.word == "open"

@@ -83,3 +83,16 @@ def test_a_block_precedes_an_unpromised_property_that_fails_anyway(cli, tmp_path
 
 def test_an_unpromised_property_is_explained_in_a_run_without_faults(cli, tmp_path):
     assert cli("why", write_broadcasts(tmp_path, [])).out.startswith("total_order is violated")
+
+
+def test_a_lesson_about_an_unpromised_property_has_that_explained(cli):
+    assert cli("why", "reg_writer_crash").out.startswith("Linearizability (atomic) is violated")
+
+
+def test_a_loss_is_not_acquitted_of_what_the_timeout_after_it_does(cli, tmp_path):
+    retry = ["fire c1 Timeout", "deliver Call c1>s"]
+    commands = ["ask c1 Deposit amount=10", "drop m1", *retry, "drop Result s>c1", *retry]
+    setup = 'protocol = "rpc"\n[setup]\nsemantics = "at_least_once"\n'
+    path = tmp_path / "run.toml"
+    path.write_text(f'title = "A lost result"\n{setup}[[step]]\ndo = {commands}\n')
+    assert cli("why", str(path)).out.startswith("at_most_once is violated")
