@@ -48,8 +48,7 @@ def explain_stall(
     repairs = yield from list_repairs(replayer, stalled.last, found.faults, needed, found.release)
     if found.deadlock:
         repairs = [*found.deadlock.repairs, *repairs]
-    fault_free = (each for each in repairs if not each.is_late and len(each.faults) == len(needed))
-    kinds = list_usual_kinds(standstill, fault_free)
+    kinds = list_usual_kinds(standstill, repairs, len(needed))
     waits = yield from find_waits(replayer, standstill, repairs, kinds)
     row = found.row
     cut_off = {*list_cut_off(stalled.last)}

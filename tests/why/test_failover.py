@@ -2,10 +2,7 @@
 
 import pytest
 
-from playground.session.verdicts import run_to_end
-from playground.text.styled_text import plain_text
-from playground.why import explain, explain_survival
-from tests.helpers import played
+from tests.why.explanations import play, read
 
 VR = "viewstamped_replication"
 CUT = "cut {p1} | {p2,p3}"
@@ -13,16 +10,6 @@ WORKLOAD = "ask p1 Submit command=A; ask p3 Submit command=B"
 LEADER_DOWN = "ask p1 Elect; finish; crash p3"
 LOST_REQUEST = "crash p1; ask p2 Submit command=A; run live 60"
 LATE_REQUEST = f"ask p1 Submit command=B; run live 30; {LOST_REQUEST}"
-
-
-def play(name, script):
-    return played(name, *script.split("; "))
-
-
-def read(session):
-    found = explain(session)
-    rows = found.rows() if found else run_to_end(explain_survival(session)).rows
-    return "\n".join(plain_text(row.text) for row in rows)
 
 
 @pytest.mark.parametrize(

@@ -6,10 +6,10 @@ from playground.session.verdicts import run_to_end
 from playground.session.waiting import list_unanswered
 from playground.views.progress import list_notes
 from playground.why import explain
-from tests.why.test_failover import CUT, play, read
+from tests.why.explanations import play, read
 
 SUBMITS = "ask p1 Submit command=A; ask p2 Submit command=B"
-LEADER_CUT_OFF = f"{SUBMITS}; run live 9; {CUT}; run live 60"
+LEADER_CUT_OFF = f"{SUBMITS}; run live 9; cut {{p1}} | {{p2,p3}}; run live 60"
 
 
 def test_a_sender_waits_for_the_acknowledgement_and_not_for_the_notice_of_a_restart():
