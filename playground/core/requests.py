@@ -23,6 +23,7 @@ from playground.core import Action, Ask, Heal, Step, World
 from playground.core.network import find_reachable
 from playground.core.persistent import PersistentMap
 from playground.protocol import Decision, Input, Output, Pid
+from playground.protocol.channels import Transmit
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
 from playground.protocol.replies import (
@@ -271,6 +272,8 @@ def _may_answer(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRul
     is_unanswered_latecomer = request.decided is not None and request.reply is None
     anywhere = rule.anywhere and not (is_unanswered_latecomer and output == request.decided)
     node_may_answer = request.pid == pid or (anywhere and pid not in request.apart)
+    if isinstance(request.input, Transmit):  # an equal payload may be on its way to another node
+        node_may_answer = request.input.to == pid
     if not node_may_answer or pid in request.replies:
         return False
     # A request for the default value changes nothing, and yet the decision answers it.

@@ -18,7 +18,12 @@ from playground.core import Ask, World, perform
 from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Input, Output, Pid
 from playground.protocol.labels import describe
-from playground.protocol.replies import expects_reply, payload_field, reply_rule
+from playground.protocol.replies import (
+    expects_reply,
+    is_answered_remotely,
+    payload_field,
+    reply_rule,
+)
 from playground.protocol.roles import variables
 from playground.session.schedule import LASTING_OBSTACLES, why_not_deliverable
 from playground.session.state import State
@@ -139,6 +144,8 @@ def _find_obstacle(request: ClientRequest, state: State) -> RequestOutcome | Non
     if field:
         if stuck := _locate_payload(getattr(request.input, field), state):
             return stuck
+    elif request.crashed and is_answered_remotely(request.input):
+        return None  # its message may still arrive
     elif request.crashed:
         return RequestOutcome("unknown", f"no reply: {pid} crashed")
     if why := _unreachable_nodes(state).get(pid):

@@ -130,3 +130,16 @@ def test_a_late_request_replaces_its_like_in_the_next_run():
     session = run_workload("flood_set")
     session.say("ask p2 Propose value=Z")
     assert repeat_workload(session) == ["ask p2 Propose value=Z", *workload(session)[::2]]
+
+
+def test_an_arrival_answers_only_the_request_for_that_receiver():
+    asks = [f"ask p1 Transmit to={pid} body=a" for pid in ("p2", "p3")]
+    session = played("links", *asks, "deliver Text p1>p3")
+    assert [each.pending for each in session.state.requests] == [True, False]
+    session.say("deliver Text p1>p2")
+    assert not any(each.pending for each in session.state.requests)
+
+
+def test_a_payload_in_flight_does_not_depend_on_its_crashed_sender():
+    session = played("links", "ask p1 Transmit to=p2 body=a", "crash p1")
+    assert describe_last(session) == "pending"
