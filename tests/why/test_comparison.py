@@ -43,6 +43,11 @@ def compare(name, lines):
             "cut {r2} | {c1,r0,r1,r3}; run live 60",
             f"{DIFFERS}r2 does not execute #1 write A by c1; the other outputs are the same.",
         ),
+        (
+            "ricart_agrawala",
+            "run live 2; crash p2; run live 9; recover p2; run live 9",
+            f"{DIFFERS}p2 does not output Entered, or anything after it.",
+        ),
     ],
 )
 def test_the_outputs_are_compared(name, lines, sentence):

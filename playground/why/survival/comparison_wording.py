@@ -111,11 +111,12 @@ def _describe_group(found: Comparison, pids: list[Pid]) -> str:
 
 def _describe_difference(pids: list[Pid], difference: Difference) -> str:
     """Say, for example, "p1 and p2 decide abort instead of commit"."""
-    here, there, times, is_order = difference
+    here, there, times, is_order, is_end = difference
     nodes = name_nodes(pids)
     if here is None:
         verb, value = _split_output(there)
-        return f"{nodes} {'do' if pids[1:] else 'does'} not {verb} {value}"
+        rest = ", or anything after it" if is_end else ""
+        return f"{nodes} {'do' if pids[1:] else 'does'} not {verb} {value}{rest}"
     does = f"{nodes} {_conjugate(pids, here)}"
     if there is None:
         return does
