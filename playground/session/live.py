@@ -107,7 +107,7 @@ class LiveSchedule:
         if action is None:
             if report := self.report(state):
                 return report
-            return None if self._enough(state) else _choose_idle_action(state)
+            return None if self._enough(state) else choose_idle_action(state)
         if isinstance(action, MessageAction) and _is_backlog(state, action.key):
             newer = _deliver_recent(state) or self.report(state)
             action = newer or _fire_during_backlog(state) or action
@@ -194,7 +194,7 @@ def _rank_nodes(world: World) -> object:
     return canonical_key(world)[0]
 
 
-def _choose_idle_action(state: State) -> SessionAction | None:
+def choose_idle_action(state: State) -> SessionAction | None:
     """Choose the action when no message can arrive: fire a timer, advance time or end the round.
 
     Return None if nothing would change.

@@ -134,7 +134,9 @@ def test_a_late_request_replaces_its_like_in_the_next_run():
 
 def test_an_arrival_answers_only_the_request_for_that_receiver():
     asks = [f"ask p1 Transmit to={pid} body=a" for pid in ("p2", "p3")]
-    session = played("links", *asks, "deliver Text p1>p3")
+    session = Session(catalog.load("links"), {"n": 3})
+    for command in (*asks, "deliver Text p1>p3"):
+        session.say(command)
     assert [each.pending for each in session.state.requests] == [True, False]
     session.say("deliver Text p1>p2")
     assert not any(each.pending for each in session.state.requests)

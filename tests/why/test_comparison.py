@@ -68,7 +68,20 @@ def test_a_replay_lacks_the_timeout_that_only_the_fault_has_caused(lines):
 
 def test_a_replay_keeps_the_timeout_that_the_user_has_fired():
     [sentence] = compare("two_phase_commit", "drop m1; fire c VoteTimeout; run live 40")
-    assert "instead of commit" not in sentence
+    assert "(but with the timeout at event 3)" in sentence and "instead of commit" not in sentence
+
+
+@pytest.mark.parametrize(
+    "fault", ["crash p1; run live 20", "cut {p3} | {p1,p2}; run live 30; heal; run live 60"]
+)
+def test_a_replay_lacks_the_election_even_if_a_request_follows(fault):
+    lines = f"run live 40; {fault}; ask p2 Submit command=C; run live 30"
+    assert "commit #4 no-op and #5 C instead of #4 C" in compare("raft", lines)[0]
+
+
+def test_a_forecast_in_a_partition_says_that_it_lasts():
+    answer = read_answer(play("om", "cut {l1} | {c,l2,l3}"))
+    assert "If the run goes on live without healing, it violates Agreement." in answer
 
 
 def test_a_forecast_is_called_one_and_changes_no_outcome():

@@ -34,6 +34,8 @@ def describe_outputs(found: Comparison, faults: str) -> str:
     """Contrast the run's outputs with those of the replay without these `faults`."""
     run = _name_run(found)
     replay = f"a replay without {faults}"
+    if found.forced is not None:
+        replay += f" (but with the timeout at event {found.forced})"
     if found.differences:
         return f"{run} differs from {replay}: {'; '.join(_list_differences(found))}."
     where = _name_compared(found)
@@ -48,11 +50,16 @@ def describe_outputs(found: Comparison, faults: str) -> str:
     return f"{same}."
 
 
+def state_premise(world: World) -> str:
+    """Begin a forecast. Unlike `F` on the screen, the live schedule heals no partition."""
+    return "If the run goes on live" + (" without healing" if world.cuts else "")
+
+
 def _name_run(found: Comparison) -> str:
     """Begin a sentence about the run, with how far it has been followed."""
     time = "" if found.until is None else f" to time {format_time(found.until)}"
     if found.is_ahead:
-        return f"If the run goes on live{time}, it"
+        return f"{state_premise(found.world)}{time}, it"
     return f"Up{time}, the run" if time else "The run"
 
 
@@ -103,7 +110,7 @@ def _describe_group(found: Comparison, pids: list[Pid]) -> str:
     delayed = [each for each in outputs if isinstance(each.timeout, Fire)]
     if not delayed:
         return clause
-    first = delayed[0]
+    first = min(delayed, key=lambda each: each.place)
     if [each.timeout for each in delayed] == [first.timeout] * len(pids):
         return f"{clause}, after {_name_timeout(first, pids)}"
     return f"{clause}; {first.pid} does so after {_name_timeout(first, [first.pid])}"
@@ -111,7 +118,7 @@ def _describe_group(found: Comparison, pids: list[Pid]) -> str:
 
 def _describe_difference(pids: list[Pid], difference: Difference) -> str:
     """Say, for example, "p1 and p2 decide abort instead of commit"."""
-    here, there, times, is_order, is_end = difference
+    here, there, times, is_order, is_end, sequels = difference
     nodes = name_nodes(pids)
     if here is None:
         verb, value = _split_output(there)
@@ -125,7 +132,8 @@ def _describe_difference(pids: list[Pid], difference: Difference) -> str:
     if is_order:
         return f"{does} before {format_value(there)}, and not after it"
     other = _split_output(there)[1] if type(there) is type(here) else format_value(there)
-    return f"{does} instead of {other}"
+    also, also_there = (f" and {_split_output(each)[1]}" if each else "" for each in sequels)
+    return f"{does}{also} instead of {other}{also_there}"
 
 
 def _conjugate(pids: list[Pid], output: Output) -> str:

@@ -1,8 +1,9 @@
 """Lets a run, and its replay without some faults, go on under the live schedule until they settle.
 
 A replay repeats the run's moves only up to the last one that the live schedule would not have
-chosen, such as a request or another fault. From there on it chooses its own. So it lacks a timeout
-that only the fault has brought about, but has one that the user has fired.
+chosen, such as a request or another fault. From there on it chooses its own. Until then, it repeats
+a timeout that the live schedule chose only if that timer is the next to expire in the replay too.
+So it lacks an election that only the fault has brought about, but has one that the user has begun.
 
 A side *ends* if nothing more can happen, or the nodes no longer change. Clocks never stand still.
 So a side with clocks ends once its goals hold, no request is open, and the timers that were running
@@ -18,14 +19,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from playground.core import Cut, Elapse, Heal
+from playground.core import Cut, Elapse, Fire, Heal
+from playground.core.errors import NotEnabled
 from playground.core.monitor import Monitor
 from playground.protocol import Instant
-from playground.session.live import LiveSchedule, SettlingSchedule
+from playground.session.live import LiveSchedule, SettlingSchedule, choose_idle_action
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.transitions import SessionAction, Transition
+from playground.session.transitions import SessionAction, Transition, advance, is_choice
 from playground.session.verdicts import run_schedule
 from playground.why.change import ReplayChange, combine
 from playground.why.faults import Fault
@@ -46,13 +48,15 @@ Step = Move | ReplayedStep
 class Side(NamedTuple):
     """The run or a replay, from its first step on. Unless it `has_ended`, it was cut off.
 
-    until  if it has clocks, the time up to which it has been followed
+    until   if it has clocks, the time up to which it has been followed
+    forced  for a replay, the event of the first timeout that it has only at the user's wish
     """
 
     steps: list[Step]
     last: State
     has_ended: bool = False
     until: Instant = Instant(0)
+    forced: int | None = None
 
     @property
     def is_paused(self) -> bool:
@@ -72,7 +76,7 @@ class Settler:
         self._run = run
         self._monitor = Monitor(session.properties, session.world.rules.observed)
         self._goals = [p for p in session.properties if p.kind == "eventually"]
-        self._chosen: list[int] = []  # the moves that the live schedule would not have made
+        self._chosen: set[int] = set()  # the moves that the live schedule would not have made
         self.ahead = Side([*run.moves], session.state)
 
     def prepare(self) -> Slices[None]:
@@ -80,7 +84,7 @@ class Settler:
         for index, move in enumerate(self._run.moves):
             yield 0
             if schedule.next(move.before) != move.action:
-                self._chosen.append(index)
+                self._chosen.add(index)
         time = self._session.world.time
         deadlines = filter(None, map(time.when, time.due)) if time else ()
         self.ahead = yield from self._settle(self.ahead, max(deadlines, default=Instant(0)))
@@ -106,11 +110,18 @@ class Settler:
         owed = tuple(each._replace(early=True) for each in undo.owed if last > first)
         script = self._run._replace(moves=self._run.moves[: last + 1])
         replayer = Replayer(script, never_reached, blocked=False, watched=self._goals)
+        timeouts = {i for i in range(first, last) if _is_free_timeout(script.moves[i])}
+        steppers = {**undo.steppers, **dict.fromkeys(timeouts - self._chosen, _fire_if_next)}
+        change = replace(undo, owed=owed, steppers=steppers, is_punctual=True)
         try:
-            rerun = yield from replayer.replay(replace(undo, owed=owed, is_punctual=True))
+            rerun = yield from replayer.replay(change)
         except OutOfSteps:
             return None
-        return None if rerun.error else Side([*script.moves[:first], *rerun.steps], rerun.last)
+        if rerun.error:
+            return None
+        repeated = (each.move for each in rerun.steps if each.repeats in self._chosen)
+        forced = (script.moves[i].step for i in repeated if _is_free_timeout(script.moves[i]))
+        return Side([*script.moves[:first], *rerun.steps], rerun.last, forced=next(forced, None))
 
     def _list_kept(self, faults: Sequence[Fault], undo: ReplayChange) -> Iterator[int]:
         """Yield the user's moves that still have a point without these faults."""
@@ -145,4 +156,16 @@ class Settler:
         yield from (0 for _ in run_schedule(live, side.last, self._monitor, most, record))
         last = steps[-1].result.state if len(steps) > len(side.steps) else side.last
         now = last.world.time.now if last.world.time else until
-        return Side(steps, last, live.next(last) is None, max(now, until))
+        return Side(steps, last, live.next(last) is None, max(now, until), side.forced)
+
+
+def _is_free_timeout(move: Move) -> bool:
+    """Check whether a move fires a timer that no clock or round has made due."""
+    is_timeout = isinstance(move.action, Fire) and not is_choice(move.action)
+    return is_timeout and move.before.world.rules.model.timing == "async"
+
+
+def _fire_if_next(state: State, action: SessionAction, monitor: Monitor) -> Transition:
+    if action != choose_idle_action(state):
+        raise NotEnabled("another timer expires first")
+    return advance(state, action, monitor)
