@@ -22,7 +22,7 @@ from typing import TypeVar
 from playground.core import Ask, Fire, Heal, OrdinaryAction, Recover
 from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
-from playground.session.outlook import Outlook
+from playground.session.outlook import Outlook, list_never_answered
 from playground.session.playback.playback import Playback
 from playground.session.playback.waivers import list_expected_failures
 from playground.session.session import Session
@@ -298,6 +298,8 @@ def _drop_tolerated(
         if (yield from outlasts_reports(replayer, found.faults, faults, properties)):
             lasting.append(faults)  # noqa: PERF401 - a comprehension cannot yield
     if lasting:
+        if found.release and found.release.reports:  # then the verdict is about the others too
+            found.awaited += [f for each in found.sufficient if each not in lasting for f in each]
         found.needed, *found.alternatives = lasting
     else:
         found.are_tolerated = True
@@ -356,12 +358,21 @@ def _explain_earlier(session: Session, wanted: str | None) -> _Work[Explanation 
             # A goal that only lacked an input is no block.
             if found and not found.lacks_request and (found.culprits or found.cycle):
                 found.ended = yield from _find_end_of_block(past, run, states, name)
-                found.reached = session.state.goals.get(name)
-                reaching = (move.result.action for move in run.moves if move.step == found.reached)
-                found.is_earned = any(isinstance(each, OrdinaryAction) for each in reaching)
-                found.unanswered = list_unanswered(session.state, event_text)
+                yield from _examine_present(found, session, run)
                 return found
     return None
+
+
+def _examine_present(found: Explanation, session: Session, run: RecordedRun) -> _Work[None]:
+    """Add to the explanation of a past block what has become of its goal and of the requests."""
+    state = session.state
+    found.reached = state.goals.get(found.failed.name)
+    reaching = (move.result.action for move in run.moves if move.step == found.reached)
+    found.is_earned = any(isinstance(each, OrdinaryAction) for each in reaching)
+    found.unanswered = list_unanswered(state, event_text)
+    if pending := tuple(each for each in state.requests if each.pending):
+        lasting = yield from list_never_answered(pending, state, session.properties)
+        found.due = {(each.pid, each.input) for each in pending if each not in lasting}
 
 
 def _list_possible_blocks(run: RecordedRun, unreached: set[int]) -> Slices[list[int]]:

@@ -13,7 +13,7 @@ from playground.protocol import Input, Pid, System, eventually
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
-from playground.session.waiting import Unanswered, list_unanswered, summarize_unanswered
+from playground.session.waiting import list_unanswered
 from playground.views.event_text import event_text
 from playground.why.analysis import MAX_STEPS
 from playground.why.change import ReplayChange
@@ -24,7 +24,7 @@ from playground.why.replay import OutOfSteps, Replayer, ReplayGivenUp, Rerun
 from playground.why.rows import Row, make_row
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
-from playground.why.wording import describe_unknown
+from playground.why.wording import describe_inputs, describe_unknown
 
 UNKNOWN_ANSWER = "Whether an answer will come is unknown: none came in a limited look ahead."
 UNKNOWN_CAUSE = "The search for the cause was cut short, since its replays ran too long."
@@ -68,16 +68,16 @@ def examine_unanswered(session: Session) -> Slices[tuple[list[Row], list[Fault]]
     requests = _list_open(r for r in state.requests if can_be_answered(r, state.world))
     is_program = any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes)
     if not unanswered or not requests or is_program or state.step > MAX_STEPS:
-        return _list_inputs(unanswered, set()), []
+        return describe_inputs(unanswered, set()), []
     run = yield from read_run(session, state.step)
     found = yield from _replay(_RequestReplayer(run, requests))
     if found is None or (yield from _are_answered_live(session, requests)):
         subject = "It" if len(unanswered) == 1 else "The pending requests"
         how = "under the live schedule" if found else "fairly"
         outlook = make_row(f"{subject} will be answered if the run goes on {how}.")
-        return [*_list_inputs(unanswered, requests), outlook], []
+        return [*describe_inputs(unanswered, requests), outlook], []
     lasting = _list_open(found.stalled.last.requests) if found.stalled else requests
-    inputs = _list_inputs(unanswered, requests - lasting)
+    inputs = describe_inputs(unanswered, requests - lasting)
     return inputs + found.rows(verdict=False), found.needed or []
 
 
@@ -87,16 +87,6 @@ def _are_answered_live(session: Session, requests: set[tuple[Pid, Input]]) -> Sl
     outlook = run_to_end(session.foresee())  # which the session has now cached
     pending = {(r.pid, r.input) for r in session.state.requests if r.pending}
     return requests <= pending and outlook.settled is not None and not outlook.unanswered
-
-
-def _list_inputs(unanswered: list[Unanswered], due: set[tuple[Pid, Input]]) -> list[Row]:
-    """Describe the inputs. Nothing is blamed for those whose answers are `due`."""
-    texts = {(pid, event_text(asked)) for pid, asked in due}
-    notes = []
-    for each in unanswered:
-        is_due = each.submitted and (each.node, each.input) in texts
-        notes.append((each._replace(why=""), " yet") if is_due else (each, ""))
-    return [make_row((sentence, "warn")) for sentence in summarize_unanswered(notes)]
 
 
 def _replay(replayer: Replayer) -> Slices[Explanation | None]:

@@ -90,3 +90,14 @@ def test_a_run_that_leaves_a_request_unanswered_has_not_recovered():
 def test_a_goal_that_holds_only_because_a_node_is_up_again_is_not_called_reached():
     lines = explain(play("recovery_notice", "crash p3; recover p3")).lines
     assert lines[0] == "Strong Completeness (completeness) is no longer blocked."
+
+
+def test_a_request_that_healing_will_answer_has_no_answer_yet():
+    session = play("paxos", "ask p1 Propose value=A; cut {p1} | {p2,a1,a2,a3}; run live 2; heal")
+    assert "Propose A at p1 has no answer yet." in read(session)
+
+
+def test_a_crash_whose_report_the_goal_awaits_is_named_beside_a_loss():
+    asks = "ask p1 Broadcast m=a; ask p2 Broadcast m=b"
+    session = play("abcast_skeen", f"{asks}; drop m1; crash p2; run live 40")
+    assert "p2 crashes" in read(session)
