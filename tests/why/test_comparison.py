@@ -135,6 +135,7 @@ def test_timers_that_are_due_at_one_time_make_no_difference():
 def list_outputs_by_node(session):
     session.say("run live 300")
     told = [each for event in session.past() for each in event.told]
+    told.sort(key=lambda each: type(each[1]).__name__)
     return {pid: [output for node, output in told if node == pid] for pid in session.world.nodes}
 
 

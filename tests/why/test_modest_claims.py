@@ -101,3 +101,8 @@ def test_a_crash_whose_report_the_goal_awaits_is_named_beside_a_loss():
     asks = "ask p1 Broadcast m=a; ask p2 Broadcast m=b"
     session = play("abcast_skeen", f"{asks}; drop m1; crash p2; run live 40")
     assert "p2 crashes" in read(session)
+
+
+def test_a_payload_that_cannot_leave_its_sender_is_not_blocked_only_there():
+    session = play("topology", "ask p1 Transmit to=p2 body=a; cut {p1} | {p2,p3,p4,p5}")
+    assert "only there" not in read(session) and "until the network heals" in read(session)
