@@ -17,10 +17,10 @@ from typing import Any, Literal, NamedTuple
 from playground.core import Ask, World, perform
 from playground.core.requests import ClientRequest, can_be_answered
 from playground.protocol import Input, Output, Pid
+from playground.protocol.channels import Transmit
 from playground.protocol.labels import describe
 from playground.protocol.replies import (
     expects_reply,
-    is_answered_remotely,
     payload_field,
     reply_rule,
 )
@@ -144,8 +144,8 @@ def _find_obstacle(request: ClientRequest, state: State) -> RequestOutcome | Non
     if field:
         if stuck := _locate_payload(getattr(request.input, field), state):
             return stuck
-    elif request.crashed and is_answered_remotely(request.input):
-        return None  # its message may still arrive
+    elif request.crashed and isinstance(request.input, Transmit):  # it may still arrive
+        return _locate_payload(request.input.body, state)
     elif request.crashed:
         return RequestOutcome("unknown", f"no reply: {pid} crashed")
     if why := _unreachable_nodes(state).get(pid):

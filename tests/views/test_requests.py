@@ -144,4 +144,4 @@ def test_an_arrival_answers_only_the_request_for_that_receiver():
 
 def test_a_payload_in_flight_does_not_depend_on_its_crashed_sender():
     session = played("links", "ask p1 Transmit to=p2 body=a", "crash p1")
-    assert describe_last(session) == "pending"
+    assert describe_last(session) == "pending: only in messages in flight"

@@ -13,8 +13,11 @@ from playground.catalog.catalog import load, names
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.session.verdicts import run_to_end
+from playground.text.styled_text import plain_text
 from playground.views.selection import Selection
 from playground.why import explain, explain_survival
+from playground.why.run import read_run
+from playground.why.survival.fates import find_fates
 from tests.why.fate_claims import list_false_findings
 
 VERBS = ("drop", "duplicate")
@@ -33,6 +36,22 @@ def open_protocol(name):
         if not session.state.flights:
             session.say("run live 1")
     return session
+
+
+def play(name, *lines):
+    session = open_protocol(name)
+    for line in lines:
+        session.say(line)
+    return session
+
+
+def list_fates(session):
+    run = run_to_end(read_run(session, session.state.step))
+    return run_to_end(find_fates(session, run)).each
+
+
+def read_answer(session):
+    return [plain_text(row.text).strip() for row in run_to_end(explain_survival(session)).rows]
 
 
 def play_first_fault(name, verb, sequel):

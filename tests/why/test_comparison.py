@@ -9,8 +9,14 @@ from playground.session.verdicts import run_to_end
 from playground.why import explain_survival
 from playground.why.survival.wording import list_sentences
 from tests.sweeps import sweep
-from tests.why.first_faults import VERBS, open_protocol, play_first_fault
-from tests.why.test_survival import list_fates, play, read_answer
+from tests.why.first_faults import (
+    VERBS,
+    list_fates,
+    open_protocol,
+    play,
+    play_first_fault,
+    read_answer,
+)
 
 SAME = "The run has the same outputs as a replay without this fault"
 DIFFERS = "The run differs from a replay without this fault: "
@@ -141,8 +147,8 @@ def list_outputs_by_node(session):
 
 @pytest.mark.parametrize("name", sweep(names(), also="two_phase_commit azure_stream gossip"))
 def test_the_differences_are_those_from_a_fresh_session(name):
-    if open_protocol(name).world.time:  # there the two sessions would end at different times
-        return
+    if open_protocol(name).world.time:
+        pytest.skip("the two sessions would end at different times")
     for verb in VERBS:
         session = play_first_fault(name, verb, "run live 5")
         fates = run_to_end(explain_survival(session)).fates if session else []

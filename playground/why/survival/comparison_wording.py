@@ -14,12 +14,12 @@ from playground.views.grouping import group_by
 from playground.why.facts import Variable
 from playground.why.phrases import contrast_values, format_value, name_nodes
 from playground.why.rows import MAX_DIFFERENCES
-from playground.why.survival.comparison import Comparison, Difference, Told
+from playground.why.survival.comparison import OutputDifference, ReplayComparison, Told
 
 TIMES = {1: "once", 2: "twice"}
 
 
-def describe_comparison(found: Comparison) -> list[str]:
+def describe_comparison(found: ReplayComparison) -> list[str]:
     """Say whether a fault changes the outputs, and what else it leaves behind."""
     sentences = [describe_outputs(found, "this fault")]
     if sent := found.passed_on:
@@ -30,7 +30,7 @@ def describe_comparison(found: Comparison) -> list[str]:
     return sentences
 
 
-def describe_outputs(found: Comparison, faults: str) -> str:
+def describe_outputs(found: ReplayComparison, faults: str) -> str:
     """Contrast the run's outputs with those of the replay without these `faults`."""
     run = _name_run(found)
     replay = f"a replay without {faults}"
@@ -55,7 +55,7 @@ def state_premise(world: World) -> str:
     return "If the run goes on live" + (" without healing" if world.cuts else "")
 
 
-def _name_run(found: Comparison) -> str:
+def _name_run(found: ReplayComparison) -> str:
     """Begin a sentence about the run, with how far it has been followed."""
     time = "" if found.until is None else f" to time {format_time(found.until)}"
     if found.is_ahead:
@@ -63,7 +63,7 @@ def _name_run(found: Comparison) -> str:
     return f"Up{time}, the run" if time else "The run"
 
 
-def _name_compared(found: Comparison) -> str:
+def _name_compared(found: ReplayComparison) -> str:
     """Name the nodes that are compared, or return "" if the others make no difference."""
     world = found.world
     is_by_state = found.example is None and not found.differences
@@ -91,7 +91,7 @@ def quote_variable(world: World, variable: Variable) -> str:
     return f'"{name_variable(world.nodes[variable.pid], variable.dotted)}"'
 
 
-def _list_differences(found: Comparison) -> list[str]:
+def _list_differences(found: ReplayComparison) -> list[str]:
     """Return a clause for each group of nodes that differ alike, and one about all else."""
     groups = [*group_by(found.differences.get, found.differences).values()]
     clauses = [_describe_group(found, pids) for pids in groups[:MAX_DIFFERENCES]]
@@ -103,7 +103,7 @@ def _list_differences(found: Comparison) -> list[str]:
     return clauses
 
 
-def _describe_group(found: Comparison, pids: list[Pid]) -> str:
+def _describe_group(found: ReplayComparison, pids: list[Pid]) -> str:
     """Say how these nodes differ, and which timer has led to that."""
     clause = _describe_difference(pids, found.differences[pids[0]])
     outputs = (found.delayed[pid] for pid in pids if pid in found.delayed)
@@ -116,7 +116,7 @@ def _describe_group(found: Comparison, pids: list[Pid]) -> str:
     return f"{clause}; {first.pid} does so after {_name_timeout(first, [first.pid])}"
 
 
-def _describe_difference(pids: list[Pid], difference: Difference) -> str:
+def _describe_difference(pids: list[Pid], difference: OutputDifference) -> str:
     """Say, for example, "p1 and p2 decide abort instead of commit"."""
     here, there, times, is_order, is_end, sequels = difference
     nodes = name_nodes(pids)
