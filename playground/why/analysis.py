@@ -298,7 +298,7 @@ def _drop_tolerated(
         if (yield from outlasts_reports(replayer, found.faults, faults, properties)):
             lasting.append(faults)  # noqa: PERF401 - a comprehension cannot yield
     if lasting:
-        if found.release and found.release.reports:  # then the verdict is about the others too
+        if found.stall and found.stall.ends_in_live_run:  # the reports are about the others
             found.awaited += [f for each in found.sufficient if each not in lasting for f in each]
         found.needed, *found.alternatives = lasting
     else:
