@@ -18,8 +18,10 @@ INTRODUCTION = """\
 
 An index leads from each slide of a lecture to the lessons that demonstrate it, the main one first.
 Slides with nothing to demonstrate are left out. `playground NAME` opens a lesson, and `--until N`
-opens it at the step that the slide is about. You can also type a slide's title in the menu, or
-[write an index](scenarios.md#slide-indexes) for your own slides. `make docs` writes this page.
+opens it at the step that the slide is about. A slide's title opens it too, in the menu or as in
+`playground A Paxos Round`. [Teaching](teaching.md#teach-from-a-deck) shows how to give or export
+one section. You can [write an index](scenarios.md#slide-indexes) for your own slides. `make docs`
+writes this page.
 """
 
 
@@ -33,7 +35,10 @@ def format_page() -> str:
 def _format_index(file: course.CourseFile) -> Iterator[str]:
     yield f"## {file.course.title.removeprefix('Slide index: ')}\n"
     yield f"{file.credit}\n`playground course {file.path.stem}` opens this index.\n"
-    yield format_table(("Slide", "Lesson", "Open it with"), map(_format_row, file.places))
+    for week in range(1, len(file.course.week) + 1):
+        yield f"### {file.name_week(week)}\n"
+        rows = map(_format_row, file.list_week(week))
+        yield format_table(("Slide", "Lesson", "Open it with"), rows)
 
 
 def _format_row(place: course.CoursePlace) -> tuple[str, str, str]:

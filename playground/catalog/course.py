@@ -2,7 +2,7 @@
 
 A course with a `deck` is an index: it follows somebody's slides instead of a timetable, so each of
 its parts names a `slide` and has no `minutes`. A course with `[[week]]` tables, such as the
-semester, assigns each part to one of them.
+semester, assigns each part to one of them. In an index, they are the *sections* of the deck.
 """
 
 from __future__ import annotations
@@ -98,12 +98,22 @@ class CourseFile:
         """Return the parts of a week, counted from 1."""
         return [place for place in self.places if place.part.week == week]
 
+    @property
+    def week_noun(self) -> str:
+        return "section" if self.is_index else "week"
+
     def name_week(self, week: int) -> str:
-        return f"Week {week}: {self.course.week[week - 1].title}"
+        return f"{self.week_noun.capitalize()} {week}: {self.course.week[week - 1].title}"
+
+    def list_slides(self, week: int) -> list[CoursePlace]:
+        """Return the first part of each slide in a section of an index, its main lesson."""
+        return [place for place in self.list_week(week) if not place.continues_slide]
 
     def describe_week(self, week: int) -> str:
-        """Return a week's subject, prerequisites and duration."""
+        """Return a week's subject, prerequisites and duration, or a section's subject and size."""
         found = self.course.week[week - 1]
+        if self.is_index:
+            return f"{found.about} {format_count(len(self.list_slides(week)), 'slide')}.".strip()
         minutes = format_count(sum(place.part.minutes for place in self.list_week(week)), "minute")
         needs = [*map(str, found.needs)]
         weeks = "weeks" if len(needs) > 1 else "week"
@@ -162,7 +172,19 @@ class CoursePlace:
     @property
     def continues_slide(self) -> bool:
         """Whether this part of an index belongs to the same slide as the part before it."""
-        return self.before is not None and self.before.part.slide == self.part.slide
+        is_same = self.before is not None and self.before.part.slide == self.part.slide
+        return is_same and not self.begins_week
+
+    @property
+    def begins_week(self) -> bool:
+        """Whether this part is in a week or a section, and the part before it is not in that."""
+        return self.part.week != (self.before.part.week if self.before else 0)
+
+    @property
+    def next_slide(self) -> CoursePlace | None:
+        """The main lesson of the next slide of an index, if there is one."""
+        later = self.file.places[self.number + 1 :]
+        return next((place for place in later if not place.continues_slide), None)
 
     @property
     def began(self) -> int:

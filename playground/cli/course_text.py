@@ -34,8 +34,7 @@ def print_course(name: str, verbose: bool = False) -> int:
     status = 0
     for number, part in enumerate(parts):
         print_text()
-        previous_week = parts[number - 1].week if number else 0
-        if part.week and part.week != previous_week:
+        if CoursePlace(file, number).begins_week:
             print_text(file.name_week(part.week), "bold")
             print_text()
         heading = f"Part {number + 1} of {len(parts)}, {format_count(part.minutes, 'minute')}"
@@ -69,6 +68,10 @@ def _print_index(file: CourseFile) -> None:
     _print_paragraphs(file.course.lesson)
     for place in file.places:
         part = place.part
+        if place.begins_week:
+            print_text()
+            print_text(file.name_week(part.week), "bold")
+            _print_paragraphs(file.describe_week(part.week))
         if not place.continues_slide:
             print_text()
             print_text(part.slide, "bold")

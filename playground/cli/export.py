@@ -268,7 +268,9 @@ def command(
         option("-o --output PATH", "Write to this file; for slides and markdown, this folder."),
     ] = None,
     until: UntilOption = None,
-    week: Annotated[int | None, option("--week N", "Export only week N of a course.")] = None,
+    week: Annotated[
+        int | None, option("--week N", "Export only week N of a course, or section N of an index.")
+    ] = None,
     force: Annotated[
         bool, typer.Option("--force", help="Let -o replace a file that is not an export.")
     ] = False,

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from playground.catalog import comparisons, scenario
-from playground.catalog.course import CourseFile, CoursePlace
-from playground.catalog.parts import Until
+from playground.catalog.course import CourseFile, CoursePlace, load_script
+from playground.catalog.parts import Numbering, Until
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.course_pages import make_course_pages
@@ -16,6 +16,7 @@ from playground.teaching.slides.ending import make_ending
 from playground.teaching.slides.frames import Frame, check_figures, record_scenario
 from playground.teaching.slides.lane_frames import record_comparison
 from playground.teaching.slides.narration import parse_narration
+from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.step_pages import make_step_pages
 from playground.teaching.slides.text_page import make_text_pages
@@ -55,6 +56,7 @@ class Deck:
         self.pages: list[Page] = []
         self.unmet: list[str] = []
         self.warnings: list[BadInput] = []
+        self._shown: dict[Path, range] = {}  # the indices of each script's pages, in an index
 
     def add_script(
         self,
@@ -100,22 +102,32 @@ class Deck:
                 self.pages[-1] = self.pages[-1]._replace(notes=notes)
 
     def add_course(self, file: CourseFile, week: int | None = None) -> None:
-        """Add a course, or one `week` of it, counted from 1. Raises BadInput."""
+        """Add a course, or one `week` of it, counted from 1. Raises BadInput.
+
+        One section of an index is for a class, so it has only the main lesson of each slide.
+        """
         course = file.course
         if week is not None:
             _check_week(file, week)
-            self._add_week(file, week)
+            self._add_week_title(file, week)
+            self._add_parts(file.list_slides(week) if file.is_index else file.list_week(week))
             return
         self.pages += make_title_pages("course", course.title, course.deck, course.lesson)
         if not course.week:
             self._add_parts(file.places)
         for number in range(1, len(course.week) + 1):
-            self._add_week(file, number)
+            self._add_week_title(file, number)
+            self._add_parts(file.list_week(number))
 
-    def _add_week(self, file: CourseFile, week: int) -> None:
+    def _add_week_title(self, file: CourseFile, week: int) -> None:
+        title = file.name_week(week)
         about = file.course.week[week - 1].about
-        self.pages += make_title_pages("week", file.name_week(week), file.course.title, about)
-        self._add_parts(file.list_week(week))
+        if not file.is_index:
+            self.pages += make_title_pages("week", title, file.course.title, about)
+            return
+        self.pages += make_title_pages("week", title, file.course.deck)
+        if about:  # Markdown would give it a slide of its own anyway, and so shift the numbers
+            self.pages += make_text_pages(title, "", read_narration(about))
 
     def _add_parts(self, places: Sequence[CoursePlace]) -> None:
         """Add the parts of a course, each of which is a page of text or a script.
@@ -123,19 +135,30 @@ class Deck:
         A course that is an index to a lecturer's slides may name a lesson many times. Only the
         first gets its pages, and the others refer to it.
         """
-        first_pages: dict[Path, int] = {}
         for number, place in enumerate(places, 1):
             caption = place.part.slide or f"Part {number} of {len(places)}"
             script = place.script
             if script is None:
                 self._add_part(make_course_pages(place, caption), place)
                 self.warnings += check_page(place)
-            elif place.file.is_index and script in first_pages:
-                pointer = f"This lesson begins on slide {first_pages[script]}."
+            elif place.file.is_index and script in self._shown:
+                pointer = self._point_back(script, place.part.start)
                 self._add_part(make_title_pages("lesson", place.title, caption, pointer), place)
             else:
-                first_pages[script] = len(self.pages) + 1
+                first = len(self.pages)
                 self.add_script(open_script(script), None, place, caption)
+                self._shown[script] = range(first, len(self.pages))
+
+    def _point_back(self, script: Path, start: int) -> str:
+        """Name the slide that shows a lesson after its step `start`, or else its first slide."""
+        shown = self._shown[script]
+        numbering = Numbering(load_script(script).step)
+        if start:  # a step without narration has no page, and is shown with the next one
+            later = {*map(numbering.place, range(numbering.count(start), numbering.last + 1))}
+            for index in shown:
+                if self.pages[index].step in later:
+                    return f"Step {start} of this lesson is on slide {index + 1}."
+        return f"This lesson begins on slide {shown[0] + 1}."
 
     def _add_part(self, pages: Sequence[Page], place: CoursePlace | None) -> None:
         """Add the pages that begin a part. The first gets the course's notes on it."""
@@ -168,11 +191,12 @@ def _play_comparison(lanes: SideBySide, until: Until | None, place: CoursePlace 
 
 def _check_week(file: CourseFile, week: int) -> None:
     weeks = len(file.course.week)
+    noun = file.week_noun
+    name = f"the {'index' if file.is_index else 'course'} {file.path.stem}"
     if not weeks:
-        raise BadInput(f"the course {file.path.stem} has no weeks; leave out --week")
+        raise BadInput(f"{name} has no {noun}s; leave out --week")
     if not 1 <= week <= weeks:
-        counted = format_count(weeks, "week")
-        raise BadInput(f"there is no week {week}; the course {file.path.stem} has {counted}")
+        raise BadInput(f"there is no {noun} {week}; {name} has {format_count(weeks, noun)}")
 
 
 def _make_body(title: str, frames: Sequence[Frame], rules: LessonRules) -> Iterator[Page]:
