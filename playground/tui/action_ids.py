@@ -40,5 +40,5 @@ ActionId = Literal[
     # A comparison
     "lane(1)", "lane(-1)", LaneId, "scroll(-1)", "scroll(1)", "narration",
     # A course
-    "app.lecture",
+    "app.lecture", "focused.page(1)", "focused.page(-1)",
 ]  # fmt: skip

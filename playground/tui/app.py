@@ -10,6 +10,7 @@ from textual import events
 from textual.app import App
 from textual.binding import Binding, BindingType
 from textual.command import Provider
+from textual.reactive import var
 from textual.screen import Screen
 
 from playground.catalog import comparisons, courses, introductions, scenarios
@@ -30,6 +31,7 @@ from playground.tui.session.first_lessons import (
     lesson_name,
     read_semester,
 )
+from playground.tui.session.part_ends import PartEnd, find_end
 from playground.tui.session.scores import ScorePage, find_score_page
 from playground.tui.textual_internals import make_replaceable
 from playground.tui.widgets.lines import STYLE_CLASSES
@@ -111,6 +113,9 @@ class Playground(BaseApp):
         Binding("ctrl+q", "quit", "quit", show=False, priority=True, id="app.quit"),
     ]
 
+    lecturing = var(False)
+    """Whether the parts of a course open in lecture mode."""
+
     def __init__(
         self,
         opened: OpenSession | None = None,
@@ -129,7 +134,7 @@ class Playground(BaseApp):
         self._covered: list[OpenSession | None] = []  # sessions below a lane or an example
         self._lanes = lanes
         self._make_first_screen = first
-        self._lecturing = False  # whether course parts open in lecture mode
+        self._ends: dict[int, PartEnd] = {}  # where a lecture came from, by the part that it opened
         self._resuming = resuming
         self._came_from_session = False  # whether the menu replaced a session that has steps
 
@@ -227,6 +232,8 @@ class Playground(BaseApp):
             self.notify(event.notice, markup=False)
 
     def on_course_screen_chosen(self, event: course.CourseScreen.Chosen) -> None:
+        self._ends.clear()
+        self.lecturing |= event.as_lecture
         self._visit(event.place)
 
     @property
@@ -295,7 +302,24 @@ class Playground(BaseApp):
         page = find_score_page(place.file, place.part.week, AnswerRecord())
         self._close_and_show(score.Score(page) if page else course.ContentsScreen(place))
 
+    @property
+    def _is_in_lecture(self) -> bool:
+        """Whether a lecture is on the screen. A course's contents and text pages keep the mode."""
+        if isinstance(self.screen, course.CourseScreen):
+            return self.lecturing
+        return isinstance(self.screen, presenter.Presenter)
+
     def action_following(self) -> None:
+        """In a lecture from an index, skip to the next slide. Elsewhere, go onward."""
+        place = self._shown.place if self._shown is not None else None
+        if place is None or not (place.file.is_index and self._is_in_lecture):
+            self.action_onward()
+        elif following := place.next_slide:
+            self._leave_for(following)
+        else:
+            self.notify("this is the last slide", markup=False)
+
+    def action_onward(self) -> None:
         """Open the next question of a review, or else the next lesson."""
         if review := self._review:
             self._continue_review(review)
@@ -309,45 +333,70 @@ class Playground(BaseApp):
         if following is None:
             self.notify("there is no next lesson", markup=False)
         else:
-            self._visit(following)
+            self._leave_for(following)
+
+    def _leave_for(self, following: CoursePlace) -> None:
+        """Open a later part, and remember where going back from its start leads."""
+        screen = self.screen
+        self._ends.pop(following.number, None)
+        if isinstance(screen, course.PageScreen):
+            self._ends[following.number] = PartEnd(screen.place, 0)
+        elif isinstance(screen, presenter.Presenter) and screen.place:
+            is_told = not screen.narrator.has_more
+            self._ends[following.number] = PartEnd(screen.place, screen.narrator.until, is_told)
+        self._visit(following)
 
     def action_previous(self) -> None:
-        shown = self._shown
-        if shown is not None and shown.place is not None and shown.place.before is not None:
-            self._visit(shown.place.before)
+        """Open the part before this one. A lecture returns to where it came from, or else to the
+        end of that part.
+        """
+        place = self._shown.place if self._shown is not None else None
+        if place is None or place.before is None:
+            return
+        if not self._is_in_lecture:
+            self._visit(place.before)
+            return
+        try:
+            end = self._ends.pop(place.number, None) or find_end(place.before)
+        except BadInput as error:
+            self._report_bad_input(error)
+            return
+        self._visit(end.place, end)
 
     def action_lecture(self) -> None:
         """Toggle whether the scripts of a course open in lecture mode."""
-        self._lecturing = not self._lecturing
+        self.lecturing = not self.lecturing
         self.clear_notifications()
-        how = "as lectures" if self._lecturing else "for playing"
+        how = "as lectures" if self.lecturing else "for playing"
         self.notify(f"lessons now open {how}", markup=False, timeout=2)
 
-    def _visit(self, place: CoursePlace) -> None:
-        """Replace all screens with a part of a course."""
+    def _visit(self, place: CoursePlace, end: PartEnd | None = None) -> None:
+        """Replace all screens with a part of a course, at its start or at an `end`."""
         if isinstance(place, ScorePage):
             self._show_score(place)
             return
         opened: OpenSession | None = None
         screen: Screen[None]
         part = None if place.file.implied else place  # an implied course is only a list of lessons
+        until = end.until if end else place.part.start
         try:
             script = place.script
             if script is None:
                 screen = course.PageScreen(place)
             elif comparisons.exists(str(script)):
-                screen = compare.Compare(open_comparison(str(script), place.part.start), part)
+                screen = compare.Compare(open_comparison(str(script), until), part)
             else:
-                opened = open_session.OpenSession.open(str(script), place.part.start).open_task()
+                opened = open_session.OpenSession.open(str(script), until).open_task()
                 opened.place = part
                 screen = play.Play(opened)
         except BadInput as error:
             self._report_bad_input(error)
             return
-        if not isinstance(self.screen, course.CourseScreen):  # a text page keeps the mode
-            self._lecturing = isinstance(self.screen, presenter.Presenter)
+        self.lecturing = self._is_in_lecture
         self._close_and_show(screen, opened)
-        if self._lecturing and isinstance(screen, play.Play | compare.Compare):
+        if self.lecturing and isinstance(screen, play.Play | compare.Compare):
+            if end and end.is_told:
+                screen.narrator.tell_all()
             screen.call_later(screen.action_lecture)  # before any key that was typed ahead
 
     def _close_and_show(self, screen: Screen[None], opened: OpenSession | None = None) -> None:

@@ -35,6 +35,8 @@ async def test_a_comparison_is_presented_and_the_audience_votes(
         await d.press("space")
         assert "✓  on side 2" in d.text() and "2 of 8" in d.text()
         await d.press("pageup")
+        assert "✓  on side 2" not in d.text() and "▇▇ 2" in d.text()
+        await d.press("pageup")
         assert "1c of 8" in d.text()
         await d.press("escape")
         assert d.where == "Compare" and "step 1c of 8" in d.text()

@@ -114,7 +114,10 @@ def _next_part(place: CoursePlace | None) -> list[Line]:
     following = place.following if place else None
     if following is None:
         return [line(("the end", "dim"))]
-    return [line(("then ", "dim"), make_visible(following.title))]
+    lines = [line(("then ", "dim"), make_visible(following.title))]
+    if following.file.is_index and place and (slide := place.next_slide):
+        lines.append(line(("next slide: ", "dim"), make_visible(slide.part.slide)))
+    return lines
 
 
 def _describe_plan(place: CoursePlace) -> str:

@@ -84,6 +84,7 @@ class LecturePlace(NamedTuple):
     wave      the wave that is shown, until the step's last one
     concluded whether the lesson's conclusion is shown
     rules     the protocol whose rules are shown in place of the narration, or ""
+    slide     the title of the part's slide in an index, or ""
     """
 
     script: str
@@ -102,6 +103,7 @@ class LecturePlace(NamedTuple):
     wave: Wave | None = None
     concluded: bool = False
     rules: str = ""
+    slide: str = ""
 
 
 def position_file() -> Path:

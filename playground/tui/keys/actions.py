@@ -315,7 +315,7 @@ LECTURE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.back", "back", "pageup,left,backspace", "back", "Go back one step.",
                main=True),
     UserAction("script.next_one", "app.following", "N", "next lesson",
-               "Open the next part of the course."),
+               "Open the next part of the course; in an index, the next slide."),
     # Many presenter remotes send b for this, although it has another meaning in PLAY_ACTIONS.
     UserAction("view.blank", "blank", "full_stop,b", "blank", "Blank or restore the screen."),
     UserAction("view.picture", "picture", "M", "picture",
@@ -417,6 +417,17 @@ COURSE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("view.help", "help", "question_mark,f1", "help", "List all keys.", 75),
     UserAction("session.quit", "quit", "q,ctrl+q", "quit", "Quit the playground.", 44),
 )  # fmt: skip
+
+
+SECTION_ACTIONS: tuple[UserAction, ...] = (
+    COURSE_ACTIONS[0],
+    UserAction("view.next_section", "focused.page(1)", "pagedown", "next section",
+               "Go to the next section.", 80),
+    UserAction("view.section_before", "focused.page(-1)", "pageup", "previous section",
+               "Go to the start of this section, then to the one before."),
+    *(action for action in COURSE_ACTIONS if action.id not in ("forward", "back")),
+)  # fmt: skip
+"""What the footer and the help offer in an index with sections. Its list binds the page keys."""
 
 
 def available_actions(actions: Iterable[UserAction]) -> list[UserAction]:

@@ -69,7 +69,8 @@ class AudienceMixin:
 
 
 def _adopt(screen: Presenter, here: LecturePlace, before: DisplaySettings) -> None:
-    """Copy the state of the question, the letter size and screen blanking from the lecturer."""
+    """Copy the lecturer's slide, the state of the question, the letter size and blanking."""
+    screen.slide = here.slide
     screen.narrator.adopt(here)
     screen.set_class(here.look.blank, "-blank")
     if here.look.large != before.large:  # otherwise a follower's own choice stays

@@ -186,10 +186,12 @@ class CompareLecture(ComparisonView):
     def action_back(self) -> None:
         if self.has_class("-blank"):
             self.action_blank()
-        elif self._compare.turns.back():
+        elif self.narrator.tell_less():
             self.redraw()
-        else:
+        elif self.is_at_later_start or not self._compare.turns.back():
             self.open_previous_part()
+        else:
+            self.redraw()
 
     @property
     def ahead(self) -> bool:

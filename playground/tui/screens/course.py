@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
@@ -15,7 +16,15 @@ from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, clip, line, make_visible, pad, width
-from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, action_for, make_bindings
+from playground.tui.keys.actions import (
+    COURSE_ACTIONS,
+    PLAY_ACTIONS,
+    SECTION_ACTIONS,
+    UserAction,
+    action_for,
+    is_remote_start,
+    make_bindings,
+)
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.command_screen import CommandScreen
@@ -60,9 +69,10 @@ class CourseScreen(ActionScreen):
     class Chosen(Message):
         """Asks the app to open a part of the course."""
 
-        def __init__(self, place: CoursePlace) -> None:
+        def __init__(self, place: CoursePlace, as_lecture: bool = False) -> None:
             super().__init__()
             self.place = place
+            self.as_lecture = as_lecture
 
     def __init__(self, place: CoursePlace) -> None:
         super().__init__()
@@ -80,8 +90,24 @@ class CourseScreen(ActionScreen):
 class PartList(CursorLines, can_focus=False):
     """The parts of a course, of which one is highlighted."""
 
+    headings: Sequence[int] = ()
+    """The rows that begin the sections of an index."""
+
     def line(self, index: int) -> Line:
         return line(("▸ " if index == self.cursor else "  ", "now"), *super().line(index))
+
+    def action_page(self, by: int) -> None:
+        """Go to the next heading in a direction, or else turn a page."""
+        ahead = [row for row in self.headings[::by] if (row - self.cursor) * by > 0]
+        if ahead:
+            self.cursor = ahead[0]
+            self.jump(self.cursor)
+        else:
+            super().action_page(by)
+
+
+class SectionHeading(CoursePlace):
+    """The row above a section of an index. It has the number of the section's first part."""
 
 
 class ListScreen(CourseScreen):
@@ -101,15 +127,25 @@ class ListScreen(CourseScreen):
 
 class ContentsScreen(ListScreen):
     """The table of contents, from which any part can be opened. In an index, each row has a slide
-    and its lesson. A week ends with its score. The highlighted slide or week is described below the
-    list.
+    and its lesson, and a section begins with a heading. A week ends with its score. The highlighted
+    slide or week is described below the list.
     """
 
     def __init__(self, place: CoursePlace) -> None:
         super().__init__(place)
         self._scores = list_score_pages(place.file)
-        rows = [*place.file.places, *self._scores.values()]
+        places = place.file.places
+        firsts = [each for each in places if place.file.is_index and each.begins_week]
+        self._headings = [SectionHeading(each.file, each.number) for each in firsts]
+        rows = [*self._headings, *places, *self._scores.values()]
         self._rows = sorted(rows, key=lambda row: row.number)
+        self._is_lecturing = False
+
+    def list_actions(self) -> Sequence[UserAction]:
+        return SECTION_ACTIONS if self._headings else COURSE_ACTIONS
+
+    def offer_keys(self) -> Sequence[UserAction]:
+        return self.list_actions()
 
     @property
     def _has_description(self) -> bool:
@@ -122,7 +158,7 @@ class ContentsScreen(ListScreen):
         yield PartList(id="parts")
         if self._has_description:
             yield Prose(id="about", title="")
-        yield KeyBar(COURSE_ACTIONS)
+        yield KeyBar(self.offer_keys())
 
     def on_mount(self) -> None:
         file = self.place.file
@@ -136,13 +172,24 @@ class ContentsScreen(ListScreen):
         self.query_one("#lesson", Prose).set_paragraphs([line(" ", *each) for each in paragraphs])
         self._show_parts()
         parts = self.query_one(PartList)
-        # A score has the number of the part before it.
+        parts.headings = [self._rows.index(heading) for heading in self._headings]
+        # A score has the number of the part before it, and a heading that of the part after it.
         rows = [n for n, row in enumerate(self._rows) if row.number == self.place.number]
-        parts.cursor = rows[-1] if isinstance(self.place, ScorePage) else rows[0]
+        is_last = self._headings or isinstance(self.place, ScorePage)
+        parts.cursor = rows[-1] if is_last else rows[0]
         if self._has_description:  # the list takes the keys that turn its pages
             parts.can_focus = True
             parts.focus()
+        self.watch(self.app, "lecturing", self._follow_mode)
+
+    def _follow_mode(self, is_lecturing: bool) -> None:
+        self._is_lecturing = is_lecturing
         self._describe_highlighted()
+
+    def on_key(self, event: events.Key) -> None:
+        """Let a remote, which has no `enter`, open the highlighted part as a lecture."""
+        if is_remote_start(event.key, self.ACTIONS):
+            self.action_forward(as_lecture=True)
 
     def on_resize(self) -> None:
         self.call_after_refresh(self._fit)
@@ -159,7 +206,7 @@ class ContentsScreen(ListScreen):
         file = self.place.file
         columns = self.app.size.width - LIST_MARGIN
         if file.is_index:
-            lines = _format_slides(file.places, columns)
+            lines = _format_slides(self._rows, columns)
         else:
             done = read_completed()
             lines = [_format_part(place, done, columns) for place in self._rows]
@@ -171,21 +218,28 @@ class ContentsScreen(ListScreen):
 
     @on(Lines.Moved, "#parts")
     def _describe_highlighted(self) -> None:
-        if self._has_description:
-            place = self._highlighted
-            about = self.query_one("#about", Prose)
+        if not self._has_description:
+            return
+        place = self._highlighted
+        about = self.query_one("#about", Prose)
+        if place.file.is_index and not isinstance(place, SectionHeading):
+            title = place.part.slide
             columns = self.app.size.width - FRAME_COLUMNS
-            is_index = place.file.is_index
-            lines = _describe_lesson(place, columns) if is_index else _describe_week(place)
-            name = "" if isinstance(place, ScorePage) else place.part.play
-            about.set_paragraphs(lines, about=make_visible(name))
-            title = place.part.slide or place.file.name_week(place.part.week)
-            if page := self._scores.get(place.part.week):
-                title += f" · {page.score}"
-            about.set_title(make_visible(title), about.more)
+            lines = _describe_lesson(place, columns, self._is_lecturing)
+        else:
+            title = place.file.name_week(place.part.week)
+            lines = _describe_week(place)
+        name = "" if isinstance(place, ScorePage | SectionHeading) else place.part.play
+        about.set_paragraphs(lines, about=make_visible(name))
+        if page := self._scores.get(place.part.week):
+            title += f" · {page.score}"
+        about.set_title(make_visible(title), about.more)
 
-    def action_forward(self) -> None:
-        self.post_message(self.Chosen(self._highlighted))
+    def action_forward(self, as_lecture: bool = False) -> None:
+        place = self._highlighted
+        if isinstance(place, SectionHeading):
+            place = CoursePlace(place.file, place.number)
+        self.post_message(self.Chosen(place, as_lecture))
 
 
 def _format_part(place: CoursePlace, done: list[str], columns: int) -> Line:
@@ -206,8 +260,8 @@ def _format_part(place: CoursePlace, done: list[str], columns: int) -> Line:
 def _format_week(place: CoursePlace) -> str:
     """Return the columns of a part's week and stage. Only a week's first part names the week."""
     part = place.part
-    is_first = place.before is None or place.before.part.week != part.week
-    week = f"{part.week:2} {place.file.course.week[part.week - 1].title}" if is_first else ""
+    title = place.file.course.week[part.week - 1].title
+    week = f"{part.week:2} {title}" if place.begins_week else ""
     return pad(make_visible(week), WEEK_COLUMNS) + pad(make_visible(part.stage), STAGE_COLUMNS)
 
 
@@ -226,6 +280,9 @@ def _format_slides(places: list[CoursePlace], columns: int) -> list[Line]:
     left = min(longest, int(columns * SLIDE_SHARE))
     rows = []
     for place in places:
+        if isinstance(place, SectionHeading):
+            rows.append(line((make_visible(place.file.name_week(place.part.week)), "now")))
+            continue
         slide = "" if place.continues_slide else make_visible(place.part.slide)
         step = f" (step {place.part.start})" if place.part.start else ""
         title = clip(make_visible(place.title), max(columns - left - 2 - len(step), 1))
@@ -233,16 +290,16 @@ def _format_slides(places: list[CoursePlace], columns: int) -> list[Line]:
     return rows
 
 
-def _describe_lesson(place: CoursePlace, columns: int) -> list[Line]:
+def _describe_lesson(place: CoursePlace, columns: int, is_lecturing: bool) -> list[Line]:
     """Return what a part of an index shows: its full title, and its lesson's first words or, once
-    the user has finished it, its conclusion.
+    the user has finished it, its conclusion. In a lecture, that could answer the class's question.
     """
     try:
         if place.script is None:
             lines = terminal.format_page(place.part.text, columns)
         else:
             script = load_script(place.script)
-            done = record_name(place.script) in read_completed()
+            done = not is_lecturing and record_name(place.script) in read_completed()
             about = script.lesson if done else "".join(step.say for step in script.step[:1])
             lines = parse_paragraphs(about)
     except BadInput as error:
@@ -273,14 +330,17 @@ class PageScreen(CourseScreen, CommandScreen):
     def _show_position(self, overflows: bool) -> None:
         place = self.place
         parts = len(self.place.file.course.part)
-        plan = "" if place.file.is_index else f" · {place.began}′ · {place.part.minutes} min"
+        plan = make_visible(place.part.slide) or f"{place.began}′ · {place.part.minutes} min"
         more = "↓ more · " if overflows else ""
-        self.set_title(f"{more}{place.number + 1} of {parts}{plan}")
+        self.set_title(f"{more}{place.number + 1} of {parts} · {plan}")
 
     async def on_key(self, event: events.Key) -> None:
-        """Open the command line on its key, so that a typed command does not trigger shortcuts."""
-        if action_for(event.key, (*COURSE_ACTIONS, *PLAY_ACTIONS)) == "command" and not self.typing:
-            await self.run_action("command")
+        """Take two keys of the play screen: that for the next lesson, and that for the command
+        line, so that a typed command does not trigger shortcuts.
+        """
+        action = action_for(event.key, (*COURSE_ACTIONS, *PLAY_ACTIONS))
+        if action in ("app.following", "command") and not self.typing:
+            await self.run_action(action)
 
     def execute(self, typed: str) -> str:
         return "this is a text page, with no run for commands; esc closes the command line"
@@ -299,17 +359,10 @@ class PageScreen(CourseScreen, CommandScreen):
         self._show_position(overflows=height > rows - BAR_ROWS)
 
     def action_forward(self) -> None:
-        self._open_part(self.following)
+        self.app.call_later(self.app.run_action, "onward" if self.following else "menu")
 
     def action_back(self) -> None:
-        self._open_part(self.place.before)
-
-    def _open_part(self, place: CoursePlace | None) -> None:
-        """Open another part, or the table of contents if there is none."""
-        if place is None:
-            self.action_menu()
-        else:
-            self.post_message(self.Chosen(place))
+        self.app.call_later(self.app.run_action, "previous" if self.place.before else "menu")
 
     def action_move(self, by: int) -> None:
         self.query_one(Narration).action_move(by)

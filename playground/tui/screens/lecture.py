@@ -165,7 +165,7 @@ class Lecture(LectureView):
         return bool(self.running) or not self.has_script or has_left_script
 
     def action_back(self) -> None:
-        """Go back by one step of the script, of a search result, or of an unscripted run."""
+        """Undo a press of `forward`, in a script, a search result or an unscripted run."""
         self.selecting = False
         self._gestures.auto.pause()
         script = self.opened.playback
@@ -173,6 +173,10 @@ class Lecture(LectureView):
             self.action_blank()  # restores the screen
         elif self.narrator.walked:  # at least one step into a search's trace
             self._gestures.commands.act(c.UndoCommand())
+        elif not self.narrator.passed and self.narrator.tell_less():
+            self.play.sync(self.since)
+        elif not self.narrator.passed and self.is_at_later_start:
+            self.open_previous_part()
         elif self.opened.back():
             # In a script, mark the changes of the whole scripted step that is now the last.
             self.play.sync(self.opened.began if script is not None and script.total else None)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from typing import ClassVar
 
+from textual import events
 from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.screen import Screen
@@ -14,6 +15,7 @@ from playground.teaching.lecture.notes import LectureNotes, notes_at
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, make_visible
+from playground.tui.keys.actions import LECTURE_ACTIONS, action_for, is_remote_start
 from playground.tui.widgets.bars import SplitBar
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.prose import Prose
@@ -21,11 +23,14 @@ from playground.tui.widgets.prose import Prose
 POLL_SECONDS = 0.2
 """The interval in seconds at which the lecture's position is polled."""
 
+REMOTE_ACTIONS = ("forward", "back", "blank", "leave", "app.following")
+"""What a lecturer may press here by mistake, since this window has the focus after it starts."""
+
 
 class Notes(Screen[None]):
     CSS_PATH = "notes.tcss"
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("q,escape,ctrl+q", "app.quit", "quit", show=False),
+        Binding("q,ctrl+q", "app.quit", "quit", show=False),
         Binding("r", "reset", "reset the clock", show=False),
     ]
 
@@ -48,6 +53,14 @@ class Notes(Screen[None]):
         )
         self.set_interval(POLL_SECONDS, self._follow)
         self._follow()
+
+    def on_key(self, event: events.Key) -> None:
+        is_start = is_remote_start(event.key, LECTURE_ACTIONS)
+        if is_start or action_for(event.key, LECTURE_ACTIONS) in REMOTE_ACTIONS:
+            self.app.clear_notifications()
+            self.notify(
+                "these are only the notes; switch to the lecture's window and press it there"
+            )
 
     def _follow(self) -> None:
         found = lecture_place.read()

@@ -81,6 +81,8 @@ class Presenter(BorrowingScreen):
         """`place` is the lecture's position in a course, if it was opened from one."""
         super().__init__()
         self.place = place
+        self.slide = place.part.slide if place else ""
+        """The slide of an index that the lesson is shown for, or ""."""
         self._shows_notes = False
         self._large = True
         self._pace = PACES.index(1.0)
@@ -120,7 +122,8 @@ class Presenter(BorrowingScreen):
         `place` is the position in the script as text, and `noted` has the current step's notes.
         """
         remark = self.running or ("▶ auto" if self._auto else "")
-        self.query_one(Heading).show_title(make_visible(title), place, remark, self._name_keys())
+        heading = self.query_one(Heading)
+        heading.show_title(self.slide, title, place, remark, self._name_keys())
         notes_rows = self._show_notes(noted)
         command_rows = COMMAND_ROWS if self.typing else 0
         return self.app.size.height - HEADING_ROWS - notes_rows - command_rows
@@ -237,12 +240,19 @@ class Presenter(BorrowingScreen):
         """Open the next part of the course. Outside a course, say that the script has ended."""
         self._stop_timer()
         if self.place is not None:
-            self.app.call_later(self.app.run_action, "following")
+            self.app.call_later(self.app.run_action, "onward")
             return
         self.redraw()
         back = key_of("back", LECTURE_ACTIONS)
         leave = key_of("leave", LECTURE_ACTIONS)
         self.inform(f"end of the script; {back} goes back, {leave} leaves the lecture")
+
+    @property
+    def is_at_later_start(self) -> bool:
+        """Whether the script is where its course opens it, and that has an earlier part."""
+        if self.place is None or self.place.before is None or self.narrator.withheld:
+            return False
+        return self.narrator.until == self.place.part.start
 
     def open_previous_part(self) -> None:
         if self.place is not None:

@@ -63,7 +63,10 @@ def publish_lanes(
 
 def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
     place = LecturePlace(str(script.resolve()) if script else "")
-    return place._replace(course=str(part.file.path.resolve()), part=part.number) if part else place
+    if part is None:
+        return place
+    course = str(part.file.path.resolve())
+    return place._replace(course=course, part=part.number, slide=part.part.slide)
 
 
 def _add_question(place: LecturePlace, narrator: RulesNarrator) -> LecturePlace:

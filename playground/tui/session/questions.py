@@ -104,6 +104,20 @@ class Questions(ABC):
         self._concluded = True
         return True
 
+    def tell_all(self) -> None:
+        while self.tell_more():
+            pass
+
+    def tell_less(self) -> bool:
+        """Hide the conclusion, or else the answer. Return False if neither is shown."""
+        if self.concluded:
+            self._concluded = False
+        elif self.question is not None and self.answered:
+            self._answered.remove(self._question_key)
+        else:
+            return False
+        return True
+
     def pick(self, choice: int) -> bool:
         """Answer the open question with a choice, counted from 1. Return False if there is none."""
         question, number = self._question()

@@ -8,7 +8,7 @@ from functools import cached_property
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.course import CoursePlace
-from playground.catalog.parts import Numbering
+from playground.catalog.parts import Numbering, Until
 from playground.catalog.protocol_index import name_module
 from playground.catalog.scenario import Question
 from playground.session.session import Session
@@ -120,6 +120,19 @@ class RulesNarrator(Questions):
             return super().tell_more()
         self._page_turns += 1
         return True
+
+    def tell_less(self) -> bool:
+        # A step's question comes before its postponed pages, and after other pages.
+        is_on_page = self._is_at_rules and self._page_turns > 0 and not self.concluded
+        if is_on_page and (self.question is None or not self.answered):
+            self._page_turns -= 1
+            return True
+        return super().tell_less()
+
+    @property
+    def until(self) -> Until:
+        """The position in the script, as `--until` would name it."""
+        return self.origin[1].until(self._done) if self.origin else 0
 
     def reset_question(self, number: int) -> None:
         super().reset_question(number)

@@ -55,9 +55,12 @@ class ScorePage(CoursePlace):
 
 
 def find_score_page(file: CourseFile, week: int, record: AnswerRecord) -> ScorePage | None:
-    """Return the page of a week's score, or None until one of its questions has been answered."""
+    """Return the page of a week's score, or None until one of its questions has been answered.
+
+    The sections of an index have no score.
+    """
     places = file.list_week(week)
-    lessons = _list_lessons(places) if record else []
+    lessons = _list_lessons(places) if record and not file.is_index else []
     if not any(record.has_answers(script) for _, script in lessons):
         return None
     parts = []

@@ -8,7 +8,7 @@ from typing import ClassVar
 
 from playground.text.blocks import Table
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, line, plain_text, width
+from playground.text.styled_text import Line, line, make_visible, plain_text, width
 from playground.tui.widgets.bars import Hint, Title
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration_layout import MARGIN, NarrationText, arrange
@@ -98,12 +98,15 @@ class Heading(Title):
 
     _keys: Sequence[Hint] = ()
 
-    def show_title(self, title: str, place: str, remark: str, keys: Sequence[Hint]) -> None:
+    def show_title(
+        self, slide: str, title: str, place: str, remark: str, keys: Sequence[Hint]
+    ) -> None:
         self._keys = keys
         right = line((f"{remark} · " if remark else "", "now"), (f"{place} ", "strong"))
         for key, label, _ in keys:
             right += line((f" {key}", "key"), (f" {label} ", "dim"))
-        self.set_content(line((f" {title}", "strong")), right)
+        left = line(" ", (f"{make_visible(slide)} ▸ " if slide else "", "now"))
+        self.set_content(line(*left, (make_visible(title), "strong")), right)
 
     def find_action(self, column: int) -> str:
         """Return the action of the key that is named at a column, or ""."""

@@ -1,0 +1,30 @@
+"""Where a lecture has left a part of its course, so that going back can return there."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.catalog.course import CoursePlace, load_script
+from playground.catalog.parts import Numbering, Until
+
+
+class PartEnd(NamedTuple):
+    """The position in a part's script. It `is_told` if that step has nothing more to show, such as
+    an answer or the conclusion.
+    """
+
+    place: CoursePlace
+    until: Until
+    is_told: bool = False
+
+
+def find_end(place: CoursePlace) -> PartEnd:
+    """Return the end of a part that the lecture has not shown. Raises BadInput.
+
+    A challenge ends at its task, since its further steps are hints.
+    """
+    script = load_script(place.script) if place.script else None
+    if script is None or getattr(script, "challenge", None):
+        return PartEnd(place, place.part.start)
+    numbering = Numbering(script.step)
+    return PartEnd(place, numbering.until(numbering.last), is_told=True)

@@ -1,0 +1,173 @@
+"""A class that is given from an index of slides, with a remote's keys and N."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import courses
+from playground.catalog.course import load
+from playground.tui.app import Playground
+from playground.tui.screens.audience import Audience
+from playground.tui.screens.notes import Notes
+from playground.tui.session.answers import AnswerRecord
+from playground.tui.session.first_lessons import record_completed
+from playground.tui.session.scores import find_score_page
+from tests.tui.driver import Driver, contents, on_screen, starting
+
+LESSON = """
+title = "Short"
+protocol = "paxos"
+lesson = "The moral."
+[[step]]
+say = "Step one."
+do = ["ask p1 Propose value=A"]
+[[step]]
+say = "Step two."
+ask = { question = "Really?", choices = ["yes", "no"], answer = "yes", why = "The reason." }
+"""
+
+INDEX = """
+title = "Deck"
+deck = "A deck"
+week = [{ title = "Early" }, { title = "Late" }]
+part = [
+    { week = 1, slide = "One", play = "./short.toml" },
+    { week = 1, slide = "One", play = "px_amnesia" },
+    { week = 1, slide = "Two", play = "./short.toml", start = 2 },
+    { week = 2, slide = "Three", play = "three_generals", start = 2 },
+    { week = 2, slide = "Four", text = "A page." },
+    { week = 2, slide = "Four", play = "px_duel" },
+    { week = 2, slide = "Five", play = "px_happy" },
+]
+"""
+
+
+@pytest.fixture
+def index() -> Path:
+    Path("short.toml").write_text(LESSON)
+    Path("deck.toml").write_text(INDEX)
+    return Path("deck.toml")
+
+
+def read_heading(d: Driver) -> str:
+    return d.text().splitlines()[0].strip()
+
+
+async def press(d: Driver, *keys: str) -> str:
+    for key in keys:
+        await d.press(key)
+        await d.until(lambda: d.where not in ("Play", "Compare"))
+    return d.text()
+
+
+@on_screen
+async def test_the_paxos_class_is_five_keys_of_a_remote_away() -> None:
+    async with starting(contents(courses.find("chase")), (80, 24)) as d:
+        assert "pgdn next section" in d.text()
+        assert "▸ Section 5: Paxos" in await press(d, *["pagedown"] * 4)
+        assert "21 slides." in d.text() and "minute" not in d.text()
+        assert "▸ Section 5: Paxos" in await press(d, "down", "down", "pageup")
+        assert "▸ Section 4: Commit" in await press(d, "pageup")
+        await press(d, "pagedown", "f5")
+        assert read_heading(d).startswith("General Asynchronous Consensus: Paxos ▸")
+        await press(d, "N")
+        assert read_heading(d).startswith("Paxos? Simple? Really? ▸ Paxos")
+
+
+@on_screen
+async def test_n_skips_to_the_next_slide_and_back_returns_to_where_it_was_pressed(
+    index: Path,
+) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        await press(d, "f5")
+        while "Step one." not in d.text():
+            await press(d, "pagedown")
+        await press(d, "N")
+        assert read_heading(d).startswith("Two ▸ Short")
+        await press(d, "N")
+        assert read_heading(d).startswith("Three ▸ Three generals")
+        assert "A page." in await press(d, "N")
+        await press(d, "N", "N")
+        assert read_heading(d).startswith("Five ▸") and d.notices() == "this is the last slide"
+        assert "A page." in await press(d, "pageup")
+        await press(d, "pageup")
+        assert read_heading(d).startswith("Three ▸")
+        assert "The reason." not in await press(d, "pageup")
+        assert "Step one." in await press(d, "pageup")
+
+
+@on_screen
+async def test_outside_a_lecture_n_opens_the_next_part(index: Path) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        await d.press("enter", "N")
+        assert d.where == "Play" and "an acceptor loses its disk" in read_heading(d)
+
+
+@on_screen
+async def test_back_undoes_each_press_of_forward(index: Path) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        await press(d, "f5")
+        while "Step one." not in d.text():
+            await press(d, "pagedown")
+        assert "Really?" in await press(d, "pagedown")
+        assert "The reason." in await press(d, "pagedown")
+        assert "The moral." in await press(d, "pagedown")
+        await press(d, "pagedown")
+        assert read_heading(d).startswith("One ▸ Paxos: an acceptor loses its disk")
+        assert "The moral." in await press(d, "pageup")
+        await press(d, "pageup")
+        assert "The reason." in d.text() and "The moral." not in d.text()
+
+
+@on_screen
+async def test_back_from_a_part_that_was_opened_from_the_list_shows_the_end_of_the_one_before(
+    index: Path,
+) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        assert "The moral." in await press(d, "pagedown", "f5", "pageup")
+        assert "The reason." in await press(d, "pageup")
+        assert "The reason." not in await press(d, "pageup") and "Really?" in d.text()
+
+
+@on_screen
+async def test_back_from_the_conclusion_of_a_comparison_shows_its_last_step(index: Path) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        assert "Conclusion" in await press(d, "pagedown", "down", "down", "f5", "pageup")
+        heading = read_heading(d)
+        assert "Conclusion" not in await press(d, "pageup")
+        assert read_heading(d) == heading
+
+
+@on_screen
+async def test_the_list_keeps_a_rehearsed_conclusion_from_the_class(index: Path) -> None:
+    record_completed(Path("short.toml").resolve())
+    async with starting(contents(index), (80, 24)) as d:
+        assert "The moral." in d.text()
+        assert "The moral." not in await press(d, "L")
+        await press(d, "enter")
+        await d.press("escape", "m")
+        assert d.where == "ContentsScreen" and "The moral." not in d.text()
+
+
+@on_screen
+async def test_a_section_has_no_score(index: Path) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        await d.press("down", "down", "enter", "1")
+        assert "The reason." in d.text()
+    assert AnswerRecord() and find_score_page(load(index), 1, AnswerRecord()) is None
+
+
+@on_screen
+async def test_followers_see_the_slide_and_the_notes_say_where_to_press(index: Path) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        await press(d, "f5")
+        async with starting(Playground(first=Audience), (80, 24)) as follower:
+            await follower.until(lambda: follower.where == "WatchedLecture")
+            assert read_heading(follower).startswith("One ▸ Short")
+    async with starting(Playground(first=Notes), (80, 24)) as d:
+        for key in ("pagedown", "pageup", "f5", "escape"):
+            d.app.clear_notifications()
+            await d.press(key)
+            assert "the lecture's window" in d.notices()
