@@ -61,6 +61,7 @@ from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
 from playground.text.grammar import parse
 from playground.text.node_names import link_text
+from playground.text.spellings import quote_plain_text
 from playground.text.syntax_trees import BareWord, BracketedItems, Tree, read
 from playground.values import naturally, text
 
@@ -271,7 +272,7 @@ class Forger:
         may_be_several = row.place[:1] == RECEIVERS or isinstance(row.kind, Pair)
         # In braces, "p1, p2" is read as several items, and "a: 1" as a map's entry.
         items = items_of(read("{" + typed + "}")) if may_be_several else ()
-        trees = items or (read(typed),)
+        trees = items or (read(quote_plain_text(typed, row.kind)),)
         for tree in trees:  # only validates: both calls raise BadInput
             value = self.rows.convert(tree, row.kind)
             if row.place[:1] in (SENDER, RECEIVERS):

@@ -21,14 +21,15 @@ from types import NoneType
 from typing import Any
 from unicodedata import normalize
 
-from playground.protocol import Event, Map
+from playground.protocol import Event, Map, Pid
 from playground.protocol.given import ShortForm
 from playground.protocol.typed_values import arguments_of, choices_of, class_of, fields_of
 from playground.text.errors import BadInput
 from playground.text.notation import Classes, parse_value
-from playground.text.quotes import ANY_QUOTED_PATTERN, straighten_quotes
-from playground.text.syntax_trees import MAX_DEPTH
+from playground.text.quotes import ANY_QUOTED_PATTERN, OPENING_MARKS, straighten_quotes
+from playground.text.syntax_trees import MAX_DEPTH, read
 from playground.text.value_types import is_composite, list_alternatives
+from playground.values import quoted
 
 NONE_WORDS = frozenset({"-", "\u2013", "—", "⊥", "none", "(none)", "null", "nil", "nothing"})
 
@@ -59,6 +60,19 @@ def read_value(typed: str, kind: Any, known: Classes = Map(), form: ShortForm | 
             for value in _list_meanings(straighten_quotes(typed).strip(), alternative, known):
                 return value
     raise mistake
+
+
+def quote_plain_text(typed: str, kind: Any) -> str:
+    """Put quotes around what a form's field takes as text, such as SET 5. Raises BadInput."""
+    takes_text = any(each in (Any, str) for each in list_alternatives(kind))
+    if takes_text and kind != Pid and typed.strip():
+        try:
+            read(typed)
+        except BadInput as error:
+            if not set(typed).isdisjoint([*_OPENING, *_CLOSING, *OPENING_MARKS, *"\"'"]):
+                raise BadInput(f"{error}; if it is text, put it in double quotes") from None
+            return quoted(typed.strip())
+    return typed
 
 
 def read_short_form(form: ShortForm, typed: str) -> Any:

@@ -40,6 +40,12 @@ def test_every_change_to_every_row_gives_a_valid_command(name: str) -> None:
             assert describe_draft(forger, each, 78, 2)[0]
 
 
+def test_a_row_for_text_needs_no_quotes() -> None:
+    forger = Forger(Session(load("consensus/paxos")))
+    draft = typed(forger, forger.start("Accept"), value="SET 5")
+    assert 'value="SET 5"' in forger.spell(draft)
+
+
 def test_a_list_grows_and_shrinks() -> None:
     forger = Forger(Session(load("replication/raft")))
     draft = typed(forger, forger.start("AppendEntries"), entries="()")

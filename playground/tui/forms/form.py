@@ -6,7 +6,7 @@ message determines its fields. This package does not depend on the screen.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -16,7 +16,7 @@ from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
 from playground.text.notation import Classes, conform
-from playground.text.spellings import read_value
+from playground.text.spellings import quote_plain_text, read_value
 from playground.text.syntax_trees import read
 from playground.text.value_types import describe_type
 from playground.values import text
@@ -157,7 +157,7 @@ def typed_field(
         choices = (*choices, value)  # always allow the message's actual value
 
     def check(typed_in: str) -> None:
-        read_value(str(read(typed_in)), kind, known)
+        read_value(str(read(quote_plain_text(typed_in, kind))), kind, known)
 
     if choices and not value:
         value = choices[0]
@@ -201,6 +201,9 @@ def _has_type(value: str, kind: Any, session: Session) -> bool:
     return True
 
 
-def format_assignments(values: Values, fields: Iterable[FormField]) -> str:
+def format_assignments(kind: type[Event], values: Values) -> str:
     """Return an event's fields as assignments: " n=(1, p1) value=A"."""
-    return "".join(f" {field.name}={values.get(field.key, field.value)}" for field in fields)
+    return "".join(
+        f" {name}={quote_plain_text(values[f'field.{name}'], hint)}"
+        for name, hint in fields_of(kind).items()
+    )

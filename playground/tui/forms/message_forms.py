@@ -50,9 +50,10 @@ def ask_form(session: Session, values: Values) -> Form:
         field if field.key in values else with_default_value(session, pid.value, event, field)
         for field in event_fields(event, session, values, like)
     ]
+    defaults = {field.key: field.value for field in fields}
 
     def spell(v: Values) -> str:
-        assignments = format_assignments(v, fields)
+        assignments = format_assignments(event, {**defaults, **v})
         return f"ask {name_text(v.get('pid', ''))} {v.get('input', '')}{assignments}"
 
     return Form("submit a request", (pid, kind, *fields), spell)

@@ -151,3 +151,28 @@ def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
     for pid in ("a10", "a2"):
         session.say(f"crash {pid}")
     assert faults.recover_form(session, {}).fields[0].choices == ("a2", "a10")
+
+
+@pytest.mark.parametrize(
+    ("typed", "value"),
+    [
+        (" SET 5 ", "SET 5"),
+        ("x=5; y > 2 # c", "x=5; y > 2 # c"),
+        ("a, b", "a, b"),
+        ("C:\\new where n=1", "C:\\new where n=1"),
+        ('"SET 5"', "SET 5"),
+        ("5", 5),
+        ("(1, A)", (1, "A")),
+    ],
+)
+def test_a_field_for_any_value_takes_plain_text(typed: str, value: Any) -> None:
+    session = Session(load("replication/raft"))
+    form = messages.ask_form(session, {"field.command": typed})
+    session.say(str(default_command(form)))
+    assert session.state.requests[-1].input.command == value
+
+
+@pytest.mark.parametrize("typed", ["(1, A", '"SET 5', "it's on", "[a, b]", "\u201cSET 5"])
+def test_text_with_a_bracket_or_a_quote_needs_quotes(session: Session, typed: str) -> None:
+    form = messages.ask_form(session, {"field.value": typed})
+    assert form.problems(form.values())["field.value"].endswith("put it in double quotes")
