@@ -9,7 +9,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING
 
-from playground.catalog import comparisons, courses, scenarios
+from playground.catalog import comparisons, courses, resolver, scenarios
 from playground.catalog.modules import import_bundled, import_file, import_from_package, is_confined
 from playground.catalog.program_names import program_name, refuse_bare_program, split_name
 from playground.catalog.protocol_index import bundled_files, plugin_modules
@@ -47,6 +47,9 @@ def _describe_missing(name: str, full_names: list[str]) -> str:
     for kind, scripts in ("scenario", scenarios), ("comparison", comparisons), ("course", courses):
         if scripts.exists(name):
             return f"{name} is a {kind}, not a protocol"
+    is_family = any(full.startswith(f"{name}/") for full in full_names)
+    if not is_family and (inexact := resolver.describe_inexact(name, ["protocol"])):
+        return inexact
     suggestions = full_names
     if "/" not in name:
         short_names = [full.split("/")[-1] for full in full_names]

@@ -15,7 +15,7 @@ these that fits decides, regardless of case, separators, plurals and words such 
 If a name fits only an entry of a kind that the caller does not accept, a related entry stands in:
 a protocol's normal case, a scenario's protocol, or the course that covers it. A typo never matches.
 The name of a protocol that is known to be lacking matches only as a whole, by the rules 1 to 5.
-Files refer to each other by exact names, and never come here.
+Files refer to each other by exact names, and come here only for an error's suggestion.
 
 In the functions, `listed` are the entries to choose from, and `accepted` those of them whose kind
 the caller accepts. A *lesson* is a scenario, and a protocol's *normal case* is the lesson that
@@ -235,6 +235,14 @@ def suggest(name: str, listed: Sequence[Entry]) -> str | None:
     if with_all_words := _select_with_all_words(typed, listed):
         return with_all_words[0].short_name
     return nearest_name(typed, names, NAME_SIMILARITY)
+
+
+def describe_inexact(name: str, kinds: Sequence[str]) -> str:
+    """Return the error for a name in a file that only the command line would take, or ""."""
+    candidates = find_candidates(name, entries.list_installed(), kinds)
+    if len(candidates) > 1:
+        return f"{describe_candidates(name, candidates)}; choose one"
+    return f"unknown {kinds[0]} {name!r}; did you mean {candidates[0].name}?" if candidates else ""
 
 
 def describe_choice(name: str, entry: Entry) -> str:

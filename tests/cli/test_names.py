@@ -108,3 +108,19 @@ def test_a_list_says_if_its_matches_are_not_what_was_named(cli: Cli) -> None:
 def test_the_short_name_of_a_course_is_exact_where_only_a_course_fits(cli: Cli) -> None:
     ran = cli("course", "cap", "--text")
     assert ran.out and (ran.status, ran.err) == (0, "")
+
+
+@pytest.mark.parametrize(
+    ("name", "meant"),
+    [
+        ("2pc", "commit/two_phase_commit"),
+        ("Two Phase Commit", "commit/two_phase_commit"),
+        ("Paxos", "consensus/paxos"),
+        ("byzantine generals", "synchronous/om"),
+    ],
+)
+def test_an_alias_in_a_file_leads_to_its_protocol(
+    cli: Cli, tmp_path: Path, name: str, meant: str
+) -> None:
+    (lesson := tmp_path / "a.toml").write_text(f'title = "A"\nprotocol = "{name}"\n')
+    assert f"unknown protocol {name!r}; did you mean {meant}?" in cli("check", lesson).err
