@@ -18,8 +18,7 @@ from typer.core import TyperCommand, TyperGroup
 
 from playground import __version__
 from playground.catalog.entries import KINDS
-from playground.cli import names
-from playground.cli.guesses import find_protocol, refuse_guessed_setting, replace_verb
+from playground.cli import guesses, names
 from playground.cli.interrupts import report_exception, report_interrupt
 from playground.cli.opening import open_follower, open_screen
 from playground.cli.out import print_json, print_warning, reserve_stdout
@@ -59,8 +58,9 @@ class PlaygroundCommand(TyperCommand):
             return super().parse_args(ctx, args)
         if self.name in TAKE_NAMES and len(args) > 1:
             kinds = COMMANDS[self.name].accepts or KINDS
+            guesses.refuse_guessed_size(args, self._list_flags(ctx, args))
             args = join_name(args, kinds, several=self._first_argument.nargs != 1)
-            refuse_guessed_setting(args, self._list_flags(ctx, args))
+            guesses.refuse_guessed_setting(args, self._list_flags(ctx, args))
         for warning in describe_repeats(self, ctx, args):
             print_warning(warning)
         # The parser does not say which words followed `--`, so they are counted. If a program would
@@ -174,7 +174,7 @@ class CommandGroup(TyperGroup):
             return super().resolve_command(ctx, args)
         if word == "help":
             meant = " ".join(["playground", *args[1:2], "--help"])
-            if protocol := find_protocol(" ".join(args[1:])):
+            if protocol := guesses.find_protocol(" ".join(args[1:])):
                 meant = f"playground explain {quote(protocol)}"
             raise BadInput(f"unknown command 'help'; try {meant}")
         if word == "version":
@@ -291,7 +291,8 @@ def main(arguments: list[str]) -> int:
 
     Raises BadInput for a usage error. Exceptions from the command propagate.
     """
-    arguments = replace_verb(arguments)
+    guesses.refuse_guessed_lecture(arguments)
+    arguments = guesses.replace_verb(arguments)
     program = _build_program(_find_used_commands(arguments))
     try:
         status = program.main(arguments, prog_name="playground", standalone_mode=False)

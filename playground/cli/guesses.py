@@ -6,9 +6,11 @@ import re
 from collections.abc import Collection, Sequence
 from itertools import pairwise, takewhile
 
-from playground.catalog import entries, resolver
+from playground.catalog import entries, not_included, resolver
 from playground.catalog.settings import SIZE_WORDS, describe_sizes
+from playground.catalog.spelling import squeeze
 from playground.cli.out import print_notice
+from playground.cli.table import COMMANDS
 from playground.cli.usage import FAULT_FLAGS
 from playground.text.errors import BadInput
 from playground.text.shell import quote
@@ -19,6 +21,23 @@ GUESSED_VERBS = {
     **dict.fromkeys(["verify", "test", "prove"], "search"),
 }
 """The command that each verb stands for. Neither the help nor shell completion lists them."""
+
+LECTURE_WORDS = ("lecture", "present", "presentation")
+
+
+def refuse_guessed_lecture(arguments: Sequence[str]) -> None:
+    """Raise BadInput if a verb or a flag asks for a lecture, which only a key starts."""
+    words = [*takewhile(lambda word: word != "--", arguments)]
+    asking = words[:1] + [word for word in words if word.startswith("--")]
+    guess = next((word for word in asking if word.removeprefix("--") in LECTURE_WORDS), None)
+    if not guess or resolver.match_whole_name(" ".join(words), resolver.list_nameable()):
+        return
+    words.remove(guess)
+    if words and words[0] in COMMANDS.keys() - {"course", "serve"}:  # the others open no screen
+        del words[0]
+    name = " ".join(map(quote, takewhile(lambda word: not word.startswith("-"), words)))
+    what = "option" if guess.startswith("--") else "command"
+    raise BadInput(f"unknown {what} {guess!r}; run playground {name or 'NAME'}, then press L")
 
 
 def replace_verb(arguments: list[str]) -> list[str]:
@@ -31,6 +50,19 @@ def replace_verb(arguments: list[str]) -> list[str]:
         return arguments[1:]
     print_notice(f"taking {words[0]!r} as the command {command}")
     return [command, *arguments[1:]]
+
+
+def refuse_guessed_size(arguments: Sequence[str], flags: Collection[str]) -> None:
+    """Raise BadInput for `raft 5`, but not if the number is part of a name, as in `om 2`."""
+    whole = " ".join(takewhile(lambda word: not word.startswith("-"), arguments))
+    name, _, number = whole.rpartition(" ")
+    if not number.isdecimal() or not name or resolver.is_file(number) or not find_protocol(name):
+        return
+    listed = resolver.list_nameable()
+    begins_name = any(squeeze(entry.short_name).startswith(squeeze(whole)) for entry in listed)
+    is_known = resolver.find_slides(whole) or not_included.find(whole)
+    if not (begins_name or is_known or resolver.match_whole_name(whole, listed)):
+        refuse_guessed_setting([name, f"n={number}"], flags)
 
 
 def refuse_guessed_setting(arguments: Sequence[str], flags: Collection[str]) -> None:
@@ -54,10 +86,11 @@ def refuse_guessed_setting(arguments: Sequence[str], flags: Collection[str]) -> 
     key, _, value = guesses[0].lstrip("-").partition("=")
     following = words[words.index(guesses[0]) + 1 :]
     value = value or next(takewhile(lambda word: not word.startswith("-"), following), "VALUE")
+    means_n = key == "n" or key in SIZE_WORDS - protocol.parameters.keys()
+    if means_n and "n" in protocol.parameters and value.isdecimal():
+        raise BadInput(f"the size of {name} is the setting n; write {prefix} n={value}")
     if key in (*protocol.parameters, "bug", "names"):
         raise BadInput(f"{key} is a setting; write {prefix} {quote(f'{key}={value}')}")
-    if key in SIZE_WORDS and "n" in protocol.parameters and value.isdecimal():
-        raise BadInput(f"the size of {name} is the setting n; write {prefix} n={value}")
     if key in SIZE_WORDS:
         raise BadInput(f"{name} takes no {guesses[0]}; {describe_sizes(protocol, prefix)}")
 

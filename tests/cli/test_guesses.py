@@ -25,6 +25,13 @@ def test_a_guessed_verb_stands_for_its_command(cli, guess, meant):
     ("guess", "remedy"),
     [
         ("raft --nodes 5", "--set n=5"),
+        ("raft 5", "write --set n=5"),
+        ("play raft 7", "write playground raft --set n=7"),
+        ("two phase commit 3", "set by participants"),
+        ("lecture", "run playground NAME, then press L"),
+        ("present px_duel", "run playground px_duel, then press L"),
+        ("play px_duel --lecture", "run playground px_duel, then press L"),
+        ("course chase --lecture", "run playground course chase, then press L"),
         ("raft -n 7", "write --set n=7"),
         ("search raft n=7", "write --set n=7"),
         ("play raft n=7", "write playground raft --set n=7"),
@@ -42,6 +49,11 @@ def test_a_guessed_verb_stands_for_its_command(cli, guess, meant):
 def test_a_wrong_guess_names_its_remedy(cli, guess, remedy):
     ran = cli(*guess.split())
     assert ran.status == 2 and remedy in ran.err
+
+
+@pytest.mark.parametrize("name", ["quiz 1", "raft figure 8", "paxos phase 1", "om 2"])
+def test_a_number_in_a_name_is_no_size(cli, name):
+    assert cli(*name.split()).status == 0
 
 
 def test_the_example_of_a_size_adds_nodes_in_every_protocol():
