@@ -24,8 +24,10 @@ from playground.cli.out import (
 from playground.cli.play import open_playback
 from playground.cli.resolving import resolve_name
 from playground.consent import NotAllowed
+from playground.text.encodings import read_text
 from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput, locate_errors
+from playground.text.files import check_escapes
 from playground.text.grammar import parse
 from playground.text.shell import quote
 
@@ -117,7 +119,8 @@ class _Checker:
         if path not in self._scripts:
             result = _check_script(name)
             undrawn = () if result.error else check_narration(script)
-            self._scripts[path] = result._replace(undrawn=tuple(undrawn))
+            escapes = () if result.error else check_escapes(read_text(script), script)
+            self._scripts[path] = result._replace(undrawn=(*undrawn, *escapes))
         return self._scripts[path]._replace(file=name)
 
     def _check_course(self, name: str) -> _Checked:
@@ -138,7 +141,7 @@ class _Checker:
             name,
             names_checked=names_checked,
             lessons=tuple(lessons.values()),
-            undrawn=tuple(check_course(file)),
+            undrawn=(*check_course(file), *check_escapes(file.source, file.path)),
             is_index=file.is_index,
         )
         try:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -12,7 +13,7 @@ import tomli
 
 from playground.text.errors import BadInput, Place, nearest_name, suggest_choice
 from playground.text.numbers import MAX_LENGTH
-from playground.text.places import locate
+from playground.text.places import TOKEN, locate
 
 S = TypeVar("S", bound=msgspec.Struct)
 
@@ -24,6 +25,7 @@ TYPO_SIMILARITY = 0.75
 
 TOO_DEEP_MESSAGE = "this TOML is nested too deeply"
 TOO_LONG_MESSAGE = f"a number may have at most {MAX_LENGTH} digits"
+BACKSLASH_REMEDY = "put the text in single quotes, or double the backslash"
 FENCE_MESSAGE = (
     "this is not valid TOML: {} is a Markdown code fence; "
     "delete the fences and any text outside them"
@@ -37,6 +39,16 @@ _FENCE = re.compile(r"```|~~~")
 _UNCOMMENTED_FENCE = re.compile(rf"^[^#\n]*?({_FENCE.pattern})", re.MULTILINE)
 _TEXT_ASSIGNMENT = re.compile(r"""^[ \t]*[\w."'-]+[ \t]*=[ \t]*["'\[{]""", re.MULTILINE)
 """Matches a key whose value is a string, or may contain one."""
+
+_ESCAPE = re.compile(
+    r"(?P<command>\\[befr][a-z]+"
+    r"|\\(?:neq|neg|not|notin|nabla|nexists|n[lg]eq|nmid|newline)(?![a-zA-Z])"
+    r"|\\(?:to|times|text[a-z]{0,2}|tau|theta|tilde|tfrac|therefore|triangle[a-z]*)(?![a-zA-Z])"
+    r"|(?<=[ $({=])\\(?:ne|ni|nu|top)(?![a-zA-Z]))|\\."
+)
+"""An escape, which may begin a TeX command. A line break or a tab is often intended, so only known
+commands count for them, and those that may be a new line's or column's word only after a gap.
+"""
 
 
 def read(source: str, path: Path, kind: type[S]) -> S:
@@ -56,12 +68,26 @@ def read(source: str, path: Path, kind: type[S]) -> S:
         raise _validation_error(str(error), source, path, kind) from None
 
 
+def check_escapes(source: str, path: Path) -> Iterator[BadInput]:
+    """Yield a warning for each TeX command of which TOML takes the first letter for an escape."""
+    for token in TOKEN.finditer(source):
+        if not token[0].startswith('"'):  # only these strings have escapes
+            continue
+        for escape in _ESCAPE.finditer(source, *token.span()):
+            if command := escape["command"]:
+                fault = f"the backslash in {command} turns {command[:2]} into a control character"
+                line = source.count("\n", 0, escape.start()) + 1
+                yield BadInput(f"{fault}; {BACKSLASH_REMEDY}", Place(str(path), line))
+
+
 def _syntax_error(error: tomli.TOMLDecodeError, path: Path) -> BadInput:
     """Describe a syntax error, or the Markdown fence that was pasted along and causes it."""
     source = error.doc
     offset = _find_fence(source, error.pos)
     if offset is None:
         hint = _name_lookalike(source[error.pos : error.pos + 1])
+        if error.msg.startswith(("Unescaped", "Invalid hex")):  # as in \land and \uparrow
+            hint = f"; {BACKSLASH_REMEDY}"
         place = Place(str(path), error.lineno, error.colno)
         return BadInput(f"this is not valid TOML: {_lower_first(error.msg)}{hint}", place)
     line = source.count("\n", 0, offset) + 1

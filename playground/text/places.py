@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 Path = tuple[str | int, ...]
 
-_TOKEN = re.compile(
+TOKEN = re.compile(
     r'''(?P<string>"""(?:\\.|[^\\])*?"""|\'\'\'.*?\'\'\'|"(?:\\.|[^"\\\n])*"|'[^'\n]*')'''
     r"|(?P<comment>\#[^\n]*)"
     r"|(?P<mark>[\[\]{}=,.\n])"
@@ -73,7 +73,7 @@ def _find_string_value(tokens: list[_Token], key_offset: int) -> _Token:
 
 
 class _Token(NamedTuple):
-    kind: str  # a group of `_TOKEN`
+    kind: str  # a group of `TOKEN`
     text: str
     offset: int
 
@@ -82,7 +82,7 @@ class _TomlScanner:
     def __init__(self, source: str) -> None:
         self.tokens = [
             _Token(match.lastgroup or "", match.group(), match.start())
-            for match in _TOKEN.finditer(source)
+            for match in TOKEN.finditer(source)
             if match.lastgroup not in ("comment", "blank")
         ]
         self._position = 0

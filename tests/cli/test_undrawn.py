@@ -6,6 +6,7 @@ import pytest
 
 from playground.catalog import comparisons, course, courses, scenarios
 from playground.teaching.undrawn import check_course, check_narration
+from playground.text.files import check_escapes
 
 COURSE = """title = "Atomic commit"
 [[part]]
@@ -122,3 +123,34 @@ def test_the_export_names_an_image_that_it_does_not_draw(cli):
     result = cli("export", "course.toml", "--to", "slides", "-o", "deck")
     assert result.status == 0
     assert "course.toml:13: the image gone.png is not drawn" in result.err
+
+
+@pytest.mark.parametrize(
+    "name", ["bot", "neq", "ne", "neg", "to", "times", "text", "frac", "forall", "rightarrow"]
+)
+def test_a_tex_command_that_toml_takes_for_an_escape_is_named(name):
+    command = f"\\{name}"
+    [warning] = check_escapes(f'# "\\bot"\nsay = """\nA {command} B"""', Path("a.toml"))
+    assert warning.place.line == 3 and f"the backslash in {command} " in warning.sentence
+
+
+@pytest.mark.parametrize(
+    "value", [r"'\bot'", r'"\\bot \\neq"', r'"A\nequal\nto\ne.g.\r\n"', r'"node\top\tone\tto"']
+)
+def test_an_intended_escape_or_backslash_draws_no_warning(value):
+    assert not [*check_escapes(f"say = {value}", Path("a.toml"))]
+
+
+def test_a_backslash_names_its_remedy_in_every_kind_of_file(cli):
+    remedy = "put the text in single quotes, or double the backslash"
+    Path("lesson.toml").write_text('title = "A \\neq B"\nprotocol = "paxos"\n')
+    Path("course.toml").write_text(COURSE.replace("Costs", r"2 \times n"))
+    assert cli("check", "course.toml").err.count(remedy) == 2
+    assert remedy in " ".join(cli("play", "lesson.toml").out.split())
+    Path("lesson.toml").write_text('title = "A \\land B"\n')
+    assert remedy in cli("check", "lesson.toml").err
+
+
+def test_no_included_file_loses_a_letter_to_an_escape():
+    for path in scenarios.ROOT.rglob("*.toml"):
+        assert not [*check_escapes(path.read_text("utf-8"), path)]

@@ -58,6 +58,7 @@ from playground.session.playback.waivers import find_waived_in_scenario
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput, Place, locate_errors
+from playground.text.files import check_escapes
 from playground.text.grammar import parse
 from playground.values import replace
 
@@ -391,6 +392,7 @@ class Playback:
         notes = ["the program has been edited since this scenario was saved"] if edited else []
         outdated = dict.fromkeys(each for step in self._outdated.values() for each in step)
         notes += describe_unknown_exemptions(self.session)
+        notes += [each.brief for each in check_escapes(self.file.source, self.file.path)]
         return [*further_violations(self.session, self._tables), *outdated, *notes]
 
     @property
