@@ -97,7 +97,8 @@ def search(entries: Sequence[Entry], query: str) -> list[Match]:
 def _match_anywhere(entries: Sequence[Entry], query: str) -> list[Match]:
     """Return the scripts that have each word somewhere, if only in the names of their protocols.
 
-    Those come first that have the most words in their names and titles, then in their summaries.
+    The terms of a lesson's slides count as its names. Those scripts come first that have the most
+    words in their names and titles, then in their summaries.
     """
     words = [_Patterns(word) for word in WORD.findall(query)]
     protocols = {e.short_name: _join_names(e) for e in entries if e.kind == "protocol"}
@@ -106,7 +107,9 @@ def _match_anywhere(entries: Sequence[Entry], query: str) -> list[Match]:
         if not words or entry.kind not in ("scenario", "comparison"):
             continue
         played = (protocols.get(part.rpartition("/")[2], "") for part in entry.parts)
-        names = " ".join([_join_names(entry), *played])
+        own_slides = (slide for slide in slides.find_all() if slide.lesson == entry.name)
+        terms = (term for slide in own_slides for term in slide.terms)
+        names = " ".join([_join_names(entry), *played, *terms])
         unnamed = [word for word in words if not word.fits(names)]
         unsummarized = [word for word in unnamed if not word.fits(entry.about)]
         if all(word.is_in_long_text(entry) for word in unsummarized):
