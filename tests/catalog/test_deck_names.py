@@ -63,6 +63,29 @@ def test_a_name_on_a_slide_opens_its_subject(listed: list[Entry], entry: str, na
         assert entry_search.search(listed, name)[0].entry.short_name == entry, name
 
 
+@pytest.mark.parametrize(
+    ("query", "lesson"),
+    [
+        ("paxos unique ballot", "px_ballot_reuse"),
+        ("acceptor stable storage", "px_agent_restart"),
+        ("paxos safety proof", "px_unknown_success"),
+        ("why is paxos expensive?", "sluggish"),
+        ("2pc unanimous vote", "tpc_veto"),
+        ("byzantine lower bound", "three_generals"),
+        ("pbft quorum size", "pbft_normal"),
+        ("cap tradeoff", "cap_tour"),
+        ("solo termination", "of_alone"),
+        ("ring circular wait", "ring_deadlock"),  # one word of its title, and two of a term
+    ],
+)
+def test_a_students_words_find_a_main_lesson_at_its_beginning(
+    listed: list[Entry], query: str, lesson: str
+) -> None:
+    best = entry_search.search(listed, query)[0]
+    assert best.entry.short_name == lesson
+    assert best.slide is None or best.slide.place.part.start == 0
+
+
 def test_a_lacking_protocol_opens_nothing_or_is_told_apart(listed: list[Entry]) -> None:
     for lacking in not_included.list_all():
         assert not lacking.nearest or lacking.nearest in protocol_index.files(), lacking
