@@ -102,14 +102,15 @@ def _match_anywhere(entries: Sequence[Entry], query: str) -> list[Match]:
     """
     words = [_Patterns(word) for word in WORD.findall(query)]
     protocols = {e.short_name: _join_names(e) for e in entries if e.kind == "protocol"}
+    terms: dict[str, list[str]] = {}
+    for slide in slides.find_all():
+        terms.setdefault(slide.lesson, []).extend(slide.terms)
     order = {}
     for entry in entries:
         if not words or entry.kind not in ("scenario", "comparison"):
             continue
         played = (protocols.get(part.rpartition("/")[2], "") for part in entry.parts)
-        own_slides = (slide for slide in slides.find_all() if slide.lesson == entry.name)
-        terms = (term for slide in own_slides for term in slide.terms)
-        names = " ".join([_join_names(entry), *played, *terms])
+        names = " ".join([_join_names(entry), *played, *terms.get(entry.name, ())])
         unnamed = [word for word in words if not word.fits(names)]
         unsummarized = [word for word in unnamed if not word.fits(entry.about)]
         if all(word.is_in_long_text(entry) for word in unsummarized):

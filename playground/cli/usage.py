@@ -73,6 +73,8 @@ def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
         return " (did you mean --time?)"
     if typed == "--set" or (typed.lstrip("-") in SIZE_WORDS and "--nodes" not in flags):
         return " (settings follow a protocol, as in playground raft --set n=5)"
+    if typed == "--week" and command == "course":
+        return " (choose it in the course's list; only export takes --week)"
     for spellings in FAULT_FLAGS:
         if typed in spellings:
             return _advise_on_fault(spellings, flags, command)

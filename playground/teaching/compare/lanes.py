@@ -33,6 +33,7 @@ from playground.teaching.compare.summaries import (
 )
 from playground.text.commands import Command, CutCommand
 from playground.text.errors import BadInput, describe_unknown, locate_errors
+from playground.text.files import check_escapes
 from playground.text.grammar import parse
 
 HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})
@@ -258,7 +259,7 @@ class SideBySide:
             further = expectations.further_violations(session, self.list_expectations(lane))
             exemptions = expectations.describe_unknown_exemptions(session)
             warnings += [f"{lane.name}: {warning}" for warning in (*further, *exemptions)]
-        return warnings
+        return warnings + [each.brief for each in check_escapes(self.file.source, self.path)]
 
     def list_expectations(self, lane: Lane) -> list[dict[str, object]]:
         return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]

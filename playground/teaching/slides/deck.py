@@ -25,6 +25,7 @@ from playground.teaching.slides.why_slides import list_why_notes, make_why_pages
 from playground.teaching.undrawn import check_page
 from playground.text.english import format_count
 from playground.text.errors import BadInput
+from playground.text.files import check_escapes
 from playground.text.styled_text import line, style_prose
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet
@@ -48,8 +49,8 @@ class _Lesson(NamedTuple):
 class Deck:
     """Pages in order, and a sentence for each expectation that their scripts did not meet.
 
-    The `warnings` name what is not drawn on a course's pages, and each challenge whose least number
-    of moves is unknown.
+    The `warnings` name what is not drawn as its author meant it, and each challenge whose least
+    number of moves is unknown.
     """
 
     def __init__(self) -> None:
@@ -70,6 +71,7 @@ class Deck:
         `place` is the script's position in a course.
         """
         check_figures(script)
+        self.warnings += check_escapes(script.file.source, script.file.path)
         if isinstance(script, Playback):
             lesson = _play_scenario(script, until, place)
         else:
@@ -107,6 +109,7 @@ class Deck:
         One section of an index is for a class, so it has only the main lesson of each slide.
         """
         course = file.course
+        self.warnings += check_escapes(file.source, file.path)
         if week is not None:
             _check_week(file, week)
             self._add_week_title(file, week)

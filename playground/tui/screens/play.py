@@ -37,6 +37,7 @@ from textual.binding import BindingType
 from textual.widget import AwaitMount
 
 from playground.session.oracle import DetectorChecker
+from playground.text.files import check_escapes
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.tui.gestures.gestures import Gestures
 from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, is_remote_start, make_bindings
@@ -153,6 +154,9 @@ class Play(QuizScreen, CommandScreen):
         self.call_after_refresh(self.narrator.par.begin, self, self._show_par)
         if masked := self.opened.session.mask.describe("screen"):
             self.call_after_refresh(self.notice, masked)
+        script = self.opened.playback
+        if script and (escape := next(check_escapes(script.file.source, script.file.path), None)):
+            self.call_after_refresh(self.notice, escape.brief)
 
     async def on_unmount(self) -> None:
         self._log.end()
