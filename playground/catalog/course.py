@@ -248,14 +248,7 @@ def _find_script(name: str, folder: Path) -> Path:
     beside = folder / name
     if scenarios.is_path(name) and beside.is_file():
         return beside
-    if comparisons.exists(name):
-        return comparisons.find(name)
-    if not scenarios.exists(name):
-        from playground.catalog import resolver  # imported late: it reads the indexes
-
-        if inexact := resolver.describe_inexact(name, ["scenario", "comparison"]):
-            raise BadInput(inexact)
-    return scenarios.find(name)
+    return comparisons.find(name) if comparisons.exists(name) else scenarios.find(name)
 
 
 def _find_problem(part: CoursePart, in_index: bool, weeks: int) -> str:

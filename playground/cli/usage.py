@@ -54,8 +54,10 @@ def describe_usage_error(bad: typer.TyperException) -> str:
     message = re.sub(
         r"Got unexpected extra argument\(s\) \((.*)\)", r"unexpected argument \1", message
     )
-    if "--set" in flags and re.match(r"unexpected argument (\w+=|\d+$)", message):
+    if "--set" in flags and re.match(r"unexpected argument (\w+=|(with )?\d+( \w+)?$)", message):
         message += " (write each setting as --set NAME=VALUE)"
+    elif message == "unexpected argument lecture":
+        message += " (open the lesson, then press L)"
     elif ctx and ctx.command.name == "open" and message.startswith("unexpected argument"):
         message += " (playground list WORDS finds lessons)"
     message = message[:1].lower() + message[1:]

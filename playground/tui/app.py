@@ -342,8 +342,9 @@ class Playground(BaseApp):
         if isinstance(screen, course.PageScreen):
             self._ends[following.number] = PartEnd(screen.place, 0)
         elif isinstance(screen, presenter.Presenter) and screen.place:
-            is_told = not screen.narrator.has_more
-            self._ends[following.number] = PartEnd(screen.place, screen.narrator.until, is_told)
+            narrator = screen.narrator
+            end = PartEnd(screen.place, narrator.until, not narrator.has_more, narrator.polls)
+            self._ends[following.number] = end
         self._visit(following)
 
     def action_previous(self) -> None:
@@ -395,6 +396,8 @@ class Playground(BaseApp):
         self.lecturing = self._is_in_lecture
         self._close_and_show(screen, opened)
         if self.lecturing and isinstance(screen, play.Play | compare.Compare):
+            if end and end.polls:
+                screen.narrator.polls = end.polls
             if end and end.is_told:
                 screen.narrator.tell_all()
             screen.call_later(screen.action_lecture)  # before any key that was typed ahead
@@ -513,6 +516,8 @@ class Playground(BaseApp):
         elif shown is None or shown.place is None or isinstance(shown, course.ContentsScreen):
             self.switch_screen(menu.Menu(_entry_of(shown)))
         else:
+            if shown.place.file.is_index and isinstance(self.screen, play.Play | compare.Compare):
+                self.lecturing |= self.screen.narrator.lectured  # the class may still be watching
             self.switch_screen(course.ContentsScreen(shown.place))
 
     def _close_session(self) -> None:

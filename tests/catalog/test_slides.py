@@ -135,10 +135,3 @@ def test_a_mistake_in_an_index_is_reported_with_its_place(
     with pytest.raises(BadInput) as raised:
         load(path)
     assert str(raised.value).startswith(f"{path}:{error}")
-
-
-def test_an_alias_in_a_part_leads_to_its_lesson(tmp_path: Path) -> None:
-    path = tmp_path / "i.toml"
-    path.write_text('title = "I"\ndeck = "D"\n[[part]]\nslide = "S"\nplay = "dueling leaders"\n')
-    with pytest.raises(BadInput, match="did you mean consensus/px_duel"):
-        load(path)

@@ -26,6 +26,9 @@ def test_a_guessed_verb_stands_for_its_command(cli, guess, meant):
     [
         ("raft --nodes 5", "--set n=5"),
         ("raft 5", "write --set n=5"),
+        ("raft with 5 nodes", "--set NAME=VALUE"),
+        ("px_duel lecture", "then press L"),
+        ("course chase --week 5", "only export takes --week"),
         ("play raft 7", "write playground raft --set n=7"),
         ("two phase commit 3", "set by participants"),
         ("lecture", "run playground NAME, then press L"),

@@ -14,7 +14,7 @@ from playground.tui.screens.notes import Notes
 from playground.tui.session.answers import AnswerRecord
 from playground.tui.session.first_lessons import record_completed
 from playground.tui.session.scores import find_score_page
-from tests.tui.driver import Driver, contents, on_screen, starting
+from tests.tui.driver import Driver, contents, on_screen, playing, starting
 
 LESSON = """
 title = "Short"
@@ -171,3 +171,36 @@ async def test_followers_see_the_slide_and_the_notes_say_where_to_press(index: P
             d.app.clear_notifications()
             await d.press(key)
             assert "the lecture's window" in d.notices()
+
+
+@on_screen
+async def test_n_on_a_page_opens_the_very_next_part() -> None:
+    async with starting(contents(courses.find("paxos")), (80, 24)) as d:
+        await d.press("enter", "N")
+        await d.pass_time(1)
+        assert d.play.opened.place.number == 1
+
+
+@on_screen
+async def test_back_into_a_part_keeps_its_votes(index: Path) -> None:
+    async with starting(contents(index), (80, 24)) as d:
+        await press(d, "down", "down", "f5", "2", "2", "2")
+        assert "▇ 3" in await press(d, "N", "pageup")
+        assert "The reason." in await press(d, "pagedown", "N", "pageup")
+
+
+@on_screen
+async def test_a_lecture_that_began_in_a_lesson_goes_on_in_the_list(index: Path) -> None:
+    record_completed(Path("short.toml").resolve())
+    async with starting(contents(index), (80, 24)) as d:
+        await d.press("enter", "L", "escape", "m")
+        assert "The moral." not in d.text() and "L end lecture" in d.text()
+
+
+@on_screen
+async def test_back_returns_to_a_postponed_page_of_rules() -> None:
+    async with playing("omega_converges", (100, 30), until=4) as d:
+        await d.press("L", "pagedown", "pagedown")
+        assert "Rules:" in d.text()
+        assert "Rules:" not in await press(d, "pagedown")
+        assert "Rules:" in await press(d, "pageup")

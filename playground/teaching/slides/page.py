@@ -62,6 +62,11 @@ class Page(NamedTuple):
         return " · ".join(filter(None, [step, self.place]))
 
     @property
+    def is_pointer(self) -> bool:
+        """Whether it stands for a lesson that an index has shown before, and names its slide."""
+        return self.kind == "lesson" and bool(self.text)
+
+    @property
     def alarm_fill(self) -> str:
         return "alarm" if self.is_failure else "card"
 

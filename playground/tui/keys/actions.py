@@ -312,7 +312,7 @@ MENU_ACTIONS: tuple[UserAction, ...] = (
 LECTURE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.forward", "forward", "space,pagedown,right,enter", "forward",
                "Show the answer or a hint, or take the next step.", main=True),
-    UserAction("script.back", "back", "pageup,left,backspace", "back", "Go back one step.",
+    UserAction("script.back", "back", "pageup,left,backspace", "back", "Undo one press forward.",
                main=True),
     UserAction("script.next_one", "app.following", "N", "next lesson",
                "Open the next part of the course; in an index, the next slide."),

@@ -191,6 +191,7 @@ class CompareLecture(ComparisonView):
         elif self.is_at_later_start or not self._compare.turns.back():
             self.open_previous_part()
         else:
+            self.narrator.turn_all_pages()
             self.redraw()
 
     @property

@@ -36,6 +36,7 @@ from playground.tui.widgets.lines import FRAME_COLUMNS, CursorLines, Lines
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.prose import Prose
+from playground.values import replace
 
 if TYPE_CHECKING:
     from playground.text.pages import terminal
@@ -56,6 +57,9 @@ LIST_MARGIN = 3
 
 SLIDE_SHARE = 0.45
 """The largest share of an index's width that the titles of the slides take."""
+
+END_LECTURES = {"label": "end lecture", "help": "Open the lessons for playing."}
+"""How the key for lecture mode is described while that mode is on."""
 
 
 class CourseScreen(ActionScreen):
@@ -142,7 +146,10 @@ class ContentsScreen(ListScreen):
         self._is_lecturing = False
 
     def list_actions(self) -> Sequence[UserAction]:
-        return SECTION_ACTIONS if self._headings else COURSE_ACTIONS
+        actions = SECTION_ACTIONS if self._headings else COURSE_ACTIONS
+        if not self._is_lecturing:
+            return actions
+        return [replace(a, **END_LECTURES) if a.id == "app.lecture" else a for a in actions]
 
     def offer_keys(self) -> Sequence[UserAction]:
         return self.list_actions()
@@ -184,6 +191,7 @@ class ContentsScreen(ListScreen):
 
     def _follow_mode(self, is_lecturing: bool) -> None:
         self._is_lecturing = is_lecturing
+        self.query_one(KeyBar).set_content(self.offer_keys())
         self._describe_highlighted()
 
     def on_key(self, event: events.Key) -> None:
@@ -340,6 +348,7 @@ class PageScreen(CourseScreen, CommandScreen):
         """
         action = action_for(event.key, (*COURSE_ACTIONS, *PLAY_ACTIONS))
         if action in ("app.following", "command") and not self.typing:
+            event.stop()  # or it would also reach the screen that it opens
             await self.run_action(action)
 
     def execute(self, typed: str) -> str:

@@ -178,6 +178,7 @@ class Lecture(LectureView):
         elif not self.narrator.passed and self.is_at_later_start:
             self.open_previous_part()
         elif self.opened.back():
+            self.narrator.turn_all_pages()
             # In a script, mark the changes of the whole scripted step that is now the last.
             self.play.sync(self.opened.began if script is not None and script.total else None)
         else:

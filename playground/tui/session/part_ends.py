@@ -6,16 +6,18 @@ from typing import NamedTuple
 
 from playground.catalog.course import CoursePlace, load_script
 from playground.catalog.parts import Numbering, Until
+from playground.tui.session.questions import Polls
 
 
 class PartEnd(NamedTuple):
     """The position in a part's script. It `is_told` if that step has nothing more to show, such as
-    an answer or the conclusion.
+    an answer or the conclusion. `polls` is None if the class has not seen the part.
     """
 
     place: CoursePlace
     until: Until
     is_told: bool = False
+    polls: Polls | None = None
 
 
 def find_end(place: CoursePlace) -> PartEnd:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections import Counter
 from pathlib import Path
+from typing import NamedTuple
 
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Question
@@ -12,6 +13,13 @@ from playground.teaching.lecture.place import LecturePlace, Wave
 from playground.text.styled_text import Line
 from playground.tui.session.answers import record_answer
 from playground.views.feedback import give_feedback
+
+
+class Polls(NamedTuple):
+    """The questions whose answers are shown, and the votes on each, by their numbers."""
+
+    answered: set[int]
+    votes: dict[int, Counter[int]]
 
 
 class Questions(ABC):
@@ -31,10 +39,9 @@ class Questions(ABC):
     """
 
     def __init__(self) -> None:
-        self._answered: set[int] = set()
-        self._revealed: set[int] = set()  # unlike `_answered`, kept when a step is repeated
+        self.polls = Polls(set(), {})
+        self._revealed: set[int] = set()  # unlike `polls`, kept when a step is repeated
         self._picked: dict[int, int] = {}
-        self._votes: dict[int, Counter[int]] = {}
         self._concluded = False
         self.origin: tuple[Path, Numbering] | None = None
         """The script's file and the numbers of its steps, under which answers are recorded."""
@@ -113,7 +120,7 @@ class Questions(ABC):
         if self.concluded:
             self._concluded = False
         elif self.question is not None and self.answered:
-            self._answered.remove(self._question_key)
+            self.polls.answered.remove(self._question_key)
         else:
             return False
         return True
@@ -155,9 +162,9 @@ class Questions(ABC):
     def reveal(self) -> bool:
         """Reveal the answer to the open question. Return False if there is none."""
         question, number = self._question()
-        if question is None or number in self._answered:
+        if question is None or number in self.polls.answered:
             return False
-        self._answered.add(number)
+        self.polls.answered.add(number)
         self._revealed.add(number)
         return True
 
@@ -173,9 +180,9 @@ class Questions(ABC):
     def reset_question(self, number: int) -> None:
         """Reset the question of a step that has just been executed."""
         self._concluded = False
-        self._answered.discard(number)
+        self.polls.answered.discard(number)
         self._picked.pop(number, None)
-        self._votes.pop(number, None)
+        self.polls.votes.pop(number, None)
 
     @property
     def question(self) -> Question | None:
@@ -185,16 +192,16 @@ class Questions(ABC):
     @property
     def votes(self) -> Counter[int]:
         """The number of votes for each choice, numbered from 1."""
-        return self._votes.setdefault(self._question_key, Counter())
+        return self.polls.votes.setdefault(self._question_key, Counter())
 
     @votes.setter
     def votes(self, votes: Counter[int]) -> None:
-        self._votes[self._question_key] = votes
+        self.polls.votes[self._question_key] = votes
 
     @property
     def answered(self) -> bool:
         """Whether the answer has been revealed."""
-        return self._question_key in self._answered
+        return self._question_key in self.polls.answered
 
     @property
     def open(self) -> bool:
@@ -205,4 +212,4 @@ class Questions(ABC):
     def guards_answer(self) -> bool:
         """Whether a question is open, or waits for waves or rules (see `views.open_question`)."""
         question, number = self._find_question()
-        return question is not None and number not in self._answered
+        return question is not None and number not in self.polls.answered

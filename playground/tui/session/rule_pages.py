@@ -121,6 +121,11 @@ class RulesNarrator(Questions):
         self._page_turns += 1
         return True
 
+    def turn_all_pages(self) -> None:
+        """Show what was shown last at this position, after going back to it."""
+        while self.turns_page:
+            self._page_turns += 1
+
     def tell_less(self) -> bool:
         # A step's question comes before its postponed pages, and after other pages.
         is_on_page = self._is_at_rules and self._page_turns > 0 and not self.concluded

@@ -74,7 +74,7 @@ class _Handout:
             self._add_step(page)
         elif page.replaces_run:
             self._add_closing_text(page)
-        else:
+        elif not page.is_pointer:  # a handout has no slide numbers to point to
             self._add_heading(page, is_within_lesson)
             self._add_blocks(page, page.text)
             self._add_figure(page)

@@ -83,8 +83,7 @@ def render_slides(pages: Sequence[Page], pictures: Pictures) -> str:
 
 
 def _is_section(page: Page) -> bool:
-    """A lesson's title page has text if it only refers to an earlier one."""
-    return page.kind == "week" or (page.kind == "lesson" and not page.text)
+    return page.kind in ("week", "lesson") and not page.is_pointer
 
 
 def _render_slide(
