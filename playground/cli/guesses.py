@@ -13,7 +13,7 @@ from playground.cli.out import print_notice
 from playground.cli.table import COMMANDS
 from playground.cli.usage import FAULT_FLAGS
 from playground.text.errors import BadInput
-from playground.text.shell import quote
+from playground.text.shell import join, quote
 
 GUESSED_VERBS = {
     **dict.fromkeys(["run", "start", "show", "launch", "learn", "try", "watch"], "open"),
@@ -35,9 +35,9 @@ def refuse_guessed_lecture(arguments: Sequence[str]) -> None:
     words.remove(guess)
     if words and words[0] in COMMANDS.keys() - {"course", "serve"}:  # the others open no screen
         del words[0]
-    name = " ".join(map(quote, takewhile(lambda word: not word.startswith("-"), words)))
+    named = [*takewhile(lambda word: not word.startswith("-"), words)] or ["NAME"]
     what = "option" if guess.startswith("--") else "command"
-    raise BadInput(f"unknown {what} {guess!r}; run playground {name or 'NAME'}, then press L")
+    raise BadInput(f"unknown {what} {guess!r}; run playground {join(named)}, then press L")
 
 
 def replace_verb(arguments: list[str]) -> list[str]:

@@ -11,8 +11,9 @@ VoteId = Literal["vote(1)", "vote(2)", "vote(3)", "vote(4)", "vote(5)", "vote(6)
 
 LaneId = Literal["choose(1)", "choose(2)", "choose(3)", "choose(4)", "choose(5)", "choose(6)"]
 
-PaneActionId = Literal["focused.travel", "focused.use"]
-"""What `enter` does in the diagram and on a node. The panes bind these, so no key table has them.
+PaneActionId = Literal["focused.travel", "focused.use", "focused.page(1)", "focused.page(-1)"]
+"""What `enter` does in the diagram and on a node, and the page keys in a list. The panes bind
+these, so a config file can't remap them.
 """
 
 ActionId = Literal[
@@ -40,5 +41,5 @@ ActionId = Literal[
     # A comparison
     "lane(1)", "lane(-1)", LaneId, "scroll(-1)", "scroll(1)", "narration",
     # A course
-    "app.lecture", "focused.page(1)", "focused.page(-1)",
+    "app.lecture",
 ]  # fmt: skip

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog.course import CoursePlace, load_script
 from playground.catalog.parts import Numbering, Until
-from playground.tui.session.questions import Polls
+
+if TYPE_CHECKING:
+    from playground.tui.session.questions import Polls
 
 
 class PartEnd(NamedTuple):

@@ -105,8 +105,8 @@ class Heading(Title):
         right = line((f"{remark} · " if remark else "", "now"), (f"{place} ", "strong"))
         for key, label, _ in keys:
             right += line((f" {key}", "key"), (f" {label} ", "dim"))
-        left = line(" ", (f"{make_visible(slide)} ▸ " if slide else "", "now"))
-        self.set_content(line(*left, (make_visible(title), "strong")), right)
+        left = line((f" {make_visible(slide)} ▸", "now")) if slide else ()
+        self.set_content(left + line((f" {make_visible(title)}", "strong")), right)
 
     def find_action(self, column: int) -> str:
         """Return the action of the key that is named at a column, or ""."""
