@@ -4,12 +4,18 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from playground.catalog import scenarios
+from playground.catalog import order, scenarios
 from playground.text.errors import BadInput, describe_unknown
 
 KIND = scenarios.ScriptKind(scenarios.COMPARISONS, scenarios.LANE_PATTERN)
-files = KIND.files
 exists = KIND.exists
+
+
+def files() -> dict[str, Path]:
+    """Return the file of each comparison by name, in teaching order."""
+    found = KIND.files()
+    in_order = sorted(found, key=lambda name: (order.find_position(KIND.qualify(name)), name))
+    return {name: found[name] for name in in_order}
 
 
 def names() -> list[str]:
@@ -18,7 +24,7 @@ def names() -> list[str]:
 
 
 def titles() -> dict[str, str]:
-    return scenarios.titles(dict(sorted(files().items())))
+    return scenarios.titles(files())
 
 
 def find(name: str) -> Path:

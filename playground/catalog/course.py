@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import msgspec
 
-from playground.catalog import comparisons, courses, scenarios
+from playground.catalog import comparisons, courses, entries, scenarios
 from playground.catalog.parts import Numbering
 from playground.text.encodings import read_text
 from playground.text.english import add_full_stop, format_count, join_words
@@ -292,18 +292,16 @@ def find_default_course(script: Path) -> CoursePlace | None:
 
 def _place_among_siblings(script: Path) -> CoursePlace | None:
     """Return a script's position among the scenarios of its protocol, in menu order."""
-    names = {path: name for name, path in scenarios.files().items() if path.parent == script.parent}
-    if script not in names:
+    name = next((name for name, path in scenarios.files().items() if path == script), None)
+    if name is None:
         return None
-    protocol = _read_protocol_name(script)
-    siblings = [name for path, name in names.items() if _read_protocol_name(path) == protocol]
-    implied = Course(title=protocol, part=[CoursePart(minutes=1, play=name) for name in siblings])
-    return CoursePlace(CourseFile(script, "", implied, implied=True), siblings.index(names[script]))
-
-
-def _read_protocol_name(script: Path) -> str:
-    found = re.search(r'^protocol\s*=\s*"(.*)"', read_text(script), re.MULTILINE)
-    return found.group(1) if found else ""
+    for protocol, lessons in entries.group_lessons(entries.list_installed()).items():
+        siblings = [lesson.name for lesson in lessons]
+        if name in siblings:
+            parts = [CoursePart(minutes=1, play=sibling) for sibling in siblings]
+            file = CourseFile(script, "", Course(title=protocol, part=parts), implied=True)
+            return CoursePlace(file, siblings.index(name))
+    return None
 
 
 def _find_places(script: Path) -> Iterator[CoursePlace]:

@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from playground.catalog import comparisons, courses, protocol_index, scenarios
+from playground.catalog import comparisons, courses, order, protocol_index, scenarios
 from playground.text.encodings import try_read_text
 
 KINDS = ("scenario", "protocol", "comparison", "course")
@@ -148,7 +148,7 @@ def list_installed() -> list[Entry]:
     found = [_describe_course(name, path) for name, path in courses.files().items()]
     for family in sorted({entry.family for entry in (*protocols, *lessons)}, key=_rank_family):
         found += _arrange_family(family, protocols, lessons)
-    for name, path in sorted(comparisons.files().items()):
+    for name, path in comparisons.files().items():
         found.append(_describe_comparison(name, path))
     for name, path in scenarios.challenges().items():
         found.append(_describe_scenario(name, path, scenarios.CHALLENGES, {}))
@@ -203,33 +203,36 @@ def describe_file(name: str, family: str) -> Entry:
 
 
 def group_lessons(entries: Iterable[Entry]) -> dict[str, list[Entry]]:
-    """Return the scenarios of each protocol among `entries`, other than challenges. Scenarios
-    from another family come last.
+    """Return the scenarios of each protocol among `entries`, other than challenges, in teaching
+    order.
     """
-    listed = sorted(entries, key=_plays_other_family)
+    listed = [*entries]
     groups: dict[str, list[Entry]] = {e.name: [] for e in listed if e.kind == "protocol"}
     for entry in listed:
         if entry.kind == "scenario" and entry.protocol in groups and not entry.is_challenge:
             groups[entry.protocol].append(entry)
-    return groups
+    return {name: sorted(lessons, key=rank_lesson) for name, lessons in groups.items()}
 
 
-def _plays_other_family(entry: Entry) -> bool:
-    return not entry.protocol.startswith(f"{entry.family}/")
+def rank_lesson(lesson: Entry) -> tuple[int | str, ...]:
+    """Return a sort key for the lessons of one protocol.
 
-
-def rank_lesson(lesson: Entry) -> tuple[bool, ...]:
-    """Return a sort key that puts the normal case first, and known bugs and violations last.
-    Among otherwise equal lessons, those that are known by an alias come first.
+    Those that scenarios/order.txt lists come first, in that order. Of the others, the normal case
+    comes first, and known bugs, violations and lessons from another family last. Among otherwise
+    equal lessons, those that are known by an alias come first.
     """
     expects_violation = "violated" in lesson.more  # as a verdict in the file's [end] table
+    plays_other_family = not lesson.protocol.startswith(f"{lesson.family}/")
     return (  # False comes first
+        order.find_position(lesson.name),
+        plays_other_family,
         not lesson.introduces(lesson.protocol),
         not lesson.is_normal_case,
         not lesson.name.endswith(NORMAL_SUFFIXES),
         expects_violation,
         lesson.has_bug,
         not lesson.aliases,
+        lesson.name,
     )
 
 

@@ -475,4 +475,4 @@ def _find_first_lesson(protocol: Entry, listed: Sequence[Entry]) -> Entry | None
     if declared:
         return declared[0]
     own = entries.group_lessons([protocol, *lessons])[protocol.name]
-    return min(own, key=entries.rank_lesson, default=None)
+    return own[0] if own else None
