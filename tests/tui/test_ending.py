@@ -41,13 +41,18 @@ from textual.drivers._writer_thread import WriterThread
 def write(self, text, write=WriterThread.write):
     if "event 3 " in text:
         os.write(1, b"blocked")
-        threading.Event().wait()
+        while True:
+            threading.Event().wait(0.05)
     write(self, text)
 WriterThread.write = write
 from playground.tui import signals
 signals.GRACE_SECONDS = 0.2
 """
-"""Blocks the event loop at the third step, as the full queue of a closed terminal does."""
+"""Blocks the event loop at the third step, as the full queue of a closed terminal does.
+
+The test signals just as this wait begins. Python may then not run the handler until the wait ends,
+so it is a series of short ones.
+"""
 
 PATIENT = """
 from playground.tui import signals
