@@ -1,0 +1,61 @@
+"""The menu, `list` and the next lesson all follow scenarios/order.txt."""
+
+from collections import Counter
+
+from playground.catalog import comparisons, entries, scenarios
+from playground.catalog.course import find_default_course, find_next_part
+from playground.catalog.order import read_positions
+from playground.cli.run import run
+
+INSTALLED = entries.list_installed()
+GROUPS = entries.group_lessons(INSTALLED)
+
+
+def list_names(protocol):
+    return [lesson.short_name for lesson in GROUPS[protocol]]
+
+
+def test_the_order_names_each_script_once_and_only_those_that_exist():
+    lines = (scenarios.ROOT / "order.txt").read_text("utf-8").splitlines()
+    counts = Counter(line for line in lines if line and not line.startswith("#"))
+    assert [name for name, count in counts.items() if count > 1] == []
+    assert set(counts) - {entry.name for entry in INSTALLED} == set()
+
+
+def test_a_protocol_that_has_a_normal_case_of_its_own_begins_with_one():
+    having = [group for group in GROUPS.values() if any(each.is_normal_case for each in group)]
+    assert [group[0].name for group in having if not group[0].is_normal_case] == []
+
+
+def test_a_problem_comes_directly_before_its_fix():
+    raft = list_names("replication/raft")
+    for problem in "rf_figure8", "rf_membership":
+        assert raft[raft.index(problem) + 1] == f"{problem}_right"
+
+
+def test_a_filtered_list_keeps_the_order(capfd):
+    assert run(["list", "raft"]) == 0
+    printed = [row.split()[0] for row in capfd.readouterr().out.splitlines()]
+    own = [lesson.name for lesson in GROUPS["replication/raft"]]
+    assert [name for name in printed if name in own] == own
+
+
+def test_lessons_that_are_not_listed_come_last_with_the_normal_case_first():
+    protocol = next(entry for entry in INSTALLED if entry.name == "replication/kafka")
+    listed = GROUPS[protocol.name]
+    crash = listed[1]._replace(name="replication/a_crash")
+    normal = listed[1]._replace(name="replication/b_normal")
+    groups = entries.group_lessons([protocol, crash, normal, *reversed(listed)])
+    assert groups[protocol.name] == [*listed, normal, crash]
+
+
+def test_a_lesson_in_no_course_is_followed_by_the_next_of_its_protocol():
+    script = scenarios.find("kafka_normal")
+    assert find_default_course(script).file.implied
+    assert find_next_part(script, None).part.play == GROUPS["replication/kafka"][1].name
+
+
+def test_the_comparisons_are_listed_in_order():
+    names = [f"compare/{name}" for name in comparisons.files()]
+    assert names == [name for name in read_positions() if name in names]
+    assert [entry.name for entry in INSTALLED if entry.kind == "comparison"] == names
