@@ -9,6 +9,7 @@ their expectations are checked.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Until
@@ -25,6 +26,7 @@ from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
 from playground.teaching.compare.differences import goal_facts, output_facts, violation_facts
+from playground.teaching.compare.lane_table import list_summaries
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.overview.drawing import OverviewLook, draw_overview
 from playground.teaching.compare.overview.recorder import Overview
@@ -117,6 +119,7 @@ class ComparisonPrinter:
 
     def _print_row(self, row: ComparisonRow) -> None:
         step = self._lanes.comparison.step[row.number - 1]
+        row = replace(row, views=dict(zip(row.views, list_summaries(self._lanes), strict=True)))
         out = self._out
         print()
         heading = f"Step {self._lanes.place}."

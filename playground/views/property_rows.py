@@ -29,7 +29,7 @@ class PropertyRow(Record):
     scope      what a stuck goal waits for
     is_mild    that is only the end of a fault or a detector's report, and no request waits
     cut_off, is_local  as in `Verdict`
-    awaits_input  a request or a detector's report would release the stuck goal
+    awaits_input  a request or a detector's report may release the stuck goal
     is_news    false for a stuck goal that only restates who is cut off
     given_up   the model does not promise it
     waived     it is violated, but that is no failure (see `BrokenProperty`)

@@ -103,7 +103,7 @@ async def test_the_title_names_only_the_pictures_in_view():
     ("lesson", "steps", "is_shown"),
     [
         ("omega_lies", 1, False),  # it waits for a report
-        ("omega_lies", 2, True),  # the step expects that
+        ("omega_dead_leader", 3, True),  # the step expects that
         ("of_alone", 3, False),  # it waits for a recovery and a request
         ("px_usurp_minority_free", 2, False),
         ("tpc_block", 4, True),  # it waits for a recovery alone
@@ -163,6 +163,16 @@ async def test_a_comparison_shows_no_wait_for_a_report_that_its_script_will_make
         await d.command("crash p3")
         await d.until(lambda: d.where == "Compare")
         assert "blocked" in d.pane("table")
+
+
+@on_screen
+async def test_a_comparison_shows_no_livelock_that_a_due_report_may_end():
+    lanes = SideBySide(comparisons.find("paxos_duel_vs_omega"))
+    for _ in lanes.play(3):
+        pass
+    assert lanes.sessions["Omega consensus"].verdicts()["decided"] == "livelock"
+    async with starting(Playground(lanes=lanes)) as d:
+        assert d.pane("table").count("goals open") == 2 and "Livelock" not in d.text()
 
 
 @on_screen
