@@ -293,7 +293,12 @@ def _describe_interruption(before: State, after: State) -> str:
     """Describe what a crash in the middle of the previous step removed from that step."""
     unsent = len(before.flights) - len(after.flights)
     were = "was" if unsent == 1 else "were"
-    detail = f": {unsent} of its messages {were} never sent" if unsent > 0 else ""
+    undone = [f"{unsent} of its messages {were} never sent"] if unsent > 0 else []
+    # An output that did happen is recorded again, with the step of the crash.
+    kept = {pid: record.output for pid, record in after.told.items()}
+    if any(kept.get(pid) != record.output for pid, record in before.told.items()):
+        undone.append("an output never happened")
+    detail = f": {', and '.join(undone)}" if undone else ""
     return f"event {before.step} was cut short{detail}"
 
 

@@ -53,7 +53,7 @@ class Credulous(Replica):
 
 @breaks("exactly_once", search="pbft_forgetful --until 1 --timers 0")
 class Forgetful(Replica):
-    """A replica does not record which requests it has executed."""
+    """A replica does not check whether it has already executed a request."""
 
     def is_new(self, m: Signed[Operation]) -> bool:
         return True

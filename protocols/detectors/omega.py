@@ -240,7 +240,7 @@ def fewest_restarts(system: System) -> Verdict:
         restarts = {q: p.known(q) for q in p.others if q not in p.suspected}
         restarts[p.pid] = p.incarnation
         if p.leader is not None and restarts.get(p.leader, 0) > min(restarts.values()):
-            return Clash(f"{p.pid} follows {p.leader}, which restarted {restarts[p.leader]} times")
+            return Clash(f"{p.pid} follows {p.leader}, which has restarted more often than another")
     return True
 
 

@@ -16,13 +16,13 @@ Rules    1. Each of n > 2f processes starts round 1 with its own value; f may cr
          6. It starts the next round, but stops one round after deciding.
          7. It keeps early messages for their step, and ignores late ones.
 FLP      Fischer, Lynch and Paterson: no deterministic protocol decides in every asynchronous run if
-         one process may crash, even if none does. Proof sketch: a state is bivalent if either value
-         can still be decided. Some initial state is bivalent; otherwise one process's proposal
-         would determine the outcome, and that process may be down. Whichever message is due next,
-         the other steps can be ordered so that the state is still bivalent after it arrives. So an
-         adversary that only delays messages can prevent a decision forever. The command `run
-         bivalent 100` runs this adversary. It cannot control coins, but coin=other is
-         deterministic: a process that sees no proposal takes the other value.
+         one process may crash. Proof sketch: a state is bivalent if either value can still be
+         decided. Some initial state is bivalent; otherwise one process's proposal would determine
+         the outcome, and that process may be down. Whichever message is due next, the other steps
+         can be ordered so that the state is still bivalent after it arrives. So an adversary that
+         only delays messages can prevent a decision forever. The command `run bivalent 100` runs
+         this adversary. It cannot control coins, but coin=other is deterministic: a process that
+         sees no proposal takes the other value.
 Why      Two values cannot both be reported by a majority, so all proposals of a round carry the
          same value (rule 3). If f+1 processes propose it, every process receives at least one of
          those proposals and adopts the value (rule 4). All report it in the next round, and decide

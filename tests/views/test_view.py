@@ -2,6 +2,8 @@
 
 from contextlib import suppress
 
+import pytest
+
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load
 from playground.checking.search import request as search_request
@@ -269,6 +271,13 @@ def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     assert summarize_step(step_log[1].event) == "a1 will crash during its next event"
     assert "Prepare (1,p1) ─────────▶✖" in crashed
     assert "a1 crashed in the middle of this event" in crashed
+
+
+@pytest.mark.parametrize(("drawer", "is_undone"), [("once", True), ("again", False)])
+def test_a_crash_within_a_step_says_whether_it_has_undone_an_output(drawer, is_undone) -> None:
+    lines = "ask atm Withdraw amount=300", "deliver Debit *", "deliver Ok *", "crash atm after=1"
+    *_, crash = played("impossibility/atm_bank", *lines, setup={"drawer": drawer}).past()
+    assert ("an output never happened" in crash.note) == is_undone
 
 
 def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:

@@ -351,7 +351,8 @@ def _find_write_with_result(prefix: _Prefix) -> Operation | None:
 
 def _describe_states(offender: Operation, obj: Sequential[Any], found: Ordering) -> str:
     """Describe the possible states, as in "the register could only hold 2 or 3"."""
-    subject = "it" if offender.key is not None else f"the {obj.name}"
+    noun = "register" if isinstance(obj, Register) else obj.name  # also if it offers cas
+    subject = "it" if offender.key is not None else f"the {noun}"
     choices = sorted(map(obj.words, found.states), key=_pad_number)
     if len(choices) > MAX_NAMED_STATES:
         choices[EXAMPLE_STATES:] = [f"one of {len(choices) - EXAMPLE_STATES} other values"]

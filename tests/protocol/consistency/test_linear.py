@@ -162,6 +162,7 @@ def test_a_stale_read_is_not_linearizable() -> None:
     result = linearizable(ops, Register(0))
     assert result.holds is False
     assert result.clash == "1 read 1, but the register could only hold 2 then"
+    assert linearizable(ops, CasRegister(0)).clash == result.clash
     assert [op.f for op in result.prefix] == ["write", "write", "read"]
     assert result.possible == (2,)
 
