@@ -19,7 +19,7 @@ Why      A transaction spreads through nested calls, so no site knows all the ot
          site is therefore a participant for its parent and the coordinator for its children. By
          rule 2, its vote stands for its whole subtree.
 Blocking By rule 4, a site that has voted "yes" depends on its parent. If an inner site crashes, its
-         whole subtree is in doubt, even if the root and the rest of the tree committed long ago.
+         whole subtree may stay in doubt, even if the rest of the tree committed long ago.
 Roles    p1 is the root, and each site calls up to `width` others. `Impatience` is the timeout of
          rules 3 to 5.
 Limits   No property requires a commit, since a timeout may always cause an abort.
