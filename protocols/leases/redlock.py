@@ -128,7 +128,7 @@ class DurableMaster(Master):
 
 
 class Client(Role):
-    """A client that holds the lock while its key is on a majority of the masters."""
+    """A client, which acquires the lock by setting its key on a majority of the masters."""
 
     masters: tuple[Pid, ...]
     ttl: Instant

@@ -285,7 +285,7 @@ decided = byzantine.decided
 
 @picture()
 def signed_orders(system: System) -> Table:
-    """The orders that each loyal lieutenant holds with the commander's signature."""
+    """The orders that each loyal lieutenant has accepted as the commander's."""
     loyal = system.correct(Lieutenant)
     cells = {
         (value, l.pid): Cell("held", "good" if len(l.V) == 1 else "warn")
@@ -293,7 +293,9 @@ def signed_orders(system: System) -> Table:
         for value in l.V
     }
     proof = Cell("the commander has signed both orders", "warn")
-    note = proof if any(len(l.V) > 1 for l in loyal) else ""
+    # With a loyal commander, a second order can only be a forgery.
+    is_exposed = not system.correct(Commander) and any(len(l.V) > 1 for l in loyal)
+    note = proof if is_exposed else ""
     return grid("signed order", get_args(Value), [l.pid for l in loyal], cells, note)
 
 
