@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from playground import protocol
 from playground.catalog.catalog import load
 from playground.catalog.silence import make_silent
-from playground.cli.run import run
+from playground.cli.run import run as run_command
 from playground.core import Action, Ask, Corrupt, Envelope, Forge, NotEnabled, Tick, World, step
 from playground.protocol import Pid, Signed, upon
 from playground.protocol.byzantine import Command, Decided, Value
@@ -281,5 +281,5 @@ def test_an_ignored_command_or_a_late_decision_is_noticed(wrong: Any, name: str)
 
 @pytest.mark.parametrize(("lesson", "is_blamed"), [("sm1_n3", True), ("sm_unsigned", False)])
 def test_the_picture_blames_only_a_traitorous_commander(lesson, is_blamed, capfd) -> None:
-    assert run(["play", lesson]) == 0
+    assert run_command(["play", lesson]) == 0
     assert ("the commander has signed both orders" in capfd.readouterr().out) == is_blamed
