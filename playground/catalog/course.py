@@ -64,7 +64,7 @@ class Course(msgspec.Struct, forbid_unknown_fields=True):
 @dataclass(frozen=True)
 class CourseFile:
     """A course and its source. An `implied` course has no file: it is the list of one protocol's
-    scenarios.
+    scenarios, or of the comparisons.
     """
 
     path: Path
@@ -285,21 +285,25 @@ def find_next_part(script: Path, place: CoursePlace | None) -> CoursePlace | Non
 @cache
 def find_default_course(script: Path) -> CoursePlace | None:
     """Return a script's place in the first course that contains it, starting with the semester, or
-    else among its protocol's scenarios. Cached, because the screen asks after every step.
+    else in the menu's order. Cached, because the screen asks after every step.
     """
     return next(_find_places(script), None) or _place_among_siblings(script)
 
 
 def _place_among_siblings(script: Path) -> CoursePlace | None:
-    """Return a script's position among the scenarios of its protocol, in menu order."""
-    name = next((name for name, path in scenarios.files().items() if path == script), None)
+    """Return a script's position among its protocol's lessons, or among the comparisons."""
+    compared = {comparisons.KIND.qualify(name): path for name, path in comparisons.files().items()}
+    installed = scenarios.files() | compared
+    name = next((name for name, path in installed.items() if path == script), None)
     if name is None:
         return None
-    for protocol, lessons in entries.group_lessons(entries.list_installed()).items():
-        siblings = [lesson.name for lesson in lessons]
+    lessons = entries.group_lessons(entries.list_installed())
+    groups = {protocol: [lesson.name for lesson in own] for protocol, own in lessons.items()}
+    groups[scenarios.COMPARISONS] = [*compared]
+    for title, siblings in groups.items():
         if name in siblings:
             parts = [CoursePart(minutes=1, play=sibling) for sibling in siblings]
-            file = CourseFile(script, "", Course(title=protocol, part=parts), implied=True)
+            file = CourseFile(script, "", Course(title=title, part=parts), implied=True)
             return CoursePlace(file, siblings.index(name))
     return None
 

@@ -22,7 +22,7 @@ from itertools import dropwhile
 from typing import NamedTuple
 
 from playground.catalog import courses, not_included, protocol_index, resolver, slides
-from playground.catalog.entries import Entry, read_values
+from playground.catalog.entries import Entry, rank_lesson, read_values
 from playground.catalog.slides import IndexedSlide
 from playground.catalog.spelling import americanize
 from playground.text.encodings import try_read_text
@@ -147,7 +147,7 @@ def _match_names(query: str, entries: Sequence[Entry], named: Sequence[Entry]) -
     is_unambiguous = len(candidates) == 1
     resolved = candidates if is_unambiguous else [each for each in candidates if each in named]
     protocols = {entry.name for entry in (*named, *resolved) if entry.kind == "protocol"}
-    lessons = [entry for entry in entries if entry.protocol in protocols]
+    lessons = sorted((entry for entry in entries if entry.protocol in protocols), key=rank_lesson)
     if protocols:  # a slide's main lesson must not drown in the lessons of a protocol of its name
         lessons = [*resolver.match_slide(query, entries), *lessons]
     ranked = {
@@ -186,6 +186,8 @@ def _order(match: Match) -> tuple[int, ...]:
     if is_homework:  # even if its name fits, it follows the lessons whose titles have the words
         return max(match.rank, MatchRank.TITLE_PREFIXES), is_homework
     is_script = entry.kind != "protocol"
+    if match.rank == MatchRank.PROTOCOL_NAME:  # otherwise in teaching order
+        return match.rank, is_homework, is_script, not entry.is_normal_case
     is_by_words = is_script and match.rank >= MatchRank.CANDIDATE
     is_extra = is_by_words and _list_semester().isdisjoint({entry.name, entry.short_name})
     if match.rank == MatchRank.CANDIDATE:  # otherwise in the resolver's order

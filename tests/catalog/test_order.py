@@ -4,6 +4,7 @@ from collections import Counter
 
 from playground.catalog import comparisons, entries, scenarios
 from playground.catalog.course import find_default_course, find_next_part
+from playground.catalog.entry_search import search
 from playground.catalog.order import read_positions
 from playground.cli.run import run
 
@@ -40,6 +41,11 @@ def test_a_filtered_list_keeps_the_order(capfd):
     assert [name for name in printed if name in own] == own
 
 
+def test_the_menus_search_for_a_protocol_keeps_the_order():
+    own = GROUPS["replication/raft"]
+    assert [match.entry for match in search(INSTALLED, "raft") if match.entry in own] == own
+
+
 def test_lessons_that_are_not_listed_come_last_with_the_normal_case_first():
     protocol = next(entry for entry in INSTALLED if entry.name == "replication/kafka")
     listed = GROUPS[protocol.name]
@@ -59,3 +65,9 @@ def test_the_comparisons_are_listed_in_order():
     names = [f"compare/{name}" for name in comparisons.files()]
     assert names == [name for name in read_positions() if name in names]
     assert [entry.name for entry in INSTALLED if entry.kind == "comparison"] == names
+
+
+def test_a_comparison_in_no_course_is_followed_by_the_next_comparison():
+    names = [*comparisons.files()]
+    following = find_next_part(comparisons.find("commit_in_partition"), None)
+    assert following.script.stem == names[names.index("commit_in_partition") + 1]
