@@ -34,7 +34,7 @@ class TwoPhases(Replica):
 
 @breaks("answered")
 class NoOr(Replica):
-    """A replica votes only for extensions of its lock, even if it sees a later certificate."""
+    """A replica rejects a proposal that does not extend its lock, despite a later certificate."""
 
     def safe(self, chain: Chain, high: QC) -> bool:
         return extends(chain, certified(self.lock).chain)

@@ -235,7 +235,7 @@ decided = byzantine.decided
 @picture()
 def who_told_whom(system: System) -> Table:
     """Who told whom: the orders that each loyal lieutenant has received, directly or relayed.
-    ☠ marks a traitor, unknown to the others.
+    A missing one counts as RETREAT. ☠ marks a traitor, unknown to the others.
     """
     generals = system.all(Lieutenant)[0].generals
     traitors = {*generals} - {general.pid for general in system.correct(Role)}
