@@ -18,7 +18,10 @@ from playground.text.errors import BadInput
 CODE_PATTERN = re.compile(r"\b[A-Z0-9]{2,3}\.[SL]\d+[a-z]?\b")
 """Matches an id such as PX.S4, which no paper uses, unlike IC1 or P2c."""
 
-FORMER_LABELS = {"causalconsistency": "Weak Causal Consistency"}
+FORMER_LABELS = {
+    "causalconsistency": "Weak Causal Consistency",
+    "consistentcut": "Valid global state",
+}
 """Released labels, normalized, and today's. Users' files may still have the former."""
 
 

@@ -3,9 +3,9 @@
 No observer can read all nodes at the same instant. Accounts that are read one after another may
 count money twice, or miss it, because it moves in the meantime.
 
-Promise  The recorded node and channel states form a consistent cut: the system could have been in
-         exactly this state at some moment between the start and the end of the snapshot. No money
-         is missing from it, and none is counted twice.
+Promise  The recorded node states form a consistent cut, and the channel states hold the messages
+         that cross it. The system could have been in exactly this state at some moment between the
+         start and the end of the snapshot. No money is missing from it, and none is counted twice.
 Model    Asynchronous. Links are reliable and FIFO, unless `carried` is set. No crashes or Byzantine
          faults.
 Rules    1. Each node has a channel, a reliable one-way FIFO link, to every other.
@@ -217,7 +217,7 @@ def complete(system: System) -> dict[Pid, dict[Pid, Recording]]:
     return {s: states for s, states in sorted(found.items()) if len(states) == everybody}
 
 
-@always("CL.S1", sees=[recorded], needs=UNDISTURBED, label="Consistent cut")
+@always("CL.S1", sees=[recorded], needs=UNDISTURBED, label="Valid global state")
 def consistent(system: System) -> Verdict:
     """In a snapshot, the money sent on each channel equals the money received plus the money
     recorded in the channel.
