@@ -173,6 +173,13 @@ def test_heartbeats_are_no_livelock(protocol):
     assert run.verdicts()["committed"] == "blocked"
 
 
+def test_a_read_that_is_served_is_no_livelock():
+    elect = "fire p1 ElectionTimeout", "deliver RequestVote p1>*", "deliver Vote *>p1"
+    commit = "ask p1 Submit command=A", "deliver AppendEntries p1>*", "deliver Appended *>p1"
+    read = "ask p1 Confirm number=1", "deliver Heartbeat p1>*", "deliver HeartbeatReply *>p1"
+    assert played("raft", *elect, *commit, *read).verdicts()["committed"] == "open"
+
+
 def test_an_isolated_candidate_is_no_livelock():
     run = played("raft", "run live 60", setup={"n": 5})
     for line in (isolate(run, "p5"), SUBMIT + "A", "run live 80"):
