@@ -480,9 +480,9 @@ def calendars_valid(before: System, after: System) -> Verdict:
 
 @eventually("BY.L1", lasting=False, label="Eventual consistency")
 def agreed(system: System) -> Verdict:
-    """All running servers have the same bookings, and all bookings are committed."""
-    logs = {server.committed for server in system.up(Server)}
-    return len(logs) == 1 and not any(server.tentative for server in system.up(Server))
+    """All running servers have the same bookings and calendar, and all bookings are committed."""
+    states = {(server.committed, server.calendar) for server in system.up(Server)}
+    return len(states) == 1 and not any(server.tentative for server in system.up(Server))
 
 
 @picture()

@@ -498,8 +498,10 @@ def merges(system: System) -> Verdict:
     for one in replicas:
         for other in replicas:
             both = one.merged(one.state, other.state)
-            if both != one.merged(other.state, one.state) or both != one.merged(both, other.state):
-                return Clash(f"the states of {one.pid} and {other.pid} merge differently")
+            if both != one.merged(other.state, one.state):
+                return Clash(f"the merge of {one.pid} and {other.pid} depends on the order")
+            if both != one.merged(both, other.state):
+                return Clash(f"merging the state of {other.pid} again changes the result")
     return True
 
 
@@ -508,7 +510,7 @@ def grows(before: System, after: System) -> Verdict:
     """A state only grows: merging it with an earlier state does not change it."""
     for old, new in zip(before.all(Replica), after.all(Replica), strict=True):
         if new.merged(old.state, new.state) != new.state:
-            return Clash(f"{new.pid} lost an update that it had received")
+            return Clash(f"merging in an earlier state of {new.pid} would change its state")
     return True
 
 
