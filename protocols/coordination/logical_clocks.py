@@ -19,8 +19,9 @@ Why      The clocks grow along each process and along each message, and so along
 Roles    p1, p2, .. are identical.
 Limits   Wall clocks agree with causality only while none is set or drifts: Lamport's algorithm for
          synchronizing physical clocks is not included. His processes never crash; these keep their
-         logical clocks on disk. His total order of events appears only in the picture;
-         `lamport_mutex` uses it.
+         logical clocks on disk. If one loses its disk and repeats an event's timestamps, the
+         properties and the picture may take the two events for one. Lamport's total order
+         of events appears only in the picture; `lamport_mutex` uses it.
 Cost     No extra messages: each message carries one counter, or n for a vector clock.
 Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978); Fidge
          (1988) and Mattern (1989) for vector clocks.

@@ -146,3 +146,12 @@ def test_of_two_concurrent_writes_the_earlier_may_win() -> None:
 def test_the_message_of_a_grow_only_counter_shows_its_counts() -> None:
     merge = crdt.Merge(Map({"p1": 2}), frozenset({crdt.Done(("p1", 1), "increment", "", NOTHING)}))
     assert describe(merge) == "Merge counts p1:2"
+
+
+def test_a_merge_that_counts_twice_is_not_said_to_lose_an_update() -> None:
+    setup = {"type": "g_counter", "bug": "add_merge"}
+    run = played(CRDT, "ask p1 Update verb=increment value=1", "fire p1 Gossip", setup=setup)
+    assert [broken.why for broken in run.state.broken] == [
+        "merging the state of p1 again changes the result",
+        "merging in an earlier state of p1 would change its state",
+    ]
