@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import NamedTuple
 from zlib import crc32
 
-from playground.catalog import comparisons, courses, scenarios
+from playground.catalog import comparisons, scenarios
 from playground.catalog.course import load_script
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import load
@@ -65,14 +65,6 @@ def semester():
     path = scenarios.ROOT / "courses" / "semester.toml"
     parts = tomllib.loads(path.read_text(encoding="utf-8"))["part"] if path.exists() else []
     return [part["play"].rpartition("/")[2] for part in parts if "play" in part]
-
-
-@cache
-def indexed():
-    """The names of the lessons that the slide indexes link to."""
-    paths = filter(courses.is_index, courses.files().values())
-    parts = [part for path in paths for part in tomllib.loads(path.read_text("utf-8"))["part"]]
-    return sorted({part["play"].rpartition("/")[2] for part in parts if "play" in part})
 
 
 def count_chain(events, pids):

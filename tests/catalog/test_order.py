@@ -23,6 +23,13 @@ def test_the_order_names_each_script_once_and_only_those_that_exist():
     assert set(counts) - {entry.name for entry in INSTALLED} == set()
 
 
+def test_every_bundled_lesson_and_comparison_has_a_place_in_the_order():
+    scripts = {entry.name for entry in INSTALLED if entry.kind in ("scenario", "comparison")}
+    lessons = {name for name in scripts if not name.startswith("challenges/")}
+    assert len(lessons) > 650
+    assert lessons - read_positions().keys() == set(), "add them to scenarios/order.txt"
+
+
 def test_a_protocol_that_has_a_normal_case_of_its_own_begins_with_one():
     having = [group for group in GROUPS.values() if any(each.is_normal_case for each in group)]
     assert [group[0].name for group in having if not group[0].is_normal_case] == []

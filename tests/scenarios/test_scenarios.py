@@ -72,10 +72,10 @@ def test_each_lesson_of_the_semester_asks_for_a_prediction() -> None:
     assert [name for name, s in taught.items() if not any(step.ask for step in s.step)] == []
 
 
-def test_no_lesson_of_a_slide_index_names_a_lessons_file_to_the_class() -> None:
-    assert len(lessons.indexed()) > 150
+def test_no_lesson_names_a_lessons_file_to_the_class() -> None:
+    assert len(lessons.files()) > 700
     named = {}
-    for name in lessons.indexed():
+    for name in lessons.files():
         script = lessons.script_of(name)
         asked = [f"{step.ask.question} {step.ask.why}" for step in script.step if step.ask]
         told = " ".join([script.lesson, script.recap, *asked, *(s.say for s in script.step)])
