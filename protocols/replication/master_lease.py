@@ -9,7 +9,8 @@ Rules    The rules of `multi_paxos` apply, with these changes.
             ballot and its clock's time.
          2. A server whose promised ballot is that one answers Promise. For one `term`, it then
             refuses Read from anyone but that leader, even from itself.
-         3. A restarted server refuses every Read for one `term`.
+         3. A restarted server refuses Read for one `term`, except from a leader to which it has
+            since sent a Promise.
          4. The leader counts each Promise from the time in its Renew, for `term` ×
             (1-`rho`)/(1+`rho`). It is the master while a majority's promises last.
          5. On Confirm, the master returns its last committed slot at once, provided that it has

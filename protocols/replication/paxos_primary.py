@@ -294,5 +294,5 @@ def logs_by_slot(system: System) -> Table:
 
 @showpiece(("p2", Appoint("p2")), ("p2", Accuse("p1")))
 def two_primaries(system: System) -> Verdict:
-    """Two primaries at once: the old one is unaware of the new group, and cannot commit."""
+    """Two primaries at once: the old one is unaware of the new group."""
     return sum(replica.leads() for replica in system.up(Replica)) > 1
