@@ -6,7 +6,7 @@ from protocols.available.causal_store import Client, Entry, Replica, Update, Vec
 
 
 @breaks(
-    "CS.S1",
+    "causal",
     "writes_follow_reads",
     search="--ask 'p1 Put key=x value=A' --ask 'p2 Get key=x' --ask 'p2 Put key=y value=B' "
     "--ask 'p3 Get key=y' --ask 'p3 Get key=x' --timers 0",
@@ -20,7 +20,10 @@ class AppliesOnReceipt(Replica):
         return self.is_new(update)
 
 
-@breaks("CS.S2", search="--ask 'p1 Put key=x value=A' --ask 'p2 Put key=x value=B' --timers 0")
+@breaks(
+    "same_writes_same_store",
+    search="--ask 'p1 Put key=x value=A' --ask 'p2 Put key=x value=B' --timers 0",
+)
 class LastComes(Replica):
     """The last write to arrive wins, and that may be a different write at each replica."""
 
@@ -30,7 +33,7 @@ class LastComes(Replica):
 
 
 @breaks(
-    "CS.S1",
+    "causal",
     "read_your_writes",
     search="--ask 'p1 Put key=x value=A' --ask 'p1 Get key=x' --timers 0 --crashes 1",
 )
@@ -42,7 +45,7 @@ class ForgetsStore(Replica):
 
 
 @breaks(
-    "CS.S1",
+    "causal",
     "read_your_writes",
     search="--set n=2 --set clients=1 --ask 'c1 Put key=x value=A' --ask 'c1 Move to=p2' "
     "--ask 'c1 Get key=x' --timers 0",

@@ -4,7 +4,7 @@ from playground.protocol import Pid, breaks
 from protocols.available.rowaa import Nonce, QuorumServer, Server, Time
 
 
-@breaks("RW.S1", search="rowaa_stale_return --until 1 --timers 0 --recoveries 1")
+@breaks("regular", search="rowaa_stale_return --until 1 --timers 0 --recoveries 1")
 class NoValidate(Server):
     """A recovered server serves reads immediately, before it has caught up on missed writes."""
 
@@ -13,7 +13,7 @@ class NoValidate(Server):
 
 
 @breaks(
-    "RW.S1",
+    "regular",
     search="rowaa_majority_unordered --until 2 --ask 'c3 Read' --timers 0",
     needs="quorum=true",
 )

@@ -6,7 +6,7 @@ from playground.protocol import Pid, breaks, upon
 from protocols.blockchain.nakamoto import Chain, Miner, NewBlock, Payment
 
 
-@breaks("NK.S1", search="--corrupt c --forgeries 1")
+@breaks("validity", search="--corrupt c --forgeries 1")
 class DuplicateInputs(Miner):
     """A miner checks a block for conflicts between payments, but not for a payment that lists one
     coin twice. Bitcoin Core 0.15.0 to 0.16.2 had this bug (CVE-2018-17144).
@@ -16,7 +16,7 @@ class DuplicateInputs(Miner):
         return super().has_double_spend(Payment(tuple({*p.coins}), p.payee) for p in payments)
 
 
-@breaks("NK.S2")
+@breaks("monotonic_height")
 class LatestChain(Miner):
     """A miner follows the chain that arrived last, so a delayed block undoes later ones."""
 

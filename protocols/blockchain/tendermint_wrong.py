@@ -5,7 +5,7 @@ from playground.protocol.consensus import Value
 from protocols.blockchain.tendermint import Proposal, Validator
 
 
-@breaks("TM.S1", search="tm_no_lock --until 3 --timers 0")
+@breaks("agreement", search="tm_no_lock --until 3 --timers 0")
 class NoLock(Validator):
     """A validator prevotes for any valid proposal, even if it has locked another block."""
 
@@ -13,7 +13,7 @@ class NoLock(Validator):
         return self.is_valid(proposal.value)
 
 
-@breaks("TM.S1", search="tm_backdated --until 2 --timers 0")
+@breaks("agreement", search="tm_backdated --until 2 --timers 0")
 class UncheckedRound(Validator):
     """A validator trusts a proposal's valid round, without having the prevotes of that round."""
 
@@ -21,7 +21,7 @@ class UncheckedRound(Validator):
         return 0 <= proposal.valid_round < self.round
 
 
-@breaks("TM.S2", search="--corrupt v1 --forgeries 3 --timers 0 --walks 2000")
+@breaks("validity", search="--corrupt v1 --forgeries 3 --timers 0 --walks 2000")
 class NoValidation(Validator):
     """A validator does not validate blocks, so a Byzantine proposer can get any block decided."""
 

@@ -4,7 +4,7 @@ from playground.protocol import breaks
 from protocols.byzantine.bft_vote import Client
 
 
-@breaks("BV.S1", search="--corrupt p1 --forgeries 1")
+@breaks("right", search="--corrupt p1 --forgeries 1")
 class FirstAnswer(Client):
     """The client accepts the first answer."""
 
@@ -12,7 +12,7 @@ class FirstAnswer(Client):
         return True
 
 
-@breaks("BV.L1", search="--corrupt p1")
+@breaks("answered", search="--corrupt p1")
 class WaitsForAll(Client):
     """The client waits for all replicas to agree, which a single faulty replica can prevent."""
 

@@ -5,7 +5,7 @@ from playground.protocol.display import Pane
 from protocols.byzantine.bracha_broadcast import Delivered, Process, Value
 
 
-@breaks("BB.L2", search="bb_no_join --until 1")
+@breaks("totality", search="bb_no_join --until 1")
 class NoJoin(Process):
     """A node sends READY only on a quorum of ECHOs, never on f+1 READYs (no amplification)."""
 
@@ -13,7 +13,7 @@ class NoJoin(Process):
         return len(self.processes) + 1
 
 
-@breaks("BB.L2", search="bb_ready_for_one --until 1")
+@breaks("totality", search="bb_ready_for_one --until 1")
 class DeliverAtF1(Process):
     """A node delivers after f+1 READYs. A Byzantine node may have sent READY to this node only,
     leaving too few for the others.
@@ -23,7 +23,7 @@ class DeliverAtF1(Process):
         return self.f + 1
 
 
-@breaks("BB.L2", search="bb_echo_only --until 1")
+@breaks("totality", search="bb_echo_only --until 1")
 class DeliverOnEcho(Process):
     """A node delivers as soon as it is ready, although the others may never become ready."""
 
@@ -37,7 +37,7 @@ class DeliverOnEcho(Process):
         return pane.plus(readies="skipped") if self.delivered else pane
 
 
-@breaks("BB.S2", search="--corrupt p3 --forgeries 3")
+@breaks("integrity", search="--corrupt p3 --forgeries 3")
 class JoinAtF(Process):
     """A node becomes ready after f READYs, all of which may be Byzantine."""
 
@@ -46,7 +46,7 @@ class JoinAtF(Process):
 
 
 @breaks(
-    "BB.S1",
+    "agreement",
     search="--set n=5 --corrupt s --forgeries 10 --walks 20000",
     needs=lambda n, f: "n=5 f=1" if (n + f) // 2 == n // 2 else "",
 )

@@ -5,7 +5,7 @@ from protocols.byzantine.hotstuff_chained import Replica
 from protocols.byzantine.pbft import View
 
 
-@breaks("HS.S1", search="hs_gap --until 6 --timers 0")
+@breaks("one_order", search="hs_gap --until 6 --timers 0")
 class AnyThree(Replica):
     """A replica decides on any three successive certified blocks. If their views are not
     consecutive, another chain may have been certified in between.

@@ -5,7 +5,7 @@ from protocols.byzantine.pbft import Operation, View
 from protocols.byzantine.hotstuff import QC, Chain, Phase, PreCommit, Replica, certified, extends
 
 
-@breaks("HS.S2", search="--set clients=2 --corrupt r1 --forgeries 6 --timers 0")
+@breaks("one_certificate", search="--set clients=2 --corrupt r1 --forgeries 6 --timers 0")
 class VoteTwice(Replica):
     """A replica votes for every proposal of the leader, even twice in one view."""
 
@@ -13,7 +13,7 @@ class VoteTwice(Replica):
         return True
 
 
-@breaks("HS.S1", search="hs_no_lock --until 2 --timers 0 --walks 20000")
+@breaks("one_order", search="hs_no_lock --until 2 --timers 0 --walks 20000")
 class NoLock(Replica):
     """A replica ignores its lock, and votes for a chain that conflicts with it."""
 
@@ -21,7 +21,7 @@ class NoLock(Replica):
         return True
 
 
-@breaks("HS.S3", search="--timers 0")
+@breaks("no_hidden_lock", search="--timers 0")
 class TwoPhases(Replica):
     """A replica locks a chain on the first certificate, which no other replica may have."""
 

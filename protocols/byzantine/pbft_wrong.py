@@ -6,7 +6,7 @@ from protocols.byzantine.pbft import Changes, Client, Operation, Prepared, PrePr
 from protocols.byzantine.pbft import Proposals, Replica, Reply, View
 
 
-@breaks("BF.S4", search="--corrupt r3 --forgeries 1")
+@breaks("true_results", search="--corrupt r3 --forgeries 1")
 class FirstReply(Client):
     """The client accepts the first reply."""
 
@@ -17,7 +17,7 @@ class FirstReply(Client):
             self.output(Returned(result))
 
 
-@breaks("BF.S1", search="--set clients=2 --corrupt r0 --forgeries 2 --timers 0")
+@breaks("one_certificate", search="--set clients=2 --corrupt r0 --forgeries 2 --timers 0")
 class SmallQuorum(Replica):
     """A replica uses quorums of f+1, so two certificates may share only a Byzantine replica."""
 
@@ -25,7 +25,7 @@ class SmallQuorum(Replica):
         return self.f + 1
 
 
-@breaks("BF.S2", search="pbft_no_certificates --until 2")
+@breaks("one_order", search="pbft_no_certificates --until 2")
 class NoCertificates(Replica):
     """A replica omits its prepared certificates from VIEW-CHANGE."""
 
@@ -33,7 +33,7 @@ class NoCertificates(Replica):
         return frozenset()
 
 
-@breaks("BF.S2", search="--set clients=2 --timers 5 --walks 50000")
+@breaks("one_order", search="--set clients=2 --timers 5 --walks 50000")
 class Hasty(Replica):
     """A replica executes a request as soon as it has prepared it, skipping the commit phase. It may
     be the only replica that has prepared the request.
@@ -43,7 +43,7 @@ class Hasty(Replica):
         return p.n == self.executed + 1 and (p.v, p.n, p.d) in self.prepared(self.log)
 
 
-@breaks("BF.S2", search="pbft_credulous --until 2 --timers 0 --walks 20000")
+@breaks("one_order", search="pbft_credulous --until 2 --timers 0 --walks 20000")
 class Credulous(Replica):
     """A replica does not verify the proposals in a NEW-VIEW."""
 

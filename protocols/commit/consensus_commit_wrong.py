@@ -4,7 +4,7 @@ from playground.protocol import breaks
 from protocols.commit.consensus_commit import Site
 
 
-@breaks("AC.S3", search="--set n=2 --timers 1")
+@breaks("unanimity", search="--set n=2 --timers 1")
 class SilenceIsConsent(Site):
     """A site proposes commit unless it has received a "no", so a missing vote counts as "yes"."""
 
@@ -12,7 +12,7 @@ class SilenceIsConsent(Site):
         return "no" not in self.votes.values()
 
 
-@breaks("AC.S1", search="--set n=2 --timers 1")
+@breaks("agreement", search="--set n=2 --timers 1")
 class DecidesAlone(Site):
     """A site that has received all "yes" votes commits without waiting for consensus, although
     another site may have proposed abort.

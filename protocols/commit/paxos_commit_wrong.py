@@ -6,7 +6,7 @@ from protocols.commit.paxos_commit import OWN, Accept, Acceptor, Impatience, Lea
 from protocols.commit.paxos_commit import Participant, Value, Values
 
 
-@breaks("AC.S3", search="--set participants=2")
+@breaks("unanimity", search="--set participants=2")
 class Hopeful(Leader):
     """The leader proposes "prepared" for a missing vote, which only the participant may do."""
 
@@ -15,7 +15,7 @@ class Hopeful(Leader):
         return max(found)[1] if found else "prepared"
 
 
-@breaks("AC.S3", search="--ask 'p1 Begin' --ask 'p3 Refuse' --timers 0")
+@breaks("unanimity", search="--ask 'p1 Begin' --ask 'p3 Refuse' --timers 0")
 class Democratic(Leader):
     """The leader commits if a majority of the participants is prepared. Majorities apply only to
     acceptors: every participant has a veto.
@@ -31,7 +31,7 @@ class Democratic(Leader):
         )
 
 
-@breaks("AC.S1", search="--set participants=2")
+@breaks("agreement", search="--set participants=2")
 class Impatient(Participant):
     """A prepared participant aborts on a timeout, although its vote may already be chosen."""
 
@@ -40,7 +40,7 @@ class Impatient(Participant):
         self.finish("abort")
 
 
-@breaks("PX.S1", "AC.S1", search="--set participants=1 --set faster=true")
+@breaks("one_choice", "agreement", search="--set participants=1 --set faster=true")
 class TakesLateVotes(Acceptor):
     """The acceptor accepts a participant's vote after a leader has taken over and found none."""
 

@@ -4,7 +4,7 @@ from playground.protocol import breaks
 from protocols.commit.spanner_style import Zone
 
 
-@breaks("AC.S1", search="--set n=2")
+@breaks("agreement", search="--set n=2")
 class CountsUnwritten(Zone):
     """A zone treats a vote or an outcome as decided as soon as it proposes it, although consensus
     may decide a different value.

@@ -4,7 +4,7 @@ from playground.protocol import Pid, Tick, breaks, upon
 from protocols.commit.three_phase_commit import Participant, StateReq
 
 
-@breaks("AC.S1", search="--crashes 1")
+@breaks("agreement", search="--crashes 1")
 class Naive(Participant):
     """On a timeout, a participant decides from its own state alone: it aborts if it is waiting (w)
     and commits if it is precommitted (p). Other participants may be in a different state.
@@ -17,7 +17,7 @@ class Naive(Participant):
             self.finish("commit" if self.state == "p" else "abort")
 
 
-@breaks("AC.S1", "3PC.S1", search="--crashes 2 --recoveries 0")
+@breaks("agreement", "nobody_behind", search="--crashes 2 --recoveries 0")
 class SkipsPhase(Participant):
     """A new coordinator that finds a precommitted site commits immediately. If it crashes during
     its broadcast, the survivors may find no precommitted site, and abort.
@@ -27,7 +27,7 @@ class SkipsPhase(Participant):
         self.decide("commit")
 
 
-@breaks("AC.S1", search="--crashes 2 --recoveries 1")
+@breaks("agreement", search="--crashes 2 --recoveries 1")
 class CommitsOnReturn(Participant):
     """A site that recovers in the precommitted state (p) commits, although the others may have
     aborted meanwhile.
@@ -40,7 +40,7 @@ class CommitsOnReturn(Participant):
             super().recover()
 
 
-@breaks("AC.S1", search="3pc_back_too_early --until 1 --crashes 1 --recoveries 1")
+@breaks("agreement", search="3pc_back_too_early --until 1 --crashes 1 --recoveries 1")
 class NeverAway(Participant):
     """A recovered site takes part in termination as if it had never crashed."""
 
@@ -50,7 +50,9 @@ class NeverAway(Participant):
 
 
 @breaks(
-    "AC.S1", search="3pc_two_leaders --until 2 --crashes 2 --recoveries 0", needs="participants>=4"
+    "agreement",
+    search="3pc_two_leaders --until 2 --crashes 2 --recoveries 0",
+    needs="participants>=4",
 )
 class RestartsTimeout(Participant):
     """A site restarts its timeout on a state request. If the request reaches only some sites, two

@@ -4,7 +4,7 @@ from playground.protocol import breaks, upon
 from protocols.commit.tree_commit import Impatience, Site
 
 
-@breaks("AC.S3", search="--set n=3 --set width=1 --timers 0")
+@breaks("unanimity", search="--set n=3 --set width=1 --timers 0")
 class SpeaksTooSoon(Site):
     """An inner site votes without waiting for the votes of its children."""
 
@@ -12,7 +12,7 @@ class SpeaksTooSoon(Site):
         return self.above is not None or super().all_below_agree()
 
 
-@breaks("AC.S1", "AC.S5", search="--set n=2 --timers 1")
+@breaks("agreement", "no_unilateral_abort", search="--set n=2 --timers 1")
 class TimeoutAborts(Site):
     """A site that has voted "yes" aborts on a timeout, instead of asking its parent."""
 

@@ -9,7 +9,7 @@ from protocols.commit.two_phase_commit import Ack, Coordinator, Decision, Decisi
 from protocols.commit.two_phase_commit import Participant, Status, Vote, VoteTimeout
 
 
-@breaks("AC.S1", "AC.S5", search="--set participants=2 --timers 0 --crashes 1")
+@breaks("agreement", "no_unilateral_abort", search="--set participants=2 --timers 0 --crashes 1")
 class VoteBeforeLog(Participant):
     """The participant votes "yes" before PREPARED is on disk. After a crash in between, it has no
     record of its vote, and aborts while the others commit.
@@ -24,8 +24,8 @@ class VoteBeforeLog(Participant):
 
 
 @breaks(
-    "AC.S1",
-    "AC.S5",
+    "agreement",
+    "no_unilateral_abort",
     search="--set participants=2 --set cooperative=true --timers 1",
     needs="cooperative=true participants>=2",
 )
@@ -40,7 +40,7 @@ class CoopGuess(Participant):
             self.apply_outcome("abort")
 
 
-@breaks("AC.S1", "AC.S5", search="--set participants=2 --timers 0 --crashes 1")
+@breaks("agreement", "no_unilateral_abort", search="--set participants=2 --timers 0 --crashes 1")
 class TimeoutAborts(Participant):
     """A prepared participant aborts on a timeout."""
 
@@ -51,7 +51,7 @@ class TimeoutAborts(Participant):
 
 
 @breaks(
-    "AC.S4",
+    "isolation",
     search="--set participants=2 --ask 'c Begin' --ask 'p1 Lock tx=T2' --timers 0 --crashes 1",
 )
 class LostLocks(Participant):
@@ -63,8 +63,8 @@ class LostLocks(Participant):
 
 
 @breaks(
-    "AC.S1",
-    "AC.S3",
+    "agreement",
+    "unanimity",
     search="--set participants=2 --set presume=commit --ask 'p1 PrepareNow' --ask 'p2 Refuse' "
     "--crashes 1",
     needs="presume=commit",
@@ -79,7 +79,7 @@ class EagerPrepare(Participant):
 
 
 @breaks(
-    "AC.S1",
+    "agreement",
     search="--set participants=2 --set presume=abort --set cooperative=true --ask 'c Begin' "
     "--ask 'p2 ReadOnly' --crashes 1",
     needs="cooperative=true participants>=2",
@@ -97,7 +97,7 @@ class ReaderTestifies(Participant):
             super().on_peer_inquire(src)
 
 
-@breaks("AC.S1", "AC.S6", search="--set participants=2 --timers 0 --crashes 1")
+@breaks("agreement", "commit_point", search="--set participants=2 --timers 0 --crashes 1")
 class TellBeforeLog(Coordinator):
     """The coordinator announces the commit before COMMIT is on disk."""
 
@@ -106,7 +106,7 @@ class TellBeforeLog(Coordinator):
         super().decide(outcome)
 
 
-@breaks("AC.S1", search="--set participants=2 --timers 0 --crashes 1")
+@breaks("agreement", search="--set participants=2 --timers 0 --crashes 1")
 class HastyAnswer(Coordinator):
     """The coordinator answers an inquiry with "abort" while it keeps collecting votes."""
 
@@ -118,7 +118,7 @@ class HastyAnswer(Coordinator):
             super().on_inquire(src)
 
 
-@breaks("AC.S3", search="--set participants=2 --timers 0 --duplicates 1")
+@breaks("unanimity", search="--set participants=2 --timers 0 --duplicates 1")
 class CountsTwice(Coordinator):
     """The coordinator counts votes instead of voters, so a duplicate vote counts twice."""
 
@@ -134,7 +134,7 @@ class CountsTwice(Coordinator):
             super().on_vote(src, vote)
 
 
-@breaks("AC.S1", search="--set participants=2 --timers 0 --crashes 1")
+@breaks("agreement", search="--set participants=2 --timers 0 --crashes 1")
 class ForgetsEarly(Coordinator):
     """The coordinator forgets a commit after the first ack, and answers later inquiries with
     "abort".
@@ -147,7 +147,7 @@ class ForgetsEarly(Coordinator):
             self.forget()
 
 
-@breaks("AC.S1", search="--set participants=2 --timers 0 --crashes 1")
+@breaks("agreement", search="--set participants=2 --timers 0 --crashes 1")
 class BeginsAgain(Coordinator):
     """The coordinator treats a forgotten transaction as a new one. Old votes count again, although
     it has told some of the voters to abort.
@@ -164,8 +164,8 @@ class BeginsAgain(Coordinator):
 
 
 @breaks(
-    "AC.S1",
-    "AC.S3",
+    "agreement",
+    "unanimity",
     search="--set participants=2 --set presume=commit --crashes 1",
     needs="presume=commit",
 )
@@ -180,7 +180,7 @@ class CollectsUnlogged(Coordinator):
             self.set_timer(VoteTimeout())
 
 
-@breaks("AC.S1", search="--set participants=2 --timers 0", byzantine=True)
+@breaks("agreement", search="--set participants=2 --timers 0", byzantine=True)
 class TwoFaced(Coordinator):
     """An equivocating coordinator tells the first participant to commit and the others to abort. It
     sends every message in its own name, so signatures do not expose it.

@@ -49,7 +49,7 @@ class Impatient(Process):
 
 
 @breaks(
-    "OF.S2",
+    "agreement",
     search="--set n=2 --ask 'p1 Propose value=A' --ask 'p2 Propose value=B' "
     "--ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p2' --timers 0",
 )
@@ -67,7 +67,7 @@ class SureOfItself(Process):
 
 
 @breaks(
-    "OF.S2",
+    "agreement",
     search="--set n=2 --ask 'p1 Propose value=A' --ask 'p2 Propose value=B' "
     "--ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p2' --timers 1",
 )

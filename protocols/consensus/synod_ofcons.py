@@ -228,8 +228,8 @@ class Process(Role):
 
 
 @breaks(
-    "OF.S2",
-    "OF.S3",
+    "agreement",
+    "one_value_per_ballot",
     search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0 --duplicates any",
 )
 class Literal(Process):

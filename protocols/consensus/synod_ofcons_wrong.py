@@ -8,7 +8,11 @@ from protocols.consensus.synod_ofcons import Ack, Ballot, Impose, Literal, Proce
 __all__ = ["DecideOnAccept", "ForgottenBallot", "IdsFromZero", "Literal", "SkipAll"]
 
 
-@breaks("OF.S2", "OF.S5", search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0")
+@breaks(
+    "agreement",
+    "chosen_stays",
+    search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0",
+)
 class SkipAll(Process):
     """Every process skips READ in its first ballot, which is safe only for ballot 1."""
 
@@ -17,8 +21,8 @@ class SkipAll(Process):
 
 
 @breaks(
-    "OF.S2",
-    "OF.S5",
+    "agreement",
+    "chosen_stays",
     search="--set skip_first_read=true --ask 'p1 Propose value=A' --ask 'p2 Propose value=B' "
     "--timers 0",
     needs=lambda idempotent_read: "" if idempotent_read else "skip_first_read=true",
@@ -34,8 +38,8 @@ class IdsFromZero(Process):
 
 
 @breaks(
-    "OF.S3",
-    "OF.S2",
+    "one_value_per_ballot",
+    "agreement",
     search="--set skip_first_read=true --ask 'p1 Propose value=A' --ask 'p1 Propose value=B' "
     "--timers 0 --crashes 1",
     needs=lambda idempotent_read: "" if idempotent_read else "skip_first_read=true",
@@ -48,7 +52,7 @@ class ForgottenBallot(Process):
     ballot: Ballot = 0
 
 
-@breaks("OF.S2", search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0")
+@breaks("agreement", search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0")
 class DecideOnAccept(Process):
     """A process decides as soon as it accepts, although it may be the only one that has. If it
     crashes, the others may choose another value.

@@ -4,7 +4,7 @@ from playground.protocol import Pid, breaks, upon
 from protocols.coordination.chandy_lamport import Account, Marker, Transfer
 
 
-@breaks("CL.S1", "CL.S2")
+@breaks("consistent", "conserved")
 class NoMarkers(Account):
     """Nodes record their balances, but not the messages in flight."""
 
@@ -14,7 +14,7 @@ class NoMarkers(Account):
         self.got |= {src: self.got.get(src, 0) + amount}
 
 
-@breaks("CL.S1", "CL.S2")
+@breaks("consistent", "conserved")
 class OneMarker(Account):
     """The first marker ends the recording of all channels, although it applies only to its own."""
 

@@ -5,7 +5,7 @@ from playground.protocol.election import Elect
 from protocols.coordination.leader_by_consensus import Process
 
 
-@breaks("LE.S1", search="--timers 0")
+@breaks("one_leader", search="--timers 0")
 class Usurper(Process):
     """A candidate acts as the leader before consensus decides, although others may be candidates
     too.

@@ -4,7 +4,7 @@ from playground.protocol import Pid, breaks, upon
 from protocols.coordination.lock_service import Alive, Client, Number, Session, Token
 
 
-@breaks("LK.S1", search="lk_late_answer --until 3")
+@breaks("one_holder", search="lk_late_answer --until 3")
 class FromTheAnswer(Client):
     """The client measures its lease from the arrival of the reply. The servers started measuring
     earlier, so the client may still use the lock after the lease has expired.

@@ -27,7 +27,7 @@ class NoFill(Process):
         pass
 
 
-@breaks("VS.S5", "same_messages", search=SUSPECTED)
+@breaks("kept_while_lacking", "same_messages", search=SUSPECTED)
 class ForgetsAtOnce(Process):
     """A process that has delivered a message keeps no copy for others."""
 
@@ -48,7 +48,7 @@ class TakesLateOnes(Process):
             self.deliver(frozenset({MC(vid, sender, seq, m, after)}))
 
 
-@breaks("VS.S4", search="--ask 'p1 Broadcast m=a' --ask 'p1 Broadcast m=b' --timers 0")
+@breaks("causal_order", search="--ask 'p1 Broadcast m=a' --ask 'p1 Broadcast m=b' --timers 0")
 class IgnoresGaps(Process):
     """A process delivers a message immediately, even if a causal predecessor is missing."""
 

@@ -4,7 +4,7 @@ from playground.protocol import Pid, breaks, upon
 from protocols.impossibility.atm_bank import Bank, Cash, Done, Machine, Number, Withdraw
 
 
-@breaks("AB.S1", search="--timers 1")
+@breaks("debited_once", search="--timers 1")
 class NoTxid(Bank):
     """The bank does not record withdrawal numbers, so it treats every retry as a new request."""
 
@@ -12,7 +12,7 @@ class NoTxid(Bank):
         return False
 
 
-@breaks("AB.S1", search="--duplicates 1")
+@breaks("debited_once", search="--duplicates 1")
 class ForgetsEarly(Bank):
     """The bank forgets a settled withdrawal, although a duplicate may still be in flight."""
 
@@ -27,7 +27,7 @@ class ForgetsEarly(Bank):
         self.forgotten |= {tx}
 
 
-@breaks("AB.S2")
+@breaks("no_free_cash")
 class PaysFirst(Machine):
     """The machine dispenses the cash before the bank has replied."""
 

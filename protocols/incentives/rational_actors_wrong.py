@@ -4,7 +4,7 @@ from playground.protocol import Pid, Signed, breaks, upon
 from protocols.incentives.rational_actors import Actor, Complaint, Fined, Update
 
 
-@breaks("RA.S1", search="ra_slander --until 2")
+@breaks("guilty", search="ra_slander --until 2")
 class BelievesComplaints(Actor):
     """An actor fines the accused without checking the proof in the complaint."""
 

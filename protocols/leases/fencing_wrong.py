@@ -5,7 +5,7 @@ from protocols.leases.fencing import Epoch, Gate, Grantor, Kill, Killed, Nonce, 
 
 
 @breaks(
-    "FN.S1",
+    "epochs_in_order",
     search="--set retry=14 --ask 'c1 Store value=A' --ask 'c2 Store value=B' --horizon 14",
 )
 class NoFencing(Storage):
@@ -16,7 +16,7 @@ class NoFencing(Storage):
 
 
 @breaks(
-    "FN.S1",
+    "epochs_in_order",
     search="--set policy=kill --set retry=14 --ask 'c1 Store value=A' --ask 'c2 Store value=B' "
     "--horizon 14",
     needs="policy=kill",
@@ -32,7 +32,7 @@ class NoGate(Gate):
 
 
 @breaks(
-    "FN.S2",
+    "one_writer",
     search="--set retry=20 --ask 'c1 Store value=A' --ask 'c2 Store value=B' --crashes 1 "
     "--horizon 10 --grain 10",
 )
@@ -44,7 +44,7 @@ class ForgetsEpoch(Grantor):
     epoch: Epoch = 0
 
 
-@breaks("FN.S3", search="--ask 'c1 Read' --horizon 1")
+@breaks("read_is_fenced", search="--ask 'c1 Read' --horizon 1")
 class SilentReads(Storage):
     """The storage does not record the epoch of a read.  A late write from an earlier owner can
     still change the value that the new owner has just read.

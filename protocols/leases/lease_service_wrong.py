@@ -4,7 +4,7 @@ from playground.protocol import Instant, Pid, breaks, upon
 from protocols.leases.lease_service import Deny, Epoch, Grantor, Holder, LeaseGrant, LeaseReq, Nonce
 
 
-@breaks("LS.S1", search="--ask 'h1 Acquire' --ask 'h2 Acquire' --crashes 1 --horizon 12")
+@breaks("one_owner", search="--ask 'h1 Acquire' --ask 'h2 Acquire' --crashes 1 --horizon 12")
 class NoRebootWait(Grantor):
     """A recovered grantor has forgotten the expiry, and grants the lease to the next node that
     asks.
@@ -15,7 +15,7 @@ class NoRebootWait(Grantor):
 
 
 @breaks(
-    "LS.S1",
+    "one_owner",
     search="--set retry=20 --ask 'h1 Acquire' --ask 'h2 Acquire' --horizon 10 --grain 5",
 )
 class TermFromReceipt(Holder):
@@ -29,7 +29,7 @@ class TermFromReceipt(Holder):
 
 
 @breaks(
-    "LS.S1",
+    "one_owner",
     search="--set rho=0.5 --ask 'h1 Acquire' --ask 'h2 Acquire' --drifts 1 --horizon 12",
     needs=lambda rho: "" if rho else "rho=0.5",
 )
@@ -41,7 +41,7 @@ class FullTerm(Holder):
 
 
 @breaks(
-    "LS.S1",
+    "one_owner",
     search="--set retry=20 --ask 'h1 Acquire' --ask 'h2 Acquire' --ask 'h1 Acquire' --crashes 1 "
     "--horizon 11 --grain 11",
 )
@@ -55,7 +55,7 @@ class SameLife(Holder):
 
 
 @breaks(
-    "LS.S1",
+    "one_owner",
     search="--ask 'h1 Acquire' --ask 'h2 Acquire' --ask 'h1 GiveUp' --ask 'h1 Acquire' --horizon 1",
 )
 class SameEpoch(Grantor):

@@ -31,7 +31,7 @@ class ForgetsTime(Writer):
 
 
 @breaks(
-    "RG.S2",
+    "t_monotone",
     "atomic",
     search="--set servers=1 --set readers=1 --ask 'w1 Write value=A' --ask 'w1 Write value=B' "
     "--ask 'r1 Read' --timers 0 --duplicates any",

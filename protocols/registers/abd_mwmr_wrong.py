@@ -19,7 +19,7 @@ class CountsAlone(Writer):
 
 
 @breaks(
-    "RG.S4",
+    "same_value",
     "atomic",
     search="quiz1_no_name --until 1 --ask 'r1 Read' --ask 'r2 Read' --timers 0 --walks 100",
 )
@@ -32,7 +32,7 @@ class NoName(Writer):
 
 
 @breaks(
-    "RG.S4",
+    "same_value",
     search="--set servers=2 --set writers=1 --ask 'w1 Write value=A' --ask 'w1 Write value=B' "
     "--timers 0 --crashes 1",
 )

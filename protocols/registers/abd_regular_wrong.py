@@ -63,7 +63,7 @@ class ForgetsTime(Writer):
 
 
 @breaks(
-    "RG.S2",
+    "t_monotone",
     "regular",
     search="--set servers=1 --set readers=1 --ask 'w1 Write value=A' --ask 'w1 Write value=B' "
     "--ask 'r1 Read' --timers 0 --duplicates any",
@@ -78,7 +78,7 @@ class TakesAllWrites(Server):
 
 
 @breaks(
-    "RG.S3",
+    "acknowledged_is_stored",
     "regular",
     search="--set readers=1 --ask 'w1 Write value=A' --ask 'r1 Read' --timers 0 --crashes 1",
 )

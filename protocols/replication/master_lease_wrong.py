@@ -7,7 +7,7 @@ from protocols.replication.master_lease import Promise, Server
 from protocols.replication.multi_paxos import Ballot, Read
 
 
-@breaks("ML.S1", search="ml_reboot_forget --until 2 --ask 'p3 Appoint who=p3' --horizon 1")
+@breaks("one_master", search="ml_reboot_forget --until 2 --ask 'p3 Appoint who=p3' --horizon 1")
 class NoRebootWait(Server):
     """A recovered server forgets the lease that it granted, and helps to elect another leader."""
 
@@ -15,7 +15,7 @@ class NoRebootWait(Server):
         pass
 
 
-@breaks("ML.S1", search="ml_own_read --until 1 --ask 'p2 Appoint who=p2' --horizon 1")
+@breaks("one_master", search="ml_own_read --until 1 --ask 'p2 Appoint who=p2' --horizon 1")
 class FreeToLead(Server):
     """A server that wants to lead accepts its own phase 1 request (READ), although it has granted
     the lease to another server.
@@ -29,7 +29,7 @@ class FreeToLead(Server):
             super().read(src, ballot, start)
 
 
-@breaks("ML.S1", search="ml_from_receipt --until 1 --ask 'p3 Appoint who=p3' --horizon 6")
+@breaks("one_master", search="ml_from_receipt --until 1 --ask 'p3 Appoint who=p3' --horizon 6")
 class TermFromReceipt(Server):
     """The master measures the term from when a promise arrives, although the sender started its
     term earlier.
@@ -40,7 +40,7 @@ class TermFromReceipt(Server):
         super().extend(src, ballot, self.local_time())
 
 
-@breaks("ML.S2", search="ml_read_early --until 2")
+@breaks("fresh", search="ml_read_early --until 2")
 class ReadEarly(Server):
     """A new master serves reads before it has completed the slots that earlier leaders left
     unfinished. It may miss a command that is already committed.

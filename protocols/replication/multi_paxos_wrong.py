@@ -8,7 +8,7 @@ from protocols.replication.multi_paxos import Read, Server, Vote
 TWO_LEADERS = "--ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p2' --ask 'p1 Submit command=A' "
 
 
-@breaks("MP.S1", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
+@breaks("one_command_per_slot", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
 class IgnoreOldVotes(Server):
     """A new leader starts after the last decision that it knows, and ignores the reported votes.
     One of them may be chosen although no server has learned it yet.
@@ -18,7 +18,7 @@ class IgnoreOldVotes(Server):
         pass
 
 
-@breaks("MP.S3", search=TWO_LEADERS + "--ask 'p1 Submit command=B' --timers 0")
+@breaks("only_chosen", search=TWO_LEADERS + "--ask 'p1 Submit command=B' --timers 0")
 class AssumeNoop(Server):
     """A new leader decides a no-op for a gap without running phase 2.  The old leader may still
     fill that slot.
@@ -31,7 +31,11 @@ class AssumeNoop(Server):
             super().impose(slot, command)
 
 
-@breaks("MP.S4", "MP.S1", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
+@breaks(
+    "promises_kept",
+    "one_command_per_slot",
+    search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0",
+)
 class PromiseForUsedSlots(Server):
     """An acceptor keeps its promise only for slots in which it has accepted a command, so the old
     leader can still get a command chosen in the next slot.
@@ -48,7 +52,7 @@ class PromiseForUsedSlots(Server):
             self.send(Abort(ballot, promised), to=src)
 
 
-@breaks("MP.S1", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
+@breaks("one_command_per_slot", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
 class TellDecidedOnly(Server):
     """An acceptor reports only the slots that it knows to be decided, instead of all its votes."""
 
@@ -63,7 +67,7 @@ class TellDecidedOnly(Server):
 
 
 @breaks(
-    "MP.S1",
+    "one_command_per_slot",
     search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0 --crashes 1",
 )
 class ForgottenVotes(Server):

@@ -6,7 +6,7 @@ from playground.protocol.logs import Slot, Submit
 from protocols.replication.paxos_primary import Copied, Copy, Epoch, Group, Log, Replica
 
 
-@breaks("PP.S2", search="pp_majority --until 2 --timers 0 --ask 'p2 Accuse who=p1'")
+@breaks("nothing_lost", search="pp_majority --until 2 --timers 0 --ask 'p2 Accuse who=p1'")
 class MajorityIsEnough(Replica):
     """The primary commits what a majority stores, as in Paxos, but the next primary does not read
     from a majority.
@@ -17,7 +17,7 @@ class MajorityIsEnough(Replica):
         self.carry_out(lengths[-majority(self.group.members)])
 
 
-@breaks("PP.S2", search="pp_outsider --until 2 --timers 0")
+@breaks("nothing_lost", search="pp_outsider --until 2 --timers 0")
 class AnybodyLeads(Replica):
     """An excluded replica proposes a group with itself as primary.  Paxos accepts any proposal, so
     commands committed without that replica are lost.
@@ -30,7 +30,7 @@ class AnybodyLeads(Replica):
         self.request("groups", Submit(Group(epoch + 1, (self.pid, *rest))))
 
 
-@breaks("PP.S2", search="pp_any_primary --until 2 --timers 0")
+@breaks("nothing_lost", search="pp_any_primary --until 2 --timers 0")
 class AnyPrimary(Replica):
     """A backup accepts the log of any primary, even a deposed one."""
 

@@ -6,7 +6,7 @@ from playground.protocol.logs import Command, Slot, Submit
 from protocols.replication.primary_backup import Epoch, Leased, Replica, Update, Updated
 
 
-@breaks("PB.S3", search="--ask 'p1 Submit command=A' --set n=2 --crashes 1")
+@breaks("nothing_lost", search="--ask 'p1 Submit command=A' --set n=2 --crashes 1")
 class AnswerFirst(Replica):
     """The primary replies before it replicates the command.  If it crashes in between, the command
     is lost.
@@ -23,7 +23,7 @@ class AnswerFirst(Replica):
 
 
 @breaks(
-    "PB.S3",
+    "nothing_lost",
     search="pb_late_update --until 2 --timers 0",
     needs=lambda detector: "detector=detectors/scripted" if detector == "fixed_timeout" else "",
 )
@@ -39,7 +39,9 @@ class AnyEpoch(Replica):
 
 
 @breaks(
-    "PB.S3", search="pb_lease_alone --until 2", needs=lambda lease: "" if lease else "n=2 lease=20"
+    "nothing_lost",
+    search="pb_lease_alone --until 2",
+    needs=lambda lease: "" if lease else "n=2 lease=20",
 )
 class GoOnAlone(Leased):
     """A primary that holds the lease continues without a suspected backup.  When the lease expires,

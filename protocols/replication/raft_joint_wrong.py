@@ -8,7 +8,7 @@ from protocols.replication.raft import Members
 from protocols.replication.raft_joint import Server
 
 
-@breaks("RF.S3", search="rf_joint_skipped --until 3 --timers 1")
+@breaks("leaders_have_it_all", search="rf_joint_skipped --until 3 --timers 1")
 class DirectSwitch(Server):
     """The leader appends C_new without a joint phase, so the two configurations can form disjoint
     majorities (figure 10)."""

@@ -6,7 +6,7 @@ from protocols.replication.raft import Careful, ElectionTimeout, Transfer
 from protocols.replication.raft_lease import Server
 
 
-@breaks("one_leader_with_a_lease", "RF.S5", search="rf_lease_in_transfer --until 2 --horizon 1")
+@breaks("one_leader_with_a_lease", "fresh", search="rf_lease_in_transfer --until 2 --horizon 1")
 class LeaseInTransfer(Server):
     """A leader keeps serving lease reads during a leadership transfer, although the target does not
     wait for the lease to expire.
@@ -17,7 +17,7 @@ class LeaseInTransfer(Server):
         raft.Server.on_transfer(self, to)
 
 
-@breaks("one_leader_with_a_lease", "RF.S5", search="rf_vote_after_restart --until 2 --horizon 1")
+@breaks("one_leader_with_a_lease", "fresh", search="rf_vote_after_restart --until 2 --horizon 1")
 class VoteAfterRestart(Server):
     """A recovered server forgets its recent contact with the leader, and votes for another
     candidate at once.
@@ -29,7 +29,7 @@ class VoteAfterRestart(Server):
 
 @breaks(
     "one_leader_with_a_lease",
-    "RF.S5",
+    "fresh",
     search="rf_slow_clock --until 2 --horizon 1",
     needs=lambda rho: "" if rho else "rho=0.5",
 )

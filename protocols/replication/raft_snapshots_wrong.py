@@ -6,7 +6,7 @@ from protocols.replication.raft import Entry, Term
 from protocols.replication.raft_snapshots import Server, Snapshot
 
 
-@breaks("RF.S3", search="rf_snapshot_vote --until 2 --timers 1")
+@breaks("leaders_have_it_all", search="rf_snapshot_vote --until 2 --timers 1")
 class VoteByLogOnly(Server):
     """Elections ignore the snapshot's last index and term.  A server that has compacted its whole
     log votes as if it had never stored an entry."""
@@ -15,7 +15,7 @@ class VoteByLogOnly(Server):
         return super().last() if self.log else (0, 0)
 
 
-@breaks("RF.S3", search="rf_snapshot_suffix --until 3 --timers 1")
+@breaks("leaders_have_it_all", search="rf_snapshot_suffix --until 3 --timers 1")
 class DiscardSuffix(Server):
     """A follower discards its whole log for every new snapshot (figure 13 without step 6),
     including later entries that it has acknowledged."""

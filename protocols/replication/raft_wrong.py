@@ -8,7 +8,9 @@ from protocols.replication.raft import RequestVote, Server, Term, Vote
 TWO_TERMS = "--set n=3 --set noop=false --ask 'p1 Submit command=A' --timers 2 "
 
 
-@breaks("RF.S4", "RF.S3", search="rf_figure8 --until 4 --timers 1", needs="noop=false")
+@breaks(
+    "same_log", "leaders_have_it_all", search="rf_figure8 --until 4 --timers 1", needs="noop=false"
+)
 class CountOldTerms(Server):
     """The leader commits an entry of an earlier term as soon as a majority stores it (figure 8).  A
     later leader may lack the entry and overwrite it.
@@ -22,14 +24,14 @@ class CountOldTerms(Server):
                 break
 
 
-@breaks("RF.S1", search="--set n=3 --timers 2 --crashes 1")
+@breaks("one_leader_per_term", search="--set n=3 --timers 2 --crashes 1")
 class ForgetVote(Server):
     """A server does not persist its vote.  After a crash it votes again in the same term."""
 
     voted_for: Pid | None = None
 
 
-@breaks("RF.S3", search=TWO_TERMS)
+@breaks("leaders_have_it_all", search=TWO_TERMS)
 class AnyLogWins(Server):
     """A server votes for the first candidate that asks, without checking that its log is up to
     date.
@@ -44,7 +46,7 @@ class AnyLogWins(Server):
         self.send(Vote(self.term, granted), to=src)
 
 
-@breaks("RF.S3", search="rf_old_append --until 2 --timers 1")
+@breaks("leaders_have_it_all", search="rf_old_append --until 2 --timers 1")
 class AlwaysCut(Server):
     """A follower always truncates its log after the entries that it receives.  A delayed
     AppendEntries deletes entries that the follower has already acknowledged.
@@ -56,7 +58,7 @@ class AlwaysCut(Server):
 
 
 @breaks(
-    "RF.S3",
+    "leaders_have_it_all",
     search="rf_membership --until 2 --timers 1",
     needs=lambda n, spare: "n=4" if n + spare < 4 else "",
 )
@@ -70,7 +72,7 @@ class ChangeBeforeCommit(Server):
         return not self.is_changing()
 
 
-@breaks("RF.S3", search="rf_membership --until 2 --timers 1")
+@breaks("leaders_have_it_all", search="rf_membership --until 2 --timers 1")
 class ChangeAtOnce(Server):
     """A leader starts a membership change at any time, even while the previous one is uncommitted.
     The majorities of the configurations before and after both changes can be disjoint.
@@ -80,7 +82,7 @@ class ChangeAtOnce(Server):
         return True
 
 
-@breaks("RF.S5", search="rf_read_before_noop --until 2 --timers 1")
+@breaks("fresh", search="rf_read_before_noop --until 2 --timers 1")
 class ReadBeforeNoop(Server):
     """A new leader confirms reads before its no-op is committed.  It has every committed entry, but
     its commit index may be stale.
@@ -94,7 +96,7 @@ class ReadBeforeNoop(Server):
             self.confirm_if_acknowledged(number)
 
 
-@breaks("RF.S5", search="rf_old_acks --until 2 --timers 1")
+@breaks("fresh", search="rf_old_acks --until 2 --timers 1")
 class OldAcks(Server):
     """The leader counts every heartbeat reply, even to a heartbeat sent before the read began."""
 

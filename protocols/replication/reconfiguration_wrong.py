@@ -6,7 +6,7 @@ from protocols.replication.reconfiguration import Server
 
 
 @breaks(
-    "MP.S2",
+    "same_log",
     search="mp_wide_window --until 2 --timers 0 --ask 'p4 Appoint who=p4' "
     "--ask 'p4 Submit command=y'",
 )
@@ -19,7 +19,7 @@ class WideWindow(Server):
         return super().last_slot() + 1
 
 
-@breaks("MP.S2", search="mp_old_promises --until 2 --timers 0")
+@breaks("same_log", search="mp_old_promises --until 2 --timers 0")
 class AnyPromise(Server):
     """The leader counts promises from the old acceptors as a quorum of the new configuration."""
 

@@ -8,7 +8,7 @@ from protocols.replication.state_machine import Replica, Reply, Request
 ADD = "--set clients=1 --ask 'p1 Appoint who=p1' --ask 'c1 Call f=add value=1' "
 
 
-@breaks("SM.S3", "SM.S2", search=ADD + "--set n=1 --duplicates 1 --timers 0")
+@breaks("exactly_once", "linearizable", search=ADD + "--set n=1 --duplicates 1 --timers 0")
 class NoSessions(Replica):
     """A replica keeps no client sessions, so a retried request takes effect again."""
 
@@ -16,7 +16,7 @@ class NoSessions(Replica):
         return False
 
 
-@breaks("SM.S1", "SM.S3", search=ADD + "--ask 'p2 Appoint who=p1' --set n=2 --timers 1")
+@breaks("same_state", "exactly_once", search=ADD + "--ask 'p2 Appoint who=p1' --set n=2 --timers 1")
 class OwnSessions(Replica):
     """A replica keeps sessions only for the clients that it served, instead of replicating them.
     One replica then skips a duplicate that another applies.
@@ -31,7 +31,7 @@ class OwnSessions(Replica):
 
 
 @breaks(
-    "SM.S2",
+    "linearizable",
     search="--set n=2 --ask 'p1 Appoint who=p1' --ask 'c1 Call f=add value=1' "
     "--ask 'c2 Call f=read value=-' --timers 1",
 )
@@ -50,7 +50,7 @@ class LocalReads(Replica):
 
 
 @breaks(
-    "SM.S2",
+    "linearizable",
     search="--set n=1 --ask 'c1 Call f=add value=1' --ask 'c2 Call f=add value=2' --timers 0",
 )
 class AnswerFirst(Replica):

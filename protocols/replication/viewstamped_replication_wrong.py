@@ -6,7 +6,7 @@ from protocols.replication.viewstamped_replication import GetState, Log, NewStat
 from protocols.replication.viewstamped_replication import PrepareOK, Replica, StartView, View
 
 
-@breaks("VR.S2", search="vr_diskless_flaw --until 4 --timers 1")
+@breaks("nothing_lost", search="vr_diskless_flaw --until 4 --timers 1")
 class Diskless(Replica):
     """The view number is not persisted, as published in 2012.  A replica may recover into a view
     that it had already left, while its vote for the next view is still in flight.
@@ -15,7 +15,7 @@ class Diskless(Replica):
     view: View = 0
 
 
-@breaks("VR.S2", search="vr_state_transfer --until 2 --timers 2")
+@breaks("nothing_lost", search="vr_state_transfer --until 2 --timers 2")
 class TruncatesLog(Replica):
     """A replica that learns of a later view enters it, and truncates its log to its commit number
     before the new state arrives, as published in 2012.  The next view change may prefer that log.
@@ -30,7 +30,7 @@ class TruncatesLog(Replica):
         return super().is_current(src, view)
 
 
-@breaks("VR.S2", search="--ask 'p1 Submit command=A' --timers 0 --crashes 1 --duplicates 1")
+@breaks("nothing_lost", search="--ask 'p1 Submit command=A' --timers 0 --crashes 1 --duplicates 1")
 class NoRecovery(Replica):
     """A replica that has lost its state skips recovery, and resumes with an empty log."""
 
@@ -38,7 +38,7 @@ class NoRecovery(Replica):
         self.start()
 
 
-@breaks("VR.S2", search="vr_longest_log --until 2 --timers 1")
+@breaks("nothing_lost", search="vr_longest_log --until 2 --timers 1")
 class LongestLog(Replica):
     """The new primary adopts the longest log, regardless of its view."""
 
@@ -47,7 +47,7 @@ class LongestLog(Replica):
         return 0, len(log)
 
 
-@breaks("VR.S2", search="--ask 'p1 Submit command=A' --timers 1")
+@breaks("nothing_lost", search="--ask 'p1 Submit command=A' --timers 1")
 class LatePrepare(Replica):
     """A backup that has sent its log to the next primary still accepts Prepare from the old one."""
 
@@ -60,7 +60,7 @@ class LatePrepare(Replica):
             super().prepare(src, view, command, op, commit)
 
 
-@breaks("VR.S2", search="vr_late_startview --until 2 --timers 1")
+@breaks("nothing_lost", search="vr_late_startview --until 2 --timers 1")
 class AnyStartView(Replica):
     """A backup adopts the log of every StartView for its view.  A late duplicate erases entries
     that the backup has acknowledged since.

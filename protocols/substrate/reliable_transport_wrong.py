@@ -7,7 +7,7 @@ from playground.protocol.transports import Arrived
 from protocols.substrate.reliable_transport import Data, Endpoint, Incarnation, Seq
 
 
-@breaks("RT.S2", "RT.S3", search="--timers 1")
+@breaks("at_most_once", "in_order", search="--timers 1")
 class TakesAll(Endpoint):
     """The receiver does not filter duplicates, so a retransmitted message is delivered twice."""
 

@@ -6,7 +6,7 @@ from playground.protocol.consensus import Propose
 from protocols.synchronous.bg_from_c import Lieutenant, Order
 
 
-@breaks("IC2", search="red_any_voice --until 2")
+@breaks("validity", search="red_any_voice --until 2")
 class AnyVoice(Lieutenant):
     """A lieutenant accepts an order from any sender, not just the commander."""
 

@@ -5,7 +5,7 @@ from playground.protocol.byzantine import Value
 from protocols.synchronous.c_from_ic import Process
 
 
-@breaks("C2", search="red_least_value --until 3")
+@breaks("unanimity", search="red_least_value --until 3")
 class Least(Process):
     """A process decides the minimum value, although a traitor may have proposed it."""
 

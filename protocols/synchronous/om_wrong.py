@@ -6,7 +6,7 @@ from protocols.synchronous.om import Lieutenant, Order, Path
 
 
 @breaks(
-    "IC1",
+    "agreement",
     search="--set n=5 --corrupt c --forgeries 2 --walks 20000 --seed 5",
     needs=lambda n, m: "n=5 m=1" if m == 0 or (m == 1 and n % 2 == 0) else "",
 )
@@ -20,7 +20,7 @@ class TieOwn(Lieutenant):
         return own if 2 * votes.count(own) == len(votes) else super().majority(own, others)
 
 
-@breaks("IC1", search="--timers 0 --crashes 1")
+@breaks("agreement", search="--timers 0 --crashes 1")
 class CountsItself(Lieutenant):
     """A lieutenant also counts the value that it relayed as a vote, so the lieutenants count
     different votes.
@@ -30,7 +30,7 @@ class CountsItself(Lieutenant):
         return super().majority(own, [own, *others])
 
 
-@breaks("IC1", search="--corrupt c --forgeries 3")
+@breaks("agreement", search="--corrupt c --forgeries 3")
 class TakesLate(Lieutenant):
     """A lieutenant accepts an order that is a round late, after it has relayed the default."""
 
@@ -41,7 +41,7 @@ class TakesLate(Lieutenant):
             self.heard |= {path: value}
 
 
-@breaks("IC2", "IC1", search="--corrupt l3 --forgeries 2")
+@breaks("validity", "agreement", search="--corrupt l3 --forgeries 2")
 class TrustsPath(Lieutenant):
     """A lieutenant does not check that the last general of a path is the actual sender."""
 

@@ -7,7 +7,7 @@ from playground.protocol.byzantine import Value
 from protocols.synchronous.sm import Lieutenant
 
 
-@breaks("IC1", search="--corrupt c --forgeries 2")
+@breaks("agreement", search="--corrupt c --forgeries 2")
 class TakesShort(Lieutenant):
     """A lieutenant accepts a chain with fewer signatures than the round number, when it may be too
     late to relay it.
@@ -17,7 +17,7 @@ class TakesShort(Lieutenant):
         return len(chain) <= self.r
 
 
-@breaks("IC1", search="--corrupt c --forgeries 2")
+@breaks("agreement", search="--corrupt c --forgeries 2")
 class CountsAgain(Lieutenant):
     """A lieutenant counts signatures instead of distinct signers, so one general can sign twice."""
 
@@ -25,7 +25,7 @@ class CountsAgain(Lieutenant):
         return len(chain) == self.r
 
 
-@breaks("IC2", search="--corrupt l2 --forgeries 2")
+@breaks("validity", search="--corrupt l2 --forgeries 2")
 class AnyoneCommands(Lieutenant):
     """A lieutenant does not check that the first signature is the commander's."""
 
@@ -33,7 +33,7 @@ class AnyoneCommands(Lieutenant):
         return value in get_args(Value) and self.enough(chain)
 
 
-@breaks("IC1", search="--timers 0 --crashes 1")
+@breaks("agreement", search="--timers 0 --crashes 1")
 class KeepsItself(Lieutenant):
     """A lieutenant does not relay orders, as if all lieutenants had received the same one."""
 

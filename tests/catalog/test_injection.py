@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import catalog
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.text.errors import BadInput
 from tests.sweeps import sweep
 
@@ -47,3 +47,10 @@ def test_copied_strategies_that_extend_the_original_get_a_warning(tmp_path):
     protocol = catalog.load(copy_with_siblings("bracha_broadcast", tmp_path))
     with pytest.warns(UserWarning, match="are not used: .* write 'from bracha_broadcast import'"):
         assert list(protocol.strategies(type(protocol.setup()[0]))) == ["silent"]
+
+
+@pytest.mark.parametrize("name", sweep(catalog.names()))
+def test_an_included_bug_cites_its_properties_by_name(name):
+    protocol = catalog.load(name)
+    cited = {each for bug in protocol.bugs.values() for each in bug.breaks}
+    assert cited <= {each.name for each in protocol.properties}
