@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 import pytest
 
 from playground.checking.model_checker.engine import run
@@ -101,11 +99,13 @@ def calm(system: System) -> Verdict:
 
 
 def test_nodes_that_are_not_alike_give_no_false_alarm() -> None:
-    """The nodes are wrongly declared symmetric; any reported trace must use the real names."""
+    """A wrong declaration of symmetry is refused, and detection reports the node at fault."""
     start = begin([Sender("s", ("a", "b", "c")), Odd("a"), Odd("b"), Odd("c")])
-    with suppress(SearchError):  # "these nodes can't be interchanged"
-        result = run(start, [calm], Faults(), symmetry="Odd")
-        assert result.violation is None or not calm(result.violation.world)
+    with pytest.raises(SearchError, match="a and b can't be interchanged"):
+        run(start, [calm], Faults(), symmetry="Odd")
+    violation = run(start, [calm], Faults(), symmetry="auto").violation
+    assert [delivery.envelope.dst for delivery in violation.trace] == ["b"]
+    assert not calm(violation.world)
 
 
 def test_a_role_with_a_primary_in_it_is_refused() -> None:
