@@ -1,6 +1,11 @@
 """Observations that tell whether an election is still owed, and whether anything can still happen.
 
-Each is a trace that keeps only what still matters, so that it adds few states to a search.
+A stalled election is one that began after the last crash, and has no result although no timer runs
+and no message is in flight. The nodes' fields do not show that, so history variables record it.
+Each is a `Trace`. After every step, `see` picks the step's relevant events, and `longer` gets the
+trace so far (`told`) with those events (`news`) and returns the new trace. A plain trace appends
+them. These two keep only what still matters, so that runs with different pasts reach equal states
+and a search stays small.
 """
 
 from collections.abc import Iterable
@@ -16,6 +21,7 @@ class _LastCall(Trace[Any]):
     """The latest `Elect`, unless a process has crashed since."""
 
     def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
+        """Keep the newest event if it is an `Elect`. A crash empties the trace."""
         latest = (*told, *news)[-1:]
         return tuple((pid, event) for pid, event in latest if isinstance(event, Elect))
 
@@ -24,11 +30,13 @@ class _RunningTimers(Trace[Any]):
     """The timers that are set, and have neither fired nor been lost in a crash."""
 
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Any]]:
+        """Return the step's timeout or crash, and the timers that it sets or cancels."""
         changes = (node_step.event, *node_step.effects)
         kinds = Timer | Crashed | SetTimer | CancelTimer
         return [(node_step.pid, change) for change in changes if isinstance(change, kinds)]
 
     def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
+        """Apply these events to the set of (owner, timer), and sort it so that it is canonical."""
         running = set(told)
         for pid, change in news:
             match change:

@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from playground.catalog.role_code import find_mentions, list_strings
 from playground.core import Ask
 from playground.protocol import Pid
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.protocol.typed_values import (
     arguments_of,
     choices_of,
@@ -42,17 +42,17 @@ MIN_SIMILARITY = 0.7
 class Doubt(NamedTuple):
     """A part of a condition that may be misspelt.
 
-    problem     the error for an answer that rests on it, and `fix` the rest of that sentence
-    word        the word in question, which an input may still bring; "" for any other text
-    is_negated  a misspelling would make the condition true, so that no run settles the doubt
-    is_faint    it counts only if an input has the same word in another case
+    problem           the error for an answer that rests on it, and `fix` the rest of that sentence
+    word              the word in question, which an input may still bring; "" for any other text
+    is_negated        a misspelling would make the condition true, so no run settles the doubt
+    needs_other_case  it counts only if an input has the same word in another case
     """
 
     problem: str
     fix: str = ""
     word: str = ""
     is_negated: bool = False
-    is_faint: bool = False
+    needs_other_case: bool = False
 
     def describe(self, brought: Collection[str] = ()) -> str:
         """Return the error, given the words that inputs have brought."""
@@ -69,7 +69,7 @@ def refuse_doubts(doubts: Iterable[Doubt], asks: Iterable[Ask], is_met: bool) ->
     """Raise BadInput if the answer that a condition `is_met`, or is not, may be due to spelling."""
     brought = sorted(set(list_strings([*asks])) - {""})
     for doubt in doubts:
-        is_void = doubt.is_faint and doubt.word.swapcase() not in brought
+        is_void = doubt.needs_other_case and doubt.word.swapcase() not in brought
         is_settled = _is_known(doubt.word, brought) or (is_met and not doubt.is_negated)
         if not (is_void or is_settled):
             raise BadInput(doubt.describe(brought))

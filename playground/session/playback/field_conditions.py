@@ -1,6 +1,15 @@
 """Conditions on the fields of nodes: `p1.term >= 2`, `p1.log != p2.log`, `a1 in p1.accepts`.
 
-A comparison that the types rule out is refused, as `p1.term == p2.state` is.
+`read_comparison` and `read_membership` parse the text into a `Condition`, a predicate that both a
+scenario's `expect` and a search can evaluate. Most of the work is to keep a typing error from
+passing for an answer:
+
+- A comparison that the types rule out is refused at once, as `p1.term == p2.state` is.
+- A typed value may be ambiguous: `none` is no value or a string, and `LEADER` may be how a card
+  shows `leader`. Each possible parse is a `Meaning`. A comparison keeps them as its `readings`, the
+  likeliest first, and holds if the field equals any of them.
+- No type excludes a misspelt string, as in `p1.state == leeder`. The condition then carries a
+  `Doubt`, and `doubts.refuse_doubts` refuses an answer that may be due to the spelling.
 """
 
 from __future__ import annotations
@@ -131,6 +140,7 @@ def _is_shown_now(session: Session, comparison: FieldTest) -> bool:
 
 
 def _list_doubts(session: Session, comparison: FieldTest) -> Iterator[Doubt]:
+    """Yield the possible misspellings in the likeliest parse of a comparison's value."""
     if not comparison.readings:
         yield Doubt(comparison.mistake)
         return
@@ -157,11 +167,11 @@ def _doubt_value(session: Session, field: Field, value: Any, kind: Any) -> Itera
         if states:
             yield doubt._replace(fix=f"its role has the words {', '.join(states)}")
         else:
-            # Whether a value Z that nobody proposes can be chosen is a fair question.
+            # Whether a value Z that nobody proposes can be chosen is a fair question. So an unknown
+            # letter counts as misspelt only if the run has it in the other case, as z.
             is_letter = len(doubt.word) == 1 and doubt.word.isalpha()
-            yield doubt._replace(
-                is_faint=is_letter and doubt.word.swapcase() not in vocabulary.words
-            )
+            is_other_case_known = doubt.word.swapcase() in vocabulary.words
+            yield doubt._replace(needs_other_case=is_letter and not is_other_case_known)
 
 
 def _list_states(session: Session, field: Field) -> list[str]:

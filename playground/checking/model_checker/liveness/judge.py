@@ -1,14 +1,22 @@
 """Decides whether a run that misses a goal shows a bug. Every command asks `judge_run`.
 
-A *dead end* is a state from which no repair that the model allows (`core/repairs.py`) leads to the
-goal. It is a bug unless the run has broken a stated assumption. The model allows a recovery if it
-has recoveries, and a client repeats a request only if it has a reason: the request was refused or
-ignored, or it has no answer and may be lost, by its declaration or because a node has failed.
-Inputs that users owe are part of every run. The oracles may repeat a report, so a protocol that
-needs one twice is not found to hang.
+A *goal* is a liveness property, such as "every request is answered". A run can miss it for a
+harmless reason: a node is still down, or a client was refused and has not asked again. A *repair*
+(`core/repairs.py`) removes such a reason: it heals a partition, recovers a node, lets a failure
+detector report, or repeats a request. A *dead end* is a state from which the goal is unreachable
+even with every repair that the model allows. `judge_run` asks three questions in turn:
 
-The two answers need different evidence. One run that reaches the goal acquits, so a few seeded
-*trials* come first, which are cheap. Only an exhaustive search convicts.
+1. Is the goal promised in this run? If the run has broken one of its assumptions, it is not.
+2. Is the goal reachable without repairs? Then the run has merely stopped too early.
+3. Is it reachable with repairs? Then the ruling names the ones that are needed.
+
+One run that reaches the goal proves it reachable, so a few seeded random runs, the *trials*, come
+first. Only an exhaustive search proves it unreachable; a search that hits its limit is "unproved".
+
+The model allows a recovery if it has recoveries. A client repeats a request only if it has a
+reason: the request was refused or ignored, or it has no answer and may be lost, by its declaration
+or because a node has failed. Inputs that users owe, such as the release of a lock, are part of
+every run. A detector may repeat a report, so a protocol that needs one twice is not found to hang.
 """
 
 from __future__ import annotations
@@ -199,13 +207,16 @@ class _Hang:
             yield (*healing, Reports(), *asked)
 
     def try_repairs(self, repairs: tuple[Repair, ...]) -> Prospect:
+        """Return whether the goal is reachable after these repairs: by a trial, else a search."""
         if self.run_trial(repairs):
             return "reachable"
         if not self._list_first_actions(repairs) and not self._repeated[repairs]:
             return "dead_end"  # nothing was repaired, so the search without repairs has the answer
         prospect = self.search(repairs)
-        is_lucky = (self.run_trial(repairs, seed) for seed in range(1, SEEDS))
-        return "reachable" if prospect == "unproved" and any(is_lucky) else prospect
+        if prospect == "unproved":  # the search hit its limit, but another trial may succeed
+            is_reached = any(self.run_trial(repairs, seed) for seed in range(1, SEEDS))
+            return "reachable" if is_reached else prospect
+        return prospect
 
     def keep_needed(self, repairs: tuple[Repair, ...]) -> Release:
         """Leave out one repair at a time while the goal is still reached."""

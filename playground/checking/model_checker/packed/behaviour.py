@@ -59,9 +59,8 @@ from playground.protocol.channels import Arrived, opened
 from playground.protocol.containment import describe_exception
 from playground.protocol.crypto import unproved
 from playground.protocol.events import Indicate, Request, Send
-from playground.protocol.execution import find_handling_layer
+from playground.protocol.execution import find_handling_layer, stack
 from playground.protocol.observations import NodeStep, Observation, Trace, unfilter
-from playground.protocol.roles import stack
 from playground.values import Map
 from playground.values import replace as replace_record
 
@@ -226,14 +225,14 @@ class Behaviour:
         return tuple(parts[k] for k in sorted(parts))
 
     def react(
-        self, i: int, body: int, action: Action, now: Instant | None = None
+        self, i: int, number: int, action: Action, now: Instant | None = None
     ) -> PackedReaction:
-        """Return node `i`'s transition on `action` in this state and time. Raises Raised."""
-        key = body, action, now
+        """Return node `i`'s transition on `action` in the state with this number. Raises Raised."""
+        key = number, action, now
         reaction = self._reactions[i].get(key)
         if reaction is None:
             self.poll()
-            reaction = self._compute_reaction(i, body, action, now)
+            reaction = self._compute_reaction(i, number, action, now)
             if i not in self._uncached:
                 self._reactions[i][key] = reaction
                 self._cached_calls.append((i, *key))

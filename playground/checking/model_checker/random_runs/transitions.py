@@ -5,8 +5,10 @@ Random runs meet a new (state, event) pair in most steps, so the cost of a miss 
 This module runs the same handlers and applies the common effects to the node's state directly.
 Anything unusual, including every error, is left to the core, which then runs the handler again.
 
-Throughout, `i` is the index of a node, a `Body` is its state, and `number` is the number of that
-state (which `react` calls `body`). `ghosts` has what each observation has recorded. `collisions`
+A node's *local state* is a `Body`: its role's fields, its timers, and whether it is down. Each
+distinct local state gets a number, so that a run stores and compares integers. Throughout, `i` is
+the index of a node, `body` is its local state, and `number` is the index of that state in
+`bodies[i]`. `ghosts` holds the history variables: what each observation has recorded. `collisions`
 detects values that are equal and yet differ, such as 1 and True, which the tables would confuse.
 
 A transition is the `PackedReaction` of one state to one action. `react` tries three sources in
@@ -82,17 +84,17 @@ class Transitions(Behaviour):
         self._observers_of = cache(lambda kind: [(k, o) for k, o in every if not is_blind(o, kind)])
 
     def react(
-        self, i: int, body: int, action: Action, now: Instant | None = None
+        self, i: int, number: int, action: Action, now: Instant | None = None
     ) -> PackedReaction:
         """Return a node's transition: from the cache, or computed directly, or else by the core."""
-        key = body, action, now
+        key = number, action, now
         reaction = self._reactions[i].get(key)
         if reaction is None:
             if self._cached >= MAX_CACHED_REACTIONS:
                 self._empty_tables()
-            reaction = self._react_directly(i, body, action, now)
+            reaction = self._react_directly(i, number, action, now)
             if reaction is None:
-                reaction = self.meter.lines.trace(self._compute_reaction, i, body, action, now)
+                reaction = self.meter.lines.trace(self._compute_reaction, i, number, action, now)
             self._reactions[i][key] = reaction
             self._cached += 1
         return reaction
