@@ -14,8 +14,9 @@ from functools import cache
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load
 from playground.protocol.display import declared_pane
+from playground.protocol.execution import stack
 from playground.protocol.labels import declared_label
-from playground.protocol.roles import stack, variables
+from playground.protocol.role import variables
 from playground.session.playback.playback import Playback
 from playground.session.schedule import RandomSchedule
 from playground.text.styled_text import plain_text

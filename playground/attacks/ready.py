@@ -39,7 +39,7 @@ from playground.attacks.variants import (
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.protocol import Pid
-from playground.protocol.roles import stack
+from playground.protocol.execution import stack
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.text.errors import BadInput

@@ -28,7 +28,7 @@ from playground.catalog.unreached import find_unreached_classes
 from playground.protocol import Property, Role
 from playground.protocol.accidents.sources import parse_python
 from playground.protocol.aliases import UNREACHED_NAME
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.protocol.typed_values import annotations_of
 from playground.text.english import join_words
 from playground.text.errors import BadInput

@@ -8,7 +8,7 @@ from dataclasses import fields
 from playground.catalog.changes import Change, change_role
 from playground.catalog.idle_members import refuse_idle_members
 from playground.protocol import Map, Nodes, Role
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 

@@ -21,7 +21,7 @@ from playground.nouns import format_count
 from playground.protocol import Ask, Map, Nodes, Pid, Role
 from playground.protocol.execution import reset_fields, with_fields
 from playground.protocol.fields import GIVEN
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.protocol.showpieces import Showpiece
 from playground.protocol.typed_values import (
     arguments_of,

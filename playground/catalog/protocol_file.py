@@ -86,7 +86,7 @@ from playground.protocol.given import GivenStates
 from playground.protocol.measures import Measure
 from playground.protocol.offers import Offer
 from playground.protocol.pictures import Picture
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
 from playground.protocol.typed_values import fields_of, parameters_of

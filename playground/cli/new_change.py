@@ -25,7 +25,7 @@ from playground.catalog.settings import parse_settings
 from playground.cli.out import print_text
 from playground.protocol import Role
 from playground.protocol.accidents.sources import parse_python
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.session.simulate_setups import list_values
 from playground.text.english import join_words
 from playground.text.errors import BadInput, nearest_name

@@ -11,7 +11,7 @@ from playground.protocol import Pid, Role, Signed
 from playground.protocol.crypto import Tagged, needed, seal
 from playground.protocol.execution import find_handling_layer, find_unsilenced_base, with_strategy
 from playground.protocol.labels import describe
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.values import replace
 
 

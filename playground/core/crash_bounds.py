@@ -34,7 +34,7 @@ from playground.core.errors import GroupsFailed, NotEnabled
 from playground.core.world import FixedGroup, World
 from playground.protocol import Map, Pid, Role
 from playground.protocol.model import CrashGroup
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 
 Crashes = int | Map[str, int]
 """A total, or a bound per role such as {acceptor: 1, proposer: 1}; other roles do not crash."""

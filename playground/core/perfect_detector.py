@@ -7,9 +7,8 @@ from collections.abc import Iterator
 from playground.core import Ask, World, step
 from playground.protocol import Pid, Role
 from playground.protocol.detector import Accuse, Appoint, Clear, Detector, Oracle
-from playground.protocol.execution import can_handle
+from playground.protocol.execution import can_handle, stack
 from playground.protocol.membership import NewView
-from playground.protocol.roles import stack
 
 
 def detector_inputs(node: Role) -> dict[str, type[Oracle]]:

@@ -18,6 +18,7 @@ the order in which messages flow, and these definitions:
 Known bugs are subclasses under `@breaks(...)`, in a file `<name>_wrong.py` beside the protocol.
 """
 
+from playground.protocol import roles  # noqa: F401 - keeps it an attribute of this package
 from playground.protocol.attacks import attack as attack
 from playground.protocol.attacks import name_fields as name_fields
 from playground.protocol.crypto import Digest as Digest
@@ -72,8 +73,8 @@ from playground.protocol.properties import eventually as eventually
 from playground.protocol.properties import monotone as monotone
 from playground.protocol.properties import never_changes as never_changes
 from playground.protocol.records import Record as Record
-from playground.protocol.roles import Role as Role
-from playground.protocol.roles import breaks as breaks
+from playground.protocol.role import Role as Role
+from playground.protocol.role import breaks as breaks
 from playground.protocol.showpieces import showpiece as showpiece
 from playground.values import Instant as Instant
 from playground.values import Map as Map

@@ -21,7 +21,7 @@ from playground.protocol.model import LOCK_STEP
 from playground.protocol.observations import outputs
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.properties import Clash, System, Verdict, always, at_most_one, eventually
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.values import Map
 
 

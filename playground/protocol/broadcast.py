@@ -23,6 +23,7 @@ from typing import Any, NamedTuple
 
 from playground.protocol.display import label_as
 from playground.protocol.events import Decision, Event, Input, Pid
+from playground.protocol.execution import stack
 from playground.protocol.labels import describe_in_full
 from playground.protocol.model import TRUST
 from playground.protocol.observations import traces
@@ -30,7 +31,7 @@ from playground.protocol.offers import Offer, Workload
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries
-from playground.protocol.roles import Role, stack
+from playground.protocol.role import Role
 
 Payload = Any
 """The application data in a broadcast."""

@@ -29,7 +29,7 @@ from playground.protocol.properties import (
     eventually,
 )
 from playground.protocol.replies import answers
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 
 Value = Literal["ATTACK", "RETREAT"]
 ATTACK: Value = "ATTACK"

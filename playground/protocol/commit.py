@@ -27,7 +27,7 @@ from playground.protocol.properties import (
     eventually,
 )
 from playground.protocol.replies import answers, no_reply
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.showpieces import showpiece
 
 Ballot = Literal["yes", "no", "readonly"]

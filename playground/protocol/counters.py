@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from playground.protocol.properties import Clash, Property, System, Verdict, between
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.steps import keeps_design
 
 _SCOPE = "It checks only the nodes that keep the role's design."

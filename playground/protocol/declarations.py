@@ -14,7 +14,7 @@ from playground.protocol.fields import assigned_in, first_value, is_given
 from playground.protocol.handlers import Heard, own_handlers
 
 if TYPE_CHECKING:
-    from playground.protocol.roles import Role
+    from playground.protocol.role import Role
 
 
 def record_storage(role: type[Role]) -> None:

@@ -48,7 +48,7 @@ from playground.protocol.model import TRUST, Assumption
 from playground.protocol.observations import NodeStep, Observation, OfOutputs, trace
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, between, eventually
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.showpieces import showpiece
 from playground.protocol.steps import seen_if_listed
 from playground.values import Map, Record

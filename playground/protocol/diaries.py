@@ -7,8 +7,9 @@ from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from playground.protocol.events import Event, Pid
+from playground.protocol.execution import stack
 from playground.protocol.observations import NodeStep, Told, Trace
-from playground.protocol.roles import Role, stack
+from playground.protocol.role import Role
 
 R = TypeVar("R", bound=Role)
 

@@ -32,7 +32,7 @@ from playground.protocol.labels import as_set as as_set
 from playground.protocol.labels import describe as describe
 from playground.protocol.labels import label_as as label_as
 from playground.protocol.labels import label_strings as label_strings
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.values import Instant, Record
 
 _SUBSCRIPTS = str.maketrans("0123456789-", "₀₁₂₃₄₅₆₇₈₉₋")

@@ -15,7 +15,7 @@ from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, at_most_one, eventually
 from playground.protocol.replies import answers
 from playground.protocol.results import each_result
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.steps import is_listed
 
 

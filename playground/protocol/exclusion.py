@@ -28,7 +28,7 @@ from playground.protocol.offers import Offer, Workload, keeps_handlers
 from playground.protocol.pictures import Bar, Timeline, periods, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.steps import Emit, StepCheck, list_outputs, list_timers, seen_if_listed
 from playground.values import Record, replace
 

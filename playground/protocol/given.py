@@ -11,7 +11,7 @@ from typing import Any
 
 from playground.protocol.events import Event, Pid
 from playground.protocol.nodes import Nodes
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.values import Map, Record
 
 Stated = frozenset[tuple[Pid, str]]

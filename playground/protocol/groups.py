@@ -25,7 +25,7 @@ from playground.protocol.observations import traces
 from playground.protocol.pictures import Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.replies import answers
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 
 Vid = int
 

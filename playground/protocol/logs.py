@@ -32,7 +32,7 @@ from playground.protocol.observations import (
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries, may_be_lost
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.steps import is_listed, seen_if_listed
 from playground.values import Record
 

@@ -32,7 +32,7 @@ from playground.protocol.events import Input, Pid
 from playground.protocol.execution import with_fields
 from playground.protocol.fields import layers
 from playground.protocol.nodes import Layers
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.values import Map
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol.events import Input, Pid
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 
 Nodes = Sequence[Role]
 """The nodes that setup() returns."""

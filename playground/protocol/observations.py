@@ -29,7 +29,7 @@ from playground.protocol.events import (
     Timer,
 )
 from playground.protocol.execution import find_handling_layer, pair_layers
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.values import Record
 
 I = TypeVar("I", bound=Input)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 
 from playground.protocol.events import Input
 from playground.protocol.nodes import Ask, Nodes
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.values import Record
 
 Workload = Callable[[Nodes], Sequence[Ask]]

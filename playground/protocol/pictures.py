@@ -14,7 +14,7 @@ from typing import Any, Literal
 
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.properties import System
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.values import Instant, Record, text
 
 Mark = Literal["", "good", "bad", "warn", "dim", "strong"]

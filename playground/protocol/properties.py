@@ -16,12 +16,12 @@ from playground.protocol.clashes import Unchecked as Unchecked
 from playground.protocol.containment import bounded, in_plain_words, location, point_at
 from playground.protocol.declared import record_property
 from playground.protocol.events import Pid
-from playground.protocol.execution import pair_layers
+from playground.protocol.execution import pair_layers, stack
 from playground.protocol.labels import describe_distinctly, describe_in_full
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.non_verdicts import review_result
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
-from playground.protocol.roles import Role, stack
+from playground.protocol.role import Role
 from playground.values import Instant
 
 R = TypeVar("R", bound=Role)

@@ -34,7 +34,7 @@ from playground.protocol.pictures import Timeline, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.records import Record
 from playground.protocol.replies import answers, one_at_a_time
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 
 Value = str | Record
 Key = str

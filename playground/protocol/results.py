@@ -12,7 +12,7 @@ from playground.protocol.events import Emit, Output, Pid
 from playground.protocol.labels import describe_in_full
 from playground.protocol.observations import NodeStep, OfOutputs
 from playground.protocol.properties import Clash, Property, System, Verdict
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 
 
 @dataclass(frozen=True)

@@ -31,7 +31,7 @@ from playground.protocol.observations import Told, outputs, trace
 from playground.protocol.pictures import Timeline, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, one_at_a_time
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.steps import DroppedRequests, seen_if_listed
 from playground.values import Map
 

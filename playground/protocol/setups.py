@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.model import Model
 from playground.protocol.nodes import Layers, Nodes
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 from playground.protocol.typed_values import parameters_of
 from playground.values import Map
 

@@ -26,7 +26,7 @@ from playground.protocol.events import (
 from playground.protocol.execution import pair_layers, reset_all
 from playground.protocol.observations import NodeStep, Observation, Told, Trace
 from playground.protocol.properties import Clash, System, Verdict
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 
 __all__ = [
     "CancelTimer", "DroppedRequests", "Emit", "Indicate", "NodeStep", "Observation", "Send",

@@ -16,7 +16,7 @@ from playground.protocol.events import Pid
 from playground.protocol.observations import trace
 from playground.protocol.pictures import Cell, Table, grid, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
-from playground.protocol.roles import Role
+from playground.protocol.role import Role
 
 Stream = tuple[list[Any], list[Any]]  # the payloads that were sent on a link, and that arrived
 

@@ -29,7 +29,7 @@ from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Message, Pid
 from playground.protocol.crypto import unproved
 from playground.protocol.model import Auth
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session import spelling
 from playground.session.state import BrokenProperty, InFlightMessage, Outside, State
 from playground.session.transitions import (

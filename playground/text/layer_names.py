@@ -9,8 +9,7 @@ from __future__ import annotations
 from playground.protocol import Role, Timer
 from playground.protocol.display import describe
 from playground.protocol.events import Path, dotted
-from playground.protocol.execution import layer_at, place_of
-from playground.protocol.roles import stack
+from playground.protocol.execution import layer_at, place_of, stack
 from playground.text.styled_text import make_visible
 
 

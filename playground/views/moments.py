@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.session import Session

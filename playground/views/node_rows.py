@@ -10,6 +10,7 @@ from typing import Any
 from playground.core import World
 from playground.protocol import Pid, Role, Signed
 from playground.protocol.display import OnDisk, Pane, declared_pane
+from playground.protocol.execution import stack
 from playground.protocol.labels import (
     INITIAL_BALLOTS,
     MAX_ITEMS,
@@ -19,7 +20,7 @@ from playground.protocol.labels import (
     label_text,
     listing_of,
 )
-from playground.protocol.roles import stack, variables
+from playground.protocol.role import variables
 from playground.text.delta import format_delta
 from playground.text.elision import (
     count_common,

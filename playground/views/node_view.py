@@ -12,7 +12,7 @@ from playground.protocol import Pid, Role, Timer
 from playground.protocol.detector import Leader, Suspect, Trust
 from playground.protocol.display import OnDisk, Pane, pane_of
 from playground.protocol.replies import reply_rule
-from playground.protocol.roles import kinds, variables
+from playground.protocol.role import kinds, variables
 from playground.session.history import History
 from playground.session.state import State
 from playground.text.notation import to_snake_case

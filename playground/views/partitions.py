@@ -19,7 +19,7 @@ from playground.core import World
 from playground.core.assumptions import counted_nodes
 from playground.core.network import Link, find_sides
 from playground.protocol import Pid
-from playground.protocol.roles import is_client
+from playground.protocol.role import is_client
 from playground.values import Map, Record
 
 CUT_OFF_LABEL = "cut off"

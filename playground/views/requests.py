@@ -24,7 +24,7 @@ from playground.protocol.replies import (
     payload_field,
     reply_rule,
 )
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.schedule import LASTING_OBSTACLES, why_not_deliverable
 from playground.session.state import State
 from playground.text.elision import elide, elide_line

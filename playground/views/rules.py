@@ -19,7 +19,7 @@ from playground.catalog.changes import find_unchanged
 from playground.catalog.protocol_index import bundled_files, name_module
 from playground.catalog.rules import StatedRules, read_rules
 from playground.protocol import Role
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.protocol.typed_values import choices_of, parameters_of
 from playground.session.session import Session
 from playground.text.english import add_full_stop, join_words

@@ -25,10 +25,9 @@ from typing import Any, Literal, NamedTuple
 from playground.core import Envelope, World
 from playground.protocol import Message, Pid, Property, Verdict
 from playground.protocol.events import Path, Write, dotted
-from playground.protocol.execution import apply_write, layer_at, part_of
+from playground.protocol.execution import apply_write, layer_at, part_of, stack
 from playground.protocol.observations import InFlight, Observation, sent
 from playground.protocol.properties import Unchecked
-from playground.protocol.roles import stack
 from playground.session.long_run import Slices
 from playground.session.transitions import advance
 from playground.values import replace

@@ -24,7 +24,7 @@ from playground.core import CannotStep
 from playground.core.monitor import Monitor
 from playground.protocol import Map, Nodes, Role
 from playground.protocol.execution import with_fields, with_strategy
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.state import State

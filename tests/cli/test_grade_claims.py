@@ -12,7 +12,7 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.scenario import Challenge, Scenario, ScenarioStep, dump, parse
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.given import NO_OLD_MESSAGES
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import script_lines

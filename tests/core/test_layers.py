@@ -36,7 +36,7 @@ from playground.protocol import (
     upon,
 )
 from playground.protocol.events import Emit, Indicate, Request
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 
 
 class Ping(Message):

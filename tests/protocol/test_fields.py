@@ -22,7 +22,7 @@ from playground.protocol import (
     stable,
     upon,
 )  # fmt: skip
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 
 
 class Pay(Input):

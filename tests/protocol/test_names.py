@@ -13,7 +13,7 @@ from playground.catalog.scenario import load
 from playground.checking.search.saved_scenario import expect_status, expect_values
 from playground.formats.export.mermaid import as_mermaid
 from playground.formats.export.states import as_itf, as_tla
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario, script_lines, write
 from playground.session.session import Session

@@ -22,7 +22,7 @@ from playground.protocol import (
     upon,
 )
 from playground.protocol.execution import thaw
-from playground.protocol.roles import is_client
+from playground.protocol.role import is_client
 
 
 class Go(Input):

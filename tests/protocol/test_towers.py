@@ -12,7 +12,7 @@ from playground.checking.model_checker.faults import Faults
 from playground.core import Ask, Deliver, Envelope, Fire, Forge, World, begin, step
 from playground.protocol import Crashed, Input, Map, Role, Timer, layer, layers, trace, upon
 from playground.protocol.consensus import Decided, Propose
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.playback.save import script_lines
 from playground.session.schedule import Odds
 from playground.session.session import Session

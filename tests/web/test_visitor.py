@@ -17,7 +17,7 @@ from playground.catalog import course, courses, modules, scenarios
 from playground.catalog.part_names import RECORD
 from playground.cli.run import run
 from playground.config import Config
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput

@@ -8,8 +8,8 @@ from playground.core import World
 from playground.core.client_programs import required_inputs
 from playground.protocol import Role
 from playground.protocol.events import Write, dotted
-from playground.protocol.execution import apply_write
-from playground.protocol.roles import stack, variables
+from playground.protocol.execution import apply_write, stack
+from playground.protocol.role import variables
 from playground.session.session import Session
 from playground.session.transitions import advance
 from playground.session.verdicts import look_ahead, run_to_end

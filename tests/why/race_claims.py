@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from playground.core import Ask, Crash, Cut, Deliver, Fire, Recover
 from playground.protocol.events import Emit, Send
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep, MessageAction
 from playground.values import text

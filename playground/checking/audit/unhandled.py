@@ -17,7 +17,7 @@ from playground.checking.model_checker.packed.dispatches import Dispatch, Dispat
 from playground.protocol.accidents.sources import name_callee
 from playground.protocol.containment import is_protocol_module
 from playground.protocol.remarks import Remark
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.session.session import Session
 from playground.text.english import join_words
 

@@ -13,7 +13,7 @@ from playground.checking.model_checker.exhaustive.coverage import CodeLine
 from playground.checking.model_checker.random_runs.reach import Range, Reach
 from playground.checking.search.outcome import is_large
 from playground.checking.search.sentences import Sentence, describe_unrun_lines
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.session.session import Session
 from playground.text.english import join_words
 

@@ -40,7 +40,7 @@ from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.protocol import Message, Role
 from playground.protocol.aliases import find_current_name
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.session.session import Session
 from playground.text.errors import BadInput
 

@@ -16,7 +16,7 @@ from playground.checking.model_checker.timekeeping import run_until_deadline
 from playground.core import Action, CannotStep, Recover, World
 from playground.core.assumptions import find_dispensable
 from playground.protocol import Property, Role
-from playground.protocol.roles import stack
+from playground.protocol.execution import stack
 from playground.session.session import Session
 from playground.text.english import join_words
 

@@ -26,7 +26,7 @@ from playground.checking.model_checker.result import Result
 from playground.checking.model_checker.timekeeping import is_overdue
 from playground.core import Action, CannotStep, Crash, Deliver, World, perform
 from playground.protocol import Instant, Map
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.session.session import Session
 from playground.values import replace
 from playground.why.known_bug import convert_role

@@ -23,8 +23,7 @@ from typing import Any
 from playground.checking.search.candidates import Candidates
 from playground.core import Envelope, World
 from playground.protocol import Message, Model, Pid, Role
-from playground.protocol.execution import one_of_many
-from playground.protocol.roles import stack
+from playground.protocol.execution import one_of_many, stack
 from playground.protocol.typed_values import choices_of
 from playground.session.session import Session
 from playground.session.simulate import workload

@@ -10,7 +10,7 @@ from playground.checking.model_checker.liveness.judge import is_reached_with
 from playground.checking.search.inputs import is_request, parse_inputs
 from playground.core import Ask, World
 from playground.protocol import Input, Property
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.blame import Blame
 from playground.session.session import Session
 

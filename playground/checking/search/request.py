@@ -36,7 +36,7 @@ from playground.core.client_programs import start_client, takes_input
 from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
 from playground.core.perfect_detector import has_detector
 from playground.protocol import Input, Instant, Map, Pid, Property
-from playground.protocol.roles import stack
+from playground.protocol.execution import stack
 from playground.protocol.showpieces import Showpiece
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.save import script_lines

@@ -13,7 +13,7 @@ from typing import Any
 from playground.catalog.scenario import Scenario, ScenarioStep
 from playground.checking.search.folding import Counterexample
 from playground.protocol import Output
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.events import StepRecord
 from playground.session.playback.comparisons import parse_comparison
 from playground.session.playback.expectations import SUMMARY_KEYS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.events import StepRecord
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback

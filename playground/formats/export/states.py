@@ -18,7 +18,7 @@ from typing import Any
 
 from playground.formats.export.identifiers import assign_identifiers
 from playground.protocol import Map
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State

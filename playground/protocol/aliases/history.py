@@ -133,5 +133,5 @@ def is_beside(module: str, role: type) -> bool:
     """
     modules = {base.__module__ for base in role.__mro__}
     packages = {each.partition(".")[0] for each in modules} - {"playground", "builtins"}
-    machinery = {"playground.protocol.roles", "playground.protocol.execution"}
+    machinery = {"playground.protocol.role", "playground.protocol.execution"}
     return module.partition(".")[0] in packages or module in modules - machinery

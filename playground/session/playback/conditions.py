@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 
 from playground.protocol import Message, Pid, Property, System, Verdict, sent
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.playback.field_conditions import SIGNS, read_comparison, read_membership
 from playground.session.playback.output_conditions import read_outputs
 from playground.session.playback.predicates import (

@@ -16,10 +16,10 @@ from playground.catalog.role_code import is_vector
 from playground.protocol import Instant, Map, Output, Pid
 from playground.protocol.display import OnDisk, pane_of
 from playground.protocol.events import Path, dotted
-from playground.protocol.execution import layer_at, part_of
+from playground.protocol.execution import layer_at, part_of, stack
 from playground.protocol.given import ShortForm
 from playground.protocol.logs import Slot
-from playground.protocol.roles import Role, stack
+from playground.protocol.role import Role
 from playground.protocol.typed_values import arguments_of, class_of, fields_of, strip_marks
 from playground.session.playback.doubts import NO_NAMES, check_node_names
 from playground.session.session import Session

@@ -22,7 +22,7 @@ from playground.protocol import Decision, Output, Pid, System
 from playground.protocol.events import Emit
 from playground.protocol.labels import describe
 from playground.protocol.observations import NodeStep, OfOutputs, Told, Trace
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 from playground.protocol.typed_values import fields_of
 from playground.session.playback.comparisons import ANY_WORD, list_meanings
 from playground.session.playback.doubts import Doubt, Vocabulary, list_nodes

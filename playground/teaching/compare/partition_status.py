@@ -19,7 +19,7 @@ from playground.protocol.consistency import registers as semantics
 from playground.protocol.consistency.causality import convergent
 from playground.protocol.consistency.history import UNKNOWN, History, Operation, format_value
 from playground.protocol.labels import describe_in_full
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep
 from playground.values import text

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from playground.core import Ask
 from playground.protocol import Input
-from playground.protocol.roles import stack
+from playground.protocol.execution import stack
 from playground.session.session import Session
 from playground.text.commands import AskCommand, format_input
 from playground.text.errors import BadInput

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from playground.core.requests import MAX_REQUESTS
 from playground.protocol import Pid
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.session import Session
 from playground.session.state import State, cost
 from playground.text.property_names import distinct_label, literature_ids

@@ -11,7 +11,7 @@ from playground.attacks.forger import Forger
 from playground.attacks.rows import RECEIVERS, SENDER
 from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Message
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.session import Session
 from playground.text.commands import CorruptCommand, CrashCommand, RecoverCommand
 from playground.text.errors import BadInput

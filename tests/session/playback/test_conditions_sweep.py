@@ -8,7 +8,7 @@ import pytest
 
 from playground.catalog.catalog import names
 from playground.protocol.display import describe
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.session.playback.conditions import read
 from playground.session.session import Session
 from playground.text.ascii import to_ascii

@@ -9,7 +9,7 @@ from benchmarks.stage import SIGNS, list_frames
 from playground.catalog import catalog
 from playground.protocol import Event, Map, Message, Record, digest
 from playground.protocol.display import Pane, describe, label_as
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.text.styled_text import plain_text
 from playground.values import parts_of
 from playground.views.event_text import event_text

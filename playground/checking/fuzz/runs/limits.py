@@ -41,10 +41,9 @@ from playground.core.crash_bounds import counted_nodes, has_room, reliable_nodes
 from playground.core.world import in_flight_indices
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
-from playground.protocol.execution import can_handle
+from playground.protocol.execution import can_handle, stack
 from playground.protocol.membership import NewView
 from playground.protocol.model import CrashGroup
-from playground.protocol.roles import stack
 
 
 def _is_reboot_safe(plan: FuzzPlan) -> bool:

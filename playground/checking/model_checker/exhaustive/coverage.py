@@ -27,7 +27,7 @@ from playground.protocol.accidents.calls import call_traced
 from playground.protocol.containment import protocol_tracer
 from playground.protocol.events import Effect
 from playground.protocol.function_parts import find_names
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 
 T = TypeVar("T")
 

@@ -23,7 +23,7 @@ from playground.core import Ask
 from playground.core.perfect_detector import has_detector, oracle_reports
 from playground.protocol import Pid
 from playground.protocol.detector import Detector
-from playground.protocol.roles import stack
+from playground.protocol.execution import stack
 
 
 class DetectorState(NamedTuple):

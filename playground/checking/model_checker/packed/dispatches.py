@@ -14,7 +14,7 @@ from playground.protocol import Event, Message, Pid, Role, Timer
 from playground.protocol.channels import Transmit, opened
 from playground.protocol.events import Request, Send, SetTimer
 from playground.protocol.observations import NodeStep
-from playground.protocol.roles import kinds
+from playground.protocol.role import kinds
 
 
 class Dispatch(NamedTuple):

@@ -36,8 +36,8 @@ from playground.checking.model_checker.properties.view import (
     track_reads,
 )
 from playground.protocol import Property, Verdict
+from playground.protocol.execution import stack
 from playground.protocol.observations import Observation, Trace
-from playground.protocol.roles import stack
 
 
 class ReadSet:

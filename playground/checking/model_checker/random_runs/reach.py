@@ -20,7 +20,7 @@ from playground.checking.model_checker.exhaustive.coverage import LineTracer, Pl
 from playground.checking.model_checker.packed.dispatches import Dispatch, DispatchLog
 from playground.core import World
 from playground.protocol import Role
-from playground.protocol.roles import stack
+from playground.protocol.execution import stack
 from playground.values import names_of
 
 MAX_PENDING = 2_000

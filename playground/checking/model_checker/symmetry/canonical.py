@@ -51,7 +51,8 @@ from playground.checking.model_checker.symmetry.renaming import (
 from playground.core import Action, Crash, Forge, World
 from playground.core.crash_bounds import role_members
 from playground.protocol import Pid
-from playground.protocol.roles import stack, variables
+from playground.protocol.execution import stack
+from playground.protocol.role import variables
 from playground.values import text
 
 

@@ -13,7 +13,7 @@ from typing import Any
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.portfolio.way.question import WayQuestion
 from playground.protocol import Pid, Role
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.values import parts_of
 
 MARGIN = 2

@@ -19,7 +19,7 @@ from typing import NamedTuple
 from playground.protocol import Pid
 from playground.protocol.consistency.history import format_value
 from playground.protocol.labels import SEPARATOR
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.teaching.compare.overview.answers import LaneAnswer
 from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.overview.store import Contents

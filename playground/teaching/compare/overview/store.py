@@ -34,7 +34,7 @@ from typing import Any
 from playground.core import World
 from playground.protocol import Pid, Role
 from playground.protocol.consistency.history import History
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 from playground.values import parts_of
 from playground.views.grouping import group_by
 from playground.views.partitions import list_servers

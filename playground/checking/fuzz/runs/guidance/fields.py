@@ -22,7 +22,7 @@ from playground.checking.fuzz.runs.guidance.step_kinds import classify_step
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.random_runs.runner import Change, Run
 from playground.protocol import Pid
-from playground.protocol.roles import variables
+from playground.protocol.role import variables
 
 Table = dict[str, tuple[Outline, ...]]
 """For each field, the outline of its value at each node."""

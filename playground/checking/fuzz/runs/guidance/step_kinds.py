@@ -12,7 +12,7 @@ from typing import Any, Literal
 from playground.checking.model_checker.packed.body import Body
 from playground.core import Action, Deliver, Fire
 from playground.protocol import Role
-from playground.protocol.roles import stack
+from playground.protocol.execution import stack
 
 
 def classify_step(before: Body, action: Action, after: Body) -> Hashable:
