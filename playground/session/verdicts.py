@@ -537,15 +537,15 @@ class _LivelockDetector:
     def _is_harmless(self, since: int, state: State) -> bool:
         """Check whether the cycle from step `since` says nothing against a reachable goal.
 
-        That holds if it changes no node, as with a heartbeat, or serves a single request, such as a
-        read. It also holds if it consists of new requests and only passes over another node's
+        That holds if it changes no node, as with a heartbeat, or serves all its requests, such as
+        reads. It also holds if it consists of new requests and only passes over another node's
         pending request.
         """
         unchanged = {pid for pid, step in self._last_change.items() if step <= since}
         if unchanged == self._last_change.keys():
             return True
         new = [request for request in state.requests if request.step > since]
-        if len(new) == 1 and new[0].reply is not None and not new[0].is_turned_down:
+        if new and all(each.reply is not None and not each.is_turned_down for each in new):
             return True
         waiting = {request.pid for request in state.requests if request.pending} - state.world.down
         return since < self._last_input and not waiting.isdisjoint(unchanged)

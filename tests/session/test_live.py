@@ -173,11 +173,13 @@ def test_heartbeats_are_no_livelock(protocol):
     assert run.verdicts()["committed"] == "blocked"
 
 
-def test_a_read_that_is_served_is_no_livelock():
+@pytest.mark.parametrize("numbers", [[1], [1, 2], [1, 1]])
+def test_reads_that_are_served_are_no_livelock(numbers):
     elect = "fire p1 ElectionTimeout", "deliver RequestVote p1>*", "deliver Vote *>p1"
     commit = "ask p1 Submit command=A", "deliver AppendEntries p1>*", "deliver Appended *>p1"
-    read = "ask p1 Confirm number=1", "deliver Heartbeat p1>*", "deliver HeartbeatReply *>p1"
-    assert played("raft", *elect, *commit, *read).verdicts()["committed"] == "open"
+    reads = [f"ask p1 Confirm number={number}" for number in numbers]
+    serve = "deliver Heartbeat p1>*", "deliver HeartbeatReply *>p1"
+    assert played("raft", *elect, *commit, *reads, *serve).verdicts()["committed"] == "open"
 
 
 def test_an_isolated_candidate_is_no_livelock():
