@@ -28,7 +28,7 @@ from playground.core.client_programs import required_inputs
 from playground.core.cycles import CycleDetector
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import crash_reports, oracle_corrections
-from playground.protocol import Map, Property
+from playground.protocol import Map, Pid, Property
 from playground.protocol.detector import Oracle
 from playground.session.blame import Blame as Blame
 from playground.session.blame import blame as blame
@@ -537,18 +537,28 @@ class _LivelockDetector:
     def _is_harmless(self, since: int, state: State) -> bool:
         """Check whether the cycle from step `since` says nothing against a reachable goal.
 
-        That holds if it changes no node, as with a heartbeat, or serves all its requests, such as
-        reads. It also holds if it consists of new requests and only passes over another node's
-        pending request.
+        That holds if it changes no node, as with a heartbeat. It holds if it serves requests, such
+        as reads, unless another node retries in vain meanwhile, which is starvation. It also holds
+        if it consists of new requests and only passes over another node's pending request.
         """
         unchanged = {pid for pid, step in self._last_change.items() if step <= since}
         if unchanged == self._last_change.keys():
             return True
-        new = [request for request in state.requests if request.step > since]
-        if new and all(each.reply is not None and not each.is_turned_down for each in new):
-            return True
         waiting = {request.pid for request in state.requests if request.pending} - state.world.down
+        if served := _find_served_nodes(state, since):
+            return waiting <= served | unchanged
         return since < self._last_input and not waiting.isdisjoint(unchanged)
+
+
+def _find_served_nodes(state: State, since: int) -> set[Pid]:
+    """Return the nodes whose requests were answered after a step; none if one was refused."""
+    answered = [
+        request
+        for request in state.requests
+        if any(reply.step > since for reply in request.replies.values())
+    ]
+    is_refused = any(request.is_turned_down for request in answered)
+    return set() if is_refused else {request.pid for request in answered}
 
 
 def _walk_states(history: History, first: int) -> Iterator[tuple[int, State]]:

@@ -173,13 +173,90 @@ def test_heartbeats_are_no_livelock(protocol):
     assert run.verdicts()["committed"] == "blocked"
 
 
-@pytest.mark.parametrize("numbers", [[1], [1, 2], [1, 1]])
-def test_reads_that_are_served_are_no_livelock(numbers):
+READ = "ask p1 Confirm number=1"
+SERVE = "deliver Heartbeat p1>*", "deliver HeartbeatReply *>p1"
+
+
+@pytest.mark.parametrize(
+    "reads",
+    [
+        [READ, *SERVE],
+        [READ, READ, *SERVE],
+        [READ, "ask p1 Confirm number=2", *SERVE],
+        [READ, "ask p2 Confirm number=2", *SERVE],
+        [READ, *SERVE, READ],
+        [READ, *SERVE, READ, *SERVE],
+        ["ask p1 Submit command=B", READ, *SERVE],
+    ],
+)
+def test_reads_that_are_served_are_no_livelock(reads):
     elect = "fire p1 ElectionTimeout", "deliver RequestVote p1>*", "deliver Vote *>p1"
     commit = "ask p1 Submit command=A", "deliver AppendEntries p1>*", "deliver Appended *>p1"
-    reads = [f"ask p1 Confirm number={number}" for number in numbers]
-    serve = "deliver Heartbeat p1>*", "deliver HeartbeatReply *>p1"
-    assert played("raft", *elect, *commit, *reads, *serve).verdicts()["committed"] == "open"
+    assert played("raft", *elect, *commit, *reads).verdicts()["committed"] == "open"
+
+
+STARVING = """
+from playground.protocol import *
+from playground.protocol.replies import answers
+
+class Read(Input): pass
+class Write(Input): pass
+class Try(Message): pass
+class Reply(Message): ok: bool
+class Retry(Timer): pass
+
+@answers(Read)
+class Granted(Output): pass
+
+class Reader(Role):
+    is_locked: bool = False
+
+    @upon(Read)
+    def lock(self) -> None:
+        self.is_locked = True
+        self.set_timer(Retry())
+
+    @upon(Retry)
+    def unlock(self) -> None:
+        self.is_locked = False
+        self.output(Granted())
+
+    @upon(Try)
+    def reply(self, src: Pid) -> None:
+        self.send(Reply(not self.is_locked), to=src)
+
+class Writer(Role):
+    state: str = "idle"
+
+    @upon(Write)
+    def write(self) -> None:
+        self.retry()
+
+    @upon(Retry)
+    def retry(self) -> None:
+        self.state = "trying"
+        self.send(Try(), to="r")
+
+    @upon(Reply)
+    def learn(self, src: Pid, ok: bool) -> None:
+        self.state = "done" if ok else "refused"
+        if not ok:
+            self.set_timer(Retry())
+
+def setup(): return [Reader("r"), Writer("w")]
+def model(nodes): return Model()
+def workload(nodes): return [("w", Write())]
+
+@eventually()
+def written(system): return all(w.state == "done" for w in system.up(Writer))
+"""
+
+
+def test_reads_that_starve_a_writer_are_a_livelock(tmp_path):
+    (tmp_path / "starving.py").write_text(STARVING, "utf-8")
+    cycle = "ask r Read", "deliver Try w>r", "fire r Retry", "deliver Reply r>w", "fire w Retry"
+    run = played(str(tmp_path / "starving.py"), "ask w Write", *cycle, *cycle)
+    assert run.verdicts()["written"] == "livelock"
 
 
 def test_an_isolated_candidate_is_no_livelock():
