@@ -1,11 +1,11 @@
 """Observations that tell whether an election is still owed, and whether anything can still happen.
 
-A stalled election is one that began after the last crash, and has no result although no timer runs
-and no message is in flight. The nodes' fields do not show that, so history variables record it.
-Each is a `Trace`. After every step, `see` picks the step's relevant events, and `longer` gets the
-trace so far (`told`) with those events (`news`) and returns the new trace. A plain trace appends
-them. These two keep only what still matters, so that runs with different pasts reach equal states
-and a search stays small.
+An election has stalled if it began after the last crash, and has failed although no timer runs and
+no message is in flight. The nodes' fields do not show that, so history variables record it. Each is
+a `Trace`. After every step, `see` picks the step's relevant events, and `longer` gets the trace so
+far (`told`) with those events (`news`) and returns the new trace. A plain trace appends them. The
+traces below keep only what still matters, so that runs with different pasts reach equal states and
+a search stays small.
 """
 
 from collections.abc import Iterable

@@ -1,14 +1,14 @@
 """Conditions on the fields of nodes: `p1.term >= 2`, `p1.log != p2.log`, `a1 in p1.accepts`.
 
 `read_comparison` and `read_membership` parse the text into a `Condition`, a predicate that both a
-scenario's `expect` and a search can evaluate. Most of the work is to keep a typing error from
+scenario's `expect` and a search can evaluate. Most of the work is to keep a typo from
 passing for an answer:
 
 - A comparison that the types rule out is refused at once, as `p1.term == p2.state` is.
-- A typed value may be ambiguous: `none` is no value or a string, and `LEADER` may be how a card
+- A value's text may be ambiguous: `none` is no value or a string, and `LEADER` may be how a card
   shows `leader`. Each possible parse is a `Meaning`. A comparison keeps them as its `readings`, the
   likeliest first, and holds if the field equals any of them.
-- No type excludes a misspelt string, as in `p1.state == leeder`. The condition then carries a
+- No type excludes a misspelt string, as in `a1.learned == Foo`. The condition then carries a
   `Doubt`, and `doubts.refuse_doubts` refuses an answer that may be due to the spelling.
 """
 

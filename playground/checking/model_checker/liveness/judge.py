@@ -10,6 +10,9 @@ even with every repair that the model allows. `judge_run` asks three questions i
 2. Is the goal reachable without repairs? Then the run has merely stopped too early.
 3. Is it reachable with repairs? Then the ruling names the ones that are needed.
 
+If the goal is promised and stays unreachable, the state is a dead end, and a bug. The exception is
+a request that stays refused (`turned_down`), since the refusal may be right.
+
 One run that reaches the goal proves it reachable, so a few seeded random runs, the *trials*, come
 first. Only an exhaustive search proves it unreachable; a search that hits its limit is "unproved".
 

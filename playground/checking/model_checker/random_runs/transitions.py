@@ -5,7 +5,7 @@ Random runs meet a new (state, event) pair in most steps, so the cost of a miss 
 This module runs the same handlers and applies the common effects to the node's state directly.
 Anything unusual, including every error, is left to the core, which then runs the handler again.
 
-A node's *local state* is a `Body`: its role's fields, its timers, and whether it is down. Each
+A node's *local state* is a `Body`, which holds its role's fields, its timers and the like. Each
 distinct local state gets a number, so that a run stores and compares integers. Throughout, `i` is
 the index of a node, `body` is its local state, and `number` is the index of that state in
 `bodies[i]`. `ghosts` holds the history variables: what each observation has recorded. `collisions`
