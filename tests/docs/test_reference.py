@@ -125,7 +125,7 @@ def test_the_vocabulary_of_protocols_is_explained() -> None:
 )
 def test_each_key_that_a_page_names_is_one(page: str) -> None:
     actions = (
-        PLAY_ACTIONS
+        (*PLAY_ACTIONS, *LECTURE_ACTIONS)
         if page == "README.md"
         else (*PLAY_ACTIONS, *MENU_ACTIONS, *LECTURE_ACTIONS, *COMPARE_ACTIONS)
     )
