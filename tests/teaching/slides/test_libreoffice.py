@@ -130,9 +130,9 @@ def test_a_second_list_is_numbered_from_its_own_start(tmp_path: Path) -> None:
     text = "1. a\n2. b\n\nThen\n\n1. c\n2. d"
     write_presentation(make_text_pages("T", "", read_paragraphs(text)), tmp_path / "lists.pptx")
     [words] = print_words(tmp_path / "lists.pptx", tmp_path)
-    numbers = [word for word in words if word.text[0].isdigit()]
+    numbers = [word for word in words if word.text.endswith(".")]  # not the page's number
     numbers.sort(key=lambda word: word.middle)
-    assert [word.text[0] for word in numbers] == ["1", "2", "1", "2"]
+    assert [word.text for word in numbers] == ["1.", "2.", "1.", "2."]
 
 
 def test_a_file_that_libreoffice_saved_keeps_its_notes_and_is_not_replaced(tmp_path: Path) -> None:
