@@ -49,5 +49,6 @@ def make_hostile_pages(count: int) -> tuple[list[Page], str]:
             *(Paragraph(row, form="code") for row in code),
         ]
         pages.append(Page("text", title, "", blocks, 36, notes=lines[5:]))
-        expected += title + "".join(map(plain_text, [*lines[:5], *code, *lines[5:]]))
+        expected += f"{title} · slide {len(pages)}"
+        expected += "".join(map(plain_text, [*lines[:5], *code, *lines[5:]]))
     return pages, expected.replace(" ", "")

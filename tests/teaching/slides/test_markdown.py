@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -109,7 +108,7 @@ def test_weeks_and_lessons_are_sections_with_nothing_under_their_headings(tmp_pa
     write_markdown(pages, tmp_path)
     blocks = parse(tmp_path / "slides.md")["blocks"]
     assert [(level, read_text(words)) for level, _, words in find(blocks, "Header")] == [
-        (1, "Week1:Time"), (2, "Thisweek"), (1, "Clocks·Part1of1"), (2, "Title"),
+        (1, "Week1:Time"), (2, "Thisweek·slide3"), (1, "Clocks·Part1of1"), (2, "Title·slide5"),
     ]  # fmt: skip
     assert [block["t"] for block in blocks[:5]] == ["Header", "Header", "Para", "Header", "Header"]
     assert read_text(find(blocks, "Div")) == "Private."
