@@ -270,7 +270,7 @@ def test_there_is_a_run_for_every_known_bug() -> None:
 def test_a_known_bug_breaks_what_it_should(bug: str) -> None:
     n, lines = FOUND[bug]
     run = played("synchronous/om", *lines, setup={"n": n, "bug": bug})
-    found = {i for b in bugs(run.state, run.properties) for i in OM.property(b.property).ids}
+    found = {b.property for b in bugs(run.state, run.properties)}
     assert (found, run.outside()) == (set(OM.bugs[bug].breaks), [])
     right = played("synchronous/om", *lines, setup={"n": n})
     assert (right.state.broken, right.outside()) == ((), [])

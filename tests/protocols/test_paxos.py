@@ -294,7 +294,7 @@ def test_a_search_finds_what_a_known_bug_breaks_first(bug: str) -> None:
     start, faults = FOUND_BY_SEARCH[bug]
     report = explore(start, PAXOS.properties, faults)
     assert report.violation is not None
-    assert report.violation.property.ids[0] == PAXOS.bugs[bug].breaks[0]
+    assert report.violation.property.name == PAXOS.bugs[bug].breaks[0]
     assert len(report.violation.trace) == SHORTEST[bug]
 
 

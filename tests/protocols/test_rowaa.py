@@ -221,7 +221,7 @@ def test_a_server_that_is_back_serves_nobody_before_it_was_compared() -> None:
 def test_else_it_serves_what_is_old() -> None:
     assert set(ROWAA.bugs) == {"no_validate", "stores_what_comes"}
     run = played(NAME, *BACK, "deliver RVAL S1>c2", setup={"bug": "no_validate"})
-    assert ROWAA.bugs["no_validate"].breaks == ("RW.S1",)
+    assert ROWAA.bugs["no_validate"].breaks == ("regular",)
     assert run.verdicts()["regular"] == "violated"
     assert run.outside() == []
 

@@ -226,7 +226,7 @@ def test_there_is_a_run_for_every_known_bug() -> None:
 @pytest.mark.parametrize("bug", FOUND)
 def test_a_known_bug_breaks_what_it_should(bug: str) -> None:
     run = played("synchronous/sm", *FOUND[bug], "finish", setup={"bug": bug})
-    found = {i for b in bugs(run.state, run.properties) for i in SM.property(b.property).ids}
+    found = {b.property for b in bugs(run.state, run.properties)}
     assert (found, run.outside()) == (set(SM.bugs[bug].breaks), [])
     right = played("synchronous/sm", *FOUND[bug], "finish")
     assert (right.state.broken, right.outside()) == ((), [])
