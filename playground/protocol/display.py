@@ -17,13 +17,12 @@ from __future__ import annotations
 
 from collections.abc import Sized
 from contextlib import suppress
-from contextvars import ContextVar
 from typing import Any
 
 from playground.protocol.accidents.calls import supervise_display
 from playground.protocol.aliases.history import is_included
 from playground.protocol.execution import thaw
-from playground.protocol.labels import SEPARATOR
+from playground.protocol.labels import IS_AS_FORMERLY, SEPARATOR, use_former_wording
 from playground.protocol.labels import Listing as Listing
 from playground.protocol.labels import as_list as as_list
 from playground.protocol.labels import as_log as as_log
@@ -36,9 +35,6 @@ from playground.protocol.role import Role
 from playground.values import Instant, Record
 
 _SUBSCRIPTS = str.maketrans("0123456789-", "₀₁₂₃₄₅₆₇₈₉₋")
-
-_IS_AS_FORMERLY = ContextVar("is_as_formerly", default=False)
-"""Whether panes have their former rows among their `rows`, as they did in earlier versions."""
 
 
 class Pane:
@@ -77,7 +73,7 @@ class Pane:
         """
         pane = self.plus()
         pane.former = self.former | rows
-        if _IS_AS_FORMERLY.get():
+        if IS_AS_FORMERLY.get():
             pane.rows |= pane.former
         return pane
 
@@ -143,7 +139,7 @@ def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
     """
     if getattr(type(role), "__pane__", None) is None:
         return None
-    if is_included(type(role)) or _IS_AS_FORMERLY.get():
+    if is_included(type(role)) or IS_AS_FORMERLY.get():
         return _make_pane(role, clock)
     try:
         pane = _make_pane(role, clock)
@@ -156,11 +152,8 @@ def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
 
 
 def _make_former_pane(role: Role, clock: Instant | None) -> Pane:
-    token = _IS_AS_FORMERLY.set(True)
-    try:
+    with use_former_wording():
         return _make_pane(role, clock)
-    finally:
-        _IS_AS_FORMERLY.reset(token)
 
 
 def _make_pane(role: Role, clock: Instant | None) -> Pane:

@@ -11,8 +11,8 @@ record with a message's. Only an event at the top has *parts*, which a narrow pl
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from enum import Enum
@@ -59,6 +59,18 @@ _QUOTED_NAME = re.compile(r'(?<![^:,])"(\w+(?:-\w+)*)"(?![^:,])')
 _IS_IN_DIGEST = ContextVar("is_in_digest", default=False)
 """Whether the value of a digest is being described. A label's own function resets the depth."""
 
+IS_AS_FORMERLY = ContextVar("is_as_formerly", default=False)
+"""Whether labels and the rows of panes read as they did before they were reworded."""
+
+
+@contextmanager
+def use_former_wording() -> Iterator[None]:
+    token = IS_AS_FORMERLY.set(True)
+    try:
+        yield
+    finally:
+        IS_AS_FORMERLY.reset(token)
+
 
 @dataclass(frozen=True)
 class _Pairs:
@@ -104,16 +116,29 @@ class Listing(Record):
         return self.shortened(INLINE_ITEMS)
 
 
-def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
+def label_as(
+    kind: type[T],
+    label: str | Callable[[T], str],
+    formerly: str | Callable[[T], str] | None = None,
+) -> None:
     """Declare the label of a message, output, input, timer or record.
 
     `label` is a template over its fields, such as "term {term} · commit {commit}", or a function
     of the value.  The label of an event follows its class name; that of a record replaces it.
+    `formerly` is the label before it was reworded, which a condition can still quote.
     """
     given: Any = kind  # protocol files need not be type-checked
     names = names_of(kind) if isinstance(given, type) else None
     if names is None:
         raise TypeError(f"label_as() needs a message or record class, not {kind!r}")
+    wordings = label, label if formerly is None else formerly
+    for each in wordings:
+        _check_label(kind, names, each)
+    # With the field names, `declared_label` notices a subclass that has other fields.
+    given.__label__ = names, *wordings
+
+
+def _check_label(kind: type, names: tuple[str, ...], label: object) -> None:
     if isinstance(label, str):
         for _, used, _, _ in _TEMPLATES.parse(label):
             # A placeholder such as {entry.term} or {log[0]} begins with the name of a field.
@@ -122,8 +147,6 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
                 raise TypeError(f"{kind.__name__} has no field {used!r}; {choices}")
     elif not callable(label):
         raise TypeError(f"the label of {kind.__name__} must be a template or a function")
-    # With the field names, `declared_label` notices a subclass that has other fields.
-    given.__label__ = names, label
 
 
 _STRING_LABELS: dict[re.Pattern[str], Callable[[str], str]] = {}
@@ -196,9 +219,10 @@ def _mark_names(value: Any, fields: dict[str, Any]) -> dict[str, Any]:
 
 def declared_label(value: Any) -> str | None:
     """Return the label declared for the value's class, if any. Exceptions propagate."""
-    names, label = getattr(type(value), "__label__", (None, None))
+    names, current, former = getattr(type(value), "__label__", (None, None, None))
     if names != names_of(type(value)):  # an inherited label would hide the subclass's own fields
         return None
+    label = former if IS_AS_FORMERLY.get() else current
     if isinstance(label, str):
         return _TEMPLATES.vformat(label, (), _mark_names(value, parts_of(value) or {}))
     return None if label is None else _name_digests(str(supervise_display(label, value)))

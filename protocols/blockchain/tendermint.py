@@ -420,4 +420,8 @@ def _describe_relay(relay: Relay) -> str:
 label_as(Proposal, describe_proposal)
 label_as(Prevote, lambda vote: f"{name_value(vote.value)} r{vote.round}")
 label_as(Precommit, lambda vote: f"{name_value(vote.value)} r{vote.round}")
-label_as(Relay, _describe_relay)
+label_as(
+    Relay,
+    _describe_relay,
+    formerly=lambda relay: phrase(f"log of {len(relay.log)}", relay.decided and "decided"),
+)

@@ -142,7 +142,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         )
 
 
-label_as(Prepare, "to commit")  # Paxos has a Prepare too
+label_as(Prepare, "to commit", formerly="")  # Paxos has a Prepare too
 
 
 def setup(

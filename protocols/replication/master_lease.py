@@ -146,7 +146,7 @@ def _describe_abort(abort: Abort) -> str:
     return f"{describe(abort.ballot)} · {why}"
 
 
-label_as(Abort, _describe_abort)
+label_as(Abort, _describe_abort, formerly="{ballot} · seen {seen}")
 label_as(Renew, "{ballot} · asked at {asked}")
 label_as(Promise, "{ballot} · asked at {asked}")
 

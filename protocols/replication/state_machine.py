@@ -193,7 +193,11 @@ class Reader(Replica):
 
 
 label_as(Request, lambda m: f"{services.call_label(m.f, m.value)} · {m.client} #{m.number}")
-label_as(Reply, lambda m: f"result {services.result_label(m.result)} · request #{m.number}")
+label_as(
+    Reply,
+    lambda m: f"result {services.result_label(m.result)} · request #{m.number}",
+    formerly=lambda m: f"#{m.number} · {services.result_label(m.result)}",
+)
 
 
 def setup(

@@ -1,13 +1,17 @@
-"""A row that a card has reworded or removed still serves the files that name it."""
+"""A row or a label that has been reworded or removed still serves the files that name it."""
+
+from fractions import Fraction
 
 import pytest
 
 from playground.protocol import Role, layer
-from playground.protocol.display import Pane, declared_pane, layer_pane, pane_of
+from playground.protocol.display import Pane, declared_pane, describe, label_as, layer_pane, pane_of
 from playground.session.playback.comparisons import parse_comparison
 from playground.session.playback.fields import list_rows
+from playground.session.playback.shown_texts import is_in_either_wording
 from playground.views.node_view import add_variables, node_view
 from protocols.synchronous import sm
+from protocols.timing import ntp
 from tests.helpers import played
 
 
@@ -123,3 +127,32 @@ def test_a_pane_that_is_built_from_the_rows_of_a_layer_has_the_former_ones():
 
     node = Above("l1", below=played("sm", "tick").world.nodes["l1"])
     assert list_rows(node, None)["round"] == 1
+
+
+ADDED = "leader * p1", "ask c1 Call f=add value=1", "run live 40"
+
+
+@pytest.mark.parametrize(
+    ("field", "typed", "holds"),
+    [
+        ("last", "c1:Reply #1 · 1", True),
+        ("last", "c1:Reply result 1 · request #1", True),
+        ("last[c1]", "Reply #1 · 1", True),
+        ("last", "c1:Reply #1 · 2", False),
+    ],
+)
+def test_a_condition_quotes_either_label_of_a_stored_message(field, typed, holds):
+    run = played("state_machine", *ADDED)
+    assert parse_comparison(run, "p1", field, typed).holds(run.state) is holds
+    assert describe(run.world.nodes["p1"].last["c1"]) == "Reply result 1 · request #1"
+
+
+@pytest.mark.parametrize("delay", ["10/3", "3.33"])
+def test_a_sample_has_its_exact_delay_in_the_former_label(delay):
+    sample = ntp.Sample(Fraction(0), Fraction(10, 3))
+    assert is_in_either_wording(f"0 (delay {delay})", lambda: [describe(sample)])
+
+
+def test_a_former_label_is_checked_like_the_present_one():
+    with pytest.raises(TypeError, match="no field 'dleay'"):
+        label_as(ntp.Sample, "{delay}", formerly="{dleay}")

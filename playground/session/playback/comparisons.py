@@ -36,7 +36,7 @@ from playground.session.playback.fields import (
     read_clock,
 )
 from playground.session.playback.shown_texts import (
-    is_among,
+    is_in_either_wording,
     list_row_texts,
     list_value_texts,
     show_row,
@@ -91,20 +91,24 @@ class FieldTest(NamedTuple):
         if self.field.is_in_node:
             return self.holds_in(state.world.nodes[pid], read_clock(state, pid))
         value = self.field.read(state)
-        texts = [text(value), *list_value_texts(value)]
-        return self._equals(value) or (bool(self.shown) and is_among(self.shown, texts))
+        return self._equals(value) or self._is_shown(
+            lambda: [text(value), *list_value_texts(value)]
+        )
 
     def holds_in(self, node: Role, clock: Instant | None) -> bool:
         value = self.field.read_node(node, clock)
-        if self._equals(value):
-            return True
-        if not self.shown:
-            return False
-        cards = list_rows(node, clock), list_rows(node, clock, former=False)
         name = _name_row(self.field)
-        rows = [card[name] for card in cards if name in card]
-        row_texts = [each for row in rows for each in list_row_texts(row)]
-        return is_among(self.shown, [*row_texts, *list_value_texts(value)])
+
+        def list_texts() -> list[str]:
+            cards = list_rows(node, clock), list_rows(node, clock, former=False)
+            rows = [card[name] for card in cards if name in card]
+            row_texts = [each for row in rows for each in list_row_texts(row)]
+            return [*row_texts, *list_value_texts(value)]
+
+        return self._equals(value) or self._is_shown(list_texts)
+
+    def _is_shown(self, list_texts: Callable[[], list[str]]) -> bool:
+        return bool(self.shown) and is_in_either_wording(self.shown, list_texts)
 
     def _equals(self, value: Any) -> bool:
         normalise = partial(self.field.normalise, pids=self.pids)

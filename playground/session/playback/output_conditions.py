@@ -28,7 +28,7 @@ from playground.session.playback.comparisons import ANY_WORD, list_meanings
 from playground.session.playback.doubts import Doubt, Vocabulary, list_nodes
 from playground.session.playback.fields import normalise
 from playground.session.playback.predicates import Condition, negate
-from playground.session.playback.shown_texts import is_among
+from playground.session.playback.shown_texts import is_in_either_wording
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown
@@ -70,7 +70,7 @@ class OutputPattern(Record):
         if not isinstance(output, shape.kind):
             return False
         if self.label:
-            return is_among(self.label, [describe(output).partition(" ")[2]])
+            return is_in_either_wording(self.label, lambda: [describe(output).partition(" ")[2]])
         return all(normalise(getattr(output, n), self.pids) in each for n, each in shape.values)
 
 

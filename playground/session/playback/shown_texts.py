@@ -6,9 +6,17 @@ A label may omit detail and has no inverse, so here texts are compared, and not 
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from typing import Any
 
-from playground.protocol.labels import INITIAL_BALLOTS, MAX_ITEMS, describe, label_text, listing_of
+from playground.protocol.labels import (
+    INITIAL_BALLOTS,
+    MAX_ITEMS,
+    describe,
+    label_text,
+    listing_of,
+    use_former_wording,
+)
 from playground.text.ascii import spell_in_ascii, to_ascii
 from playground.text.signatures import format_compact, format_labelled, format_unrounded
 from playground.text.styled_text import make_visible
@@ -47,6 +55,14 @@ def list_row_texts(row: Any) -> list[str]:
 def list_value_texts(value: Any) -> list[str]:
     """Return the texts that traces and the details of a node have for a value."""
     return [describe(value), format_compact(value), format_unrounded(value), format_labelled(value)]
+
+
+def is_in_either_wording(typed: str, list_texts: Callable[[], list[str]]) -> bool:
+    """Check a typed text against those made with today's labels, and then with the former ones."""
+    if is_among(typed, list_texts()):
+        return True
+    with use_former_wording():
+        return is_among(typed, list_texts())
 
 
 def is_among(typed: str, texts: list[str]) -> bool:
