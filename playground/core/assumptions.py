@@ -479,3 +479,10 @@ def is_guaranteed(model: Model, p: Property) -> bool:
     """Check whether the model guarantees a property in runs that respect its assumptions."""
     has_assumptions = p.kind == "eventually" or all(map(model.makes, p.needs))
     return has_assumptions and p.name not in model.gives_up
+
+
+def is_given_up(model: Model, p: Property) -> bool:
+    """Check whether a property's failure is marked "not promised". That would play down a lemma
+    that stands for a promise, such as Paxos's agreement under a change.
+    """
+    return p.name in model.gives_up and not (p.lemma and p.instead)

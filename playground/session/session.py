@@ -23,7 +23,7 @@ from playground.core import (
     Tick,
     World,
 )
-from playground.core.assumptions import describe_breaches, merge_breaches
+from playground.core.assumptions import describe_breaches, is_given_up, merge_breaches
 from playground.core.monitor import Monitor
 from playground.core.step import start_nodes
 from playground.protocol import Ask as Request
@@ -242,6 +242,12 @@ class Session:
         with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
             return self.protocol.workload(self.nodes)
         return ()
+
+    @cached_property
+    def given_up(self) -> frozenset[str]:
+        """The properties whose failure is marked "not promised"."""
+        model = self.world.rules.model
+        return frozenset(p.name for p in self.properties if is_given_up(model, p))
 
     @cached_property
     def goals_on_request(self) -> set[str]:

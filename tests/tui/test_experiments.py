@@ -62,6 +62,18 @@ async def test_the_moves_lead_to_the_evidence(name):
         assert rehearsal.world == d.session.world, "the answer's page would play another run"
 
 
+@pytest.mark.parametrize(
+    "name",
+    ["active_replication_ca", "consensus_from_abcast", "reliable_broadcast", "virtual_synchrony"],
+)
+def test_an_experiment_on_a_crashed_sender_stays_inside_the_model(name):
+    protocol = catalog.load(name)
+    session = start_free_play(protocol, {})
+    for command in [*workload(session), *spell_experiment(protocol)]:
+        session.say(command)
+    assert session.world.down and not session.state.outside
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", EVIDENCE)
 @on_screen
