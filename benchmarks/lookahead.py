@@ -19,7 +19,7 @@ from benchmarks.measure import Figure, start_session
 from playground.catalog.catalog import names
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
-from playground.why import explain, explain_survival
+from playground.why import answer_why
 
 FAULTS = ("crash", "drop", "partition")
 SEEDS = 4
@@ -74,9 +74,7 @@ def _measure(case: str, session: Session) -> Result:
     began = process_time()
     outlook = run_to_end(session.foresee())
     verdict = process_time() - began
-    found = explain(session)
-    if found is None:
-        run_to_end(explain_survival(session))
+    found = run_to_end(answer_why(session)).found
     why = process_time() - began
     return Result(case, verdict, why, bool(outlook.unknown), bool(found and found.limit))
 

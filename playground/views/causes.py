@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from playground.core import World
 from playground.core.repairs import Release
 from playground.protocol import Pid
 from playground.session.outlook import Retry, Stall
 from playground.text.english import join_words
 from playground.values import naturally
-from playground.views.partitions import node_list, partition_of
+from playground.views.partitions import node_list
 
 MAX_NAMED = 3
 """The most nodes, or kinds of message, that a cause names one by one, so that it fits on a line."""
@@ -20,19 +19,11 @@ def describe_cause(stall: Stall) -> str:
     """Return a scope such as "until the network heals and c recovers", or "" if none is known."""
     if stall.until:
         return _describe_release(stall.until)
-    if stall.despite:
-        return f"with {join_words(_list_outages(stall.despite.world))}"
+    if stall.despite:  # the outstanding faults need not be the cause, which only replays can tell
+        return "(no repair helps)"
     if stall.is_race:
         return "if a timeout fires too early"
     return _describe_attempts(stall.attempts)
-
-
-def _list_outages(world: World) -> Iterator[str]:
-    if world.down:
-        yield f"{name_nodes(naturally(world.down))} down"
-    if world.cuts:
-        cut_off = naturally({*partition_of(world).cut_off} - world.down)
-        yield f"{name_nodes(cut_off)} cut off" if cut_off else "links cut"
 
 
 def _describe_release(release: Release) -> str:

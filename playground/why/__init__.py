@@ -1,5 +1,7 @@
 """Explains a violated property or a blocked goal, or else what became of a run's faults.
 
+`answer_why` decides which of these a run gets, for the screen and the command alike.
+
 Every statement comes from a replay or from evaluating the property on a changed state. A statement
 that something is needed holds for the given schedule only. Of several true ones about races, a
 ranking chooses one.
@@ -23,22 +25,21 @@ These terms are used throughout. The module on the right has the details.
     fate          what became of a fault that made nothing fail                       survival
 """
 
-from playground.why.analysis import explain, explain_in_slices, list_minor
+from playground.why.analysis import explain, explain_in_slices
+from playground.why.answer import Answer, answer_why
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
 from playground.why.survival.report import Survival, explain_survival
-from playground.why.unanswered import explain_unanswered
-from playground.why.wording import describe_no_failure, restrict_to_promised
+from playground.why.wording import describe_no_failure
 
 __all__ = [
     "MAX_REPLAYED_STEPS",
+    "Answer",
     "Explanation",
     "Survival",
+    "answer_why",
     "describe_no_failure",
     "explain",
     "explain_in_slices",
     "explain_survival",
-    "explain_unanswered",
-    "list_minor",
-    "restrict_to_promised",
 ]

@@ -25,7 +25,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import cache, partial
+from itertools import takewhile
 from typing import Literal, NamedTuple, assert_never
 
 from playground.core import (
@@ -48,7 +50,7 @@ from playground.core import (
 from playground.core.network import Link
 from playground.core.repairs import Release
 from playground.protocol import Message, Pid, Property
-from playground.protocol.detector import Accuse
+from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.membership import NewView
 from playground.session.long_run import Slices
 from playground.session.release import give_reports
@@ -430,6 +432,39 @@ def _undo_cut(run: RecordedRun, index: int, links: frozenset[tuple[str, str]]) -
         return origin.route.link in links and origin.move < healed
 
     return ReplayChange(frozenset({index}), owed=(Owed(index, is_missed, early=True),))
+
+
+def precedes_request(run: RecordedRun, fault: Fault) -> bool:
+    """Check for a loss or a partition that a request follows before any delivery or timeout.
+
+    Undoing it delivers its messages at once, ahead of that request. The user who had made the same
+    moves without the fault would have delivered them later.
+    """
+    if fault.kind not in ("drop", "partition"):
+        return False
+    actions = (move.action for move in takewhile(_is_manual, run.moves[fault.position :]))
+    return any(isinstance(each, Ask) and not isinstance(each.input, Oracle) for each in actions)
+
+
+def postpone_arrivals(run: RecordedRun, fault: Fault) -> Fault:
+    """Keep a fault's messages behind such a request, until the next delivery or timeout. Arriving
+    sooner, they could avoid a violation that the same moves have without the fault too.
+    """
+    if not precedes_request(run, fault):
+        return fault
+    goes_on = _find_move(run, fault.position, lambda move: not _is_manual(move))
+    owed = tuple(each._replace(since=goes_on - 1) for each in fault.undo.owed)
+    if goes_on == len(run.moves) or _has_healed(fault.move, run.moves[goes_on]):
+        owed = ()
+    return fault._replace(undo=replace(fault.undo, owed=owed))
+
+
+def _is_manual(move: Move) -> bool:
+    return not isinstance(move.result.action, Deliver | Fire | Tick | Elapse)
+
+
+def _has_healed(cut: Move, later: Move) -> bool:
+    return isinstance(cut.action, Cut) and cut.action.links.isdisjoint(later.before.world.cuts)
 
 
 def _restrict_to_unsent(

@@ -9,8 +9,9 @@ from playground.session import schedule
 from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, WorkBudget, estimate_step
 from playground.session.verdicts import look_ahead, run_to_end
 from playground.text.styled_text import plain_text
-from playground.why import describe_no_failure, explain, explain_in_slices, explain_unanswered
+from playground.why import describe_no_failure, explain, explain_in_slices
 from playground.why.replay import ReplayGivenUp
+from playground.why.unanswered import examine_unanswered
 from tests.helpers import playback, played, with_workload
 from tests.session.goals import judge_goals
 from tests.why.explanations import lesson
@@ -168,7 +169,7 @@ def test_retries_that_pile_up_until_a_new_leader_is_named_leave_a_goal_open_and_
 
 
 def test_why_blames_no_fault_after_a_continuation_that_was_given_up(counter):
-    rows = run_to_end(explain_unanswered(played(counter, "ask c Begin", "crash s")))
+    rows, _ = run_to_end(examine_unanswered(played(counter, "ask c Begin", "crash s")))
     text = " ".join(plain_text(row.text) for row in rows)
     assert "an answer will come is unknown" in text and "crash" not in text
 

@@ -70,7 +70,7 @@ def test_a_stuck_goal_names_the_repairs_that_it_needs(protocol, lines, goal, wor
     [
         ("px_duel", "chosen", "livelock while p1 and p2 keep sending Prepare"),
         ("rf_no_check_quorum", "committed", "blocked until the network heals"),
-        ("partial_broadcast", "agreement", "blocked with p1 down"),
+        ("partial_broadcast", "agreement", "blocked (no repair helps)"),
         ("urb_no_majority", "validity", "blocked while p2 and p3 are down"),
         ("ring_deadlock", "delivered", "blocked"),
     ],

@@ -118,7 +118,7 @@ async def test_a_lesson_shows_a_wait_for_an_input_only_if_it_expects_one(lesson,
         await d.pass_time(1)
         assert script.done == steps
         assert ("Blocked until" in d.pane("verdicts")) == is_shown
-        assert any(row.word == "blocked" for row in d.play.list_verdicts())  # for `o` and `!`
+        assert any(row.word == "blocked" for row in d.play.verdicts.list_rows())  # for `o` and `!`
 
 
 @on_screen

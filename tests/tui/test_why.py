@@ -135,3 +135,20 @@ async def test_a_fault_precedes_an_unpromised_property_that_fails_anyway():
         assert "Failed even without faults: Total Order (not promised)" in d.text()
         await d.press("end", "up", "enter")  # the last row is the experiment's answer
         await d.until(lambda: "The facts that clash" in d.text())
+
+
+@on_screen
+async def test_after_a_repair_the_events_of_the_whole_run_do_not_lead_to_the_old_answer():
+    async with playing("two_phase_commit", size=(120, 40)) as d:
+        await d.command("run live 3")
+        await d.command("crash c")
+        await d.press(WHY)
+        await d.until(lambda: "Who waits for what" in d.text())
+        await d.press("escape")
+        await d.command("recover c")
+        await d.press("F", WHY)
+        await d.until(lambda: "abort instead of commit" in d.text())
+        await d.press("home", "down", "enter")
+        assert d.step == 5
+        await d.press(WHY)
+        await d.until(lambda: "abort instead of commit" in d.text())

@@ -6,7 +6,8 @@ It is slow and plain: each reenactment starts from the beginning, and calls the 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
+from itertools import takewhile
 from typing import Any
 
 from playground.core import (
@@ -20,7 +21,7 @@ from playground.core import (
     Recover,
     Tick,
 )
-from playground.protocol.detector import Accuse, Appoint
+from playground.protocol.detector import Accuse, Appoint, Oracle
 from playground.session.schedule import FairSchedule, why_not_deliverable
 from playground.session.state import InFlightMessage
 from playground.session.transitions import (
@@ -38,6 +39,7 @@ class Reenactment:
     omitted  other steps that are left out
     hooks    the steps that are taken in another way
     keeps_leaders  whether a fault that is left out takes the changes of leader after it along
+    keeps_pace  whether lost and cut-off messages stay behind the requests that come next
     """
 
     def __init__(
@@ -48,7 +50,9 @@ class Reenactment:
         omitted: Collection[int] = (),
         hooks: Mapping[int, Hook] | None = None,
         keeps_leaders: bool = False,
+        keeps_pace: bool = False,
     ) -> None:
+        self.keeps_pace = keeps_pace
         self.keeps_leaders = keeps_leaders
         self.script, self.run = script, run or Run(script.session)
         self.without, self.omitted, self.hooks = without, {*omitted}, hooks or {}
@@ -82,7 +86,8 @@ class Reenactment:
             self._keep_leaders(event)
         match event.action:
             case MessageAction("drop", key):
-                self.owed.append((names[key].__eq__, False))
+                is_due = self._wait_for_pace(self.rest)
+                self.owed.append((lambda name: is_due() and name == names[key], False))
             case MessageAction("deliver", key):
                 flight = event.before.flights[key]
                 ahead = {names[f.key] for f in event.before.in_flight() if f.order < flight.order}
@@ -100,9 +105,25 @@ class Reenactment:
             case Crash(pid) if self.faults[event.step] == "crash":
                 self._undo_crash(pid)
             case Cut(links):
-                lasting = [e for e in self.rest if not links & e.after.world.cuts]
-                healed = lasting[0].step if lasting else None
-                self.owed.append((lambda n: n[1:3] in links and self._is_before(n, healed), True))
+                self._undo_cut(links)
+
+    def _undo_cut(self, links: Collection[tuple[str, str]]) -> None:
+        healed = next((e.step for e in self.rest if e.after.world.cuts.isdisjoint(links)), None)
+        is_due = self._wait_for_pace(takewhile(lambda event: event.step != healed, self.rest))
+        self.owed.append(
+            (lambda name: is_due() and name[1:3] in links and self._is_before(name, healed), True)
+        )
+
+    def _wait_for_pace(self, events: Iterable[Event]) -> Callable[[], bool]:
+        """Return a test of whether the script has come to the first scheduled one of `events`.
+        It is always true unless a request comes before the script's next scheduled event.
+        """
+        manual = (e.action for e in takewhile(lambda e: not _is_scheduled(e), self.rest))
+        has_request = any(isinstance(a, Ask) and not isinstance(a.input, Oracle) for a in manual)
+        if not (self.keeps_pace and has_request):
+            return lambda: True
+        first = next(filter(_is_scheduled, events), None)
+        return lambda: first is not None and all(event is not first for event in self.rest[1:])
 
     def _keep_leaders(self, fault: Event) -> None:
         """Leave out the reports that replace the leaders whom a fault takes from a follower."""
@@ -238,6 +259,10 @@ class Reenactment:
         uses = (e for e in self.rest if isinstance(e.action, MessageAction | EditInFlight))
         later = [e.result.action for e in uses if self.script.names[e.action.key] == name]
         return any(not is_urgent or not isinstance(use, Deliver | None) for use in later)
+
+
+def _is_scheduled(event: Event) -> bool:
+    return isinstance(event.result.action, Deliver | Fire | Tick | Elapse)
 
 
 def _reports_crash(event: Event, pid: str) -> bool:

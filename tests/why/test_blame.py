@@ -6,14 +6,14 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.session.session import Session
-from playground.session.verdicts import Judgement, run_to_end
+from playground.session.verdicts import Judgement
 from playground.session.waiting import list_unanswered
-from playground.text.styled_text import plain_text
 from playground.views.violation import find_violation
-from playground.why import describe_no_failure, explain, explain_unanswered
+from playground.why import describe_no_failure, explain
 from playground.why.summary import list_causes
 from tests.helpers import played
 from tests.why.claims import list_false_claims
+from tests.why.explanations import read
 
 PREPARED = ("ask c Begin", "deliver Prepare c>p1,p2,p3")
 ZAB = (*(f"leader p{n} p1" for n in (1, 2, 3)), "ask p1 Submit command=A")
@@ -206,7 +206,7 @@ def test_the_violation_of_the_banner_is_explained_although_another_came_first():
     ("answers", "weight", "quorum", "wait"),
     [
         ("True", "int(self.pid == 'p3')", 1, "Yes, but ignores Yes weight 0 from p2"),
-        ("self.pid == 'p3'", "1", 1, "Yes, but p2 ignores its Poll"),
+        ("self.pid == 'p3'", "1", 1, "Yes from p3"),  # p2 may have nothing to tell
         ("True", "1", 2, "Yes from p3"),  # p2's answer has been counted
     ],
 )
@@ -244,7 +244,7 @@ def test_a_lost_field_is_named_if_a_recovery_alone_would_not_reach_the_goal():
             "crash p1",
         )
     )
-    assert found.lines[0].startswith("Blocked with p1 down")
+    assert found.lines[0].startswith("Blocked (no repair helps)")
     assert (
         found.lines[-2]
         == "The goal is reached if this state survives the crash, and the faults end:"
@@ -264,5 +264,5 @@ def test_a_goal_that_is_unknown_is_not_said_to_be_fine(monkeypatch):
     monkeypatch.setattr(session, "judge", give_up)
     verdict = 'Unknown: whether the run will reach "Value chosen".'
     assert describe_no_failure(session, None) == verdict
-    assert plain_text(run_to_end(explain_unanswered(session))[0].text) == verdict
+    assert read(session).splitlines()[:2] == ["No property is violated.", verdict]
     assert describe_no_failure(session, "decided").startswith("Nothing to explain")

@@ -11,7 +11,6 @@ from textual.worker import WorkType
 from playground.text.styled_text import Line
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.views.property_rows import PropertyRow
 from playground.views.selection import Selection
 
 
@@ -43,9 +42,6 @@ class PlayView(Protocol):
     @property
     def explains_idle(self) -> bool:
         """Whether the screen says that nothing is in flight, and why. No notice repeats that."""
-
-    def list_verdicts(self) -> list[PropertyRow]:
-        """Return the verdicts as the banner has them."""
 
     def sync(self, since: int | None = None) -> None:
         """Show the current state or the narrator's wave, marking changes after `since`."""

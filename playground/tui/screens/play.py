@@ -62,7 +62,7 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
-from playground.views.property_rows import PropertyRow, detector_badges
+from playground.views.property_rows import detector_badges
 from playground.views.stage.captions import draw_headline
 from playground.views.step_summary import summarize_step
 
@@ -235,9 +235,6 @@ class Play(QuizScreen, CommandScreen):
 
     def add_to_log(self, *lines: Line) -> None:
         self.panes.log.add(*lines)
-
-    def list_verdicts(self) -> list[PropertyRow]:
-        return (self.lecture or self).verdicts.list_rows()
 
     def sync(self, since: int | None = None) -> None:
         """Show the current state, marking changes after step `since` (by default, the last step's).

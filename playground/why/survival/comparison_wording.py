@@ -37,6 +37,8 @@ def describe_outputs(found: ReplayComparison, faults: str) -> str:
     if found.forced is not None:
         replay += f" (but with the timeout at event {found.forced})"
     if found.differences:
+        if found.is_hurried:
+            replay += ", in which the missed messages arrive at once"
         return f"{run} differs from {replay}: {'; '.join(_list_differences(found))}."
     where = _name_compared(found)
     if found.example is None and found.is_same_state:

@@ -30,7 +30,7 @@ from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, is_choice
 from playground.session.verdicts import run_schedule
 from playground.why.change import ReplayChange, combine
-from playground.why.faults import Fault
+from playground.why.faults import Fault, precedes_request
 from playground.why.replay import OutOfSteps, Replayer
 from playground.why.run import Move, RecordedRun, ReplayedStep
 from playground.why.survival.ledger import list_outputs
@@ -50,6 +50,7 @@ class Side(NamedTuple):
 
     until   if it has clocks, the time up to which it has been followed
     forced  for a replay, the event of the first timeout that it has only at the user's wish
+    is_hurried  for a replay, whether it delivers messages before a request that the user made first
     """
 
     steps: list[Step]
@@ -57,6 +58,7 @@ class Side(NamedTuple):
     has_ended: bool = False
     until: Instant = Instant(0)
     forced: int | None = None
+    is_hurried: bool = False
 
     @property
     def is_paused(self) -> bool:
@@ -121,7 +123,9 @@ class Settler:
             return None
         repeated = (each.move for each in rerun.steps if each.repeats in self._chosen)
         forced = (script.moves[i].step for i in repeated if _is_free_timeout(script.moves[i]))
-        return Side([*script.moves[:first], *rerun.steps], rerun.last, forced=next(forced, None))
+        is_hurried = any(precedes_request(script, fault) for fault in faults)
+        steps = [*script.moves[:first], *rerun.steps]
+        return Side(steps, rerun.last, forced=next(forced, None), is_hurried=is_hurried)
 
     def _list_kept(self, faults: Sequence[Fault], undo: ReplayChange) -> Iterator[int]:
         """Yield the user's moves that still have a point without these faults."""
@@ -156,7 +160,8 @@ class Settler:
         yield from (0 for _ in run_schedule(live, side.last, self._monitor, most, record))
         last = steps[-1].result.state if len(steps) > len(side.steps) else side.last
         now = last.world.time.now if last.world.time else until
-        return Side(steps, last, live.next(last) is None, max(now, until), side.forced)
+        has_ended = live.next(last) is None
+        return side._replace(steps=steps, last=last, has_ended=has_ended, until=max(now, until))
 
 
 def _is_free_timeout(move: Move) -> bool:

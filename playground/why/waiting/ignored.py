@@ -1,12 +1,13 @@
 """Tells a node that waits for absent nodes from one that the running nodes could serve.
 
 A repaired run brings back the crashed and the cut-off nodes, so a wait names those. That misleads
-if enough of their peers are running, and the block comes from a message that is *ignored*: the
+if enough of their peers are running, and the block comes from an answer that is *ignored*: the
 latest on its route has had no effect. For example, a candidate that discards the votes of the one
 other running server only seems to wait for the third.
 
 A retransmission is ignored too, and rightly. So the peers count only if the awaited messages, sent
 in their names, would let the node go on. A peer whose answer has been counted does not pass that.
+A peer that does not answer is never blamed, since it may have nothing to tell.
 """
 
 from __future__ import annotations
@@ -25,8 +26,8 @@ from playground.why.waiting.trial import DeliveryProbe
 def find_ignored(
     trial: DeliveryProbe, standstill: Standstill, awaited: Sequence[Envelope]
 ) -> Slices[tuple[Envelope, ...]]:
-    """Return the ignored messages between a node and the peers that could stand in for the absent
-    senders of its `awaited` answers, or () if there are no such peers. Raises OutOfSteps.
+    """Return the answers that a node ignores from peers that could stand in for the absent senders
+    of its `awaited` answers, or () if there are no such peers. Raises OutOfSteps.
     """
     world = standstill.state.world
     pid = awaited[0].dst
@@ -35,11 +36,7 @@ def find_ignored(
         return ()
     absent = awaited[0].src
     kinds = {route_of(envelope).kind for envelope in awaited}
-    answers = {e.src: e for e in standstill.ignored if e.dst == pid and route_of(e).kind in kinds}
-    requests = {
-        e.dst: e for e in standstill.ignored if e.src == pid and trial.is_answered(e, kinds)
-    }
-    ignored = requests | answers
+    ignored = {e.src: e for e in standstill.ignored if e.dst == pid and route_of(e).kind in kinds}
     peers = [
         peer
         for peer in naturally(ignored)

@@ -29,7 +29,7 @@ sender, a receiver, a kind of message and its layer, whatever the contents.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from playground.core import CannotStep, Deliver, Envelope, Step, World
 from playground.core.network import find_reachable
@@ -88,17 +88,6 @@ class DeliveryProbe:
 
     def has_asked_for(self, messages: Iterable[Envelope]) -> bool:
         return all(route_of(envelope).kind in self._asked_for for envelope in messages)
-
-    def is_answered(self, request: Envelope, kinds: Collection[str]) -> bool:
-        """Check whether the repaired run answers such a request with one of these kinds."""
-        asked = route_of(request).kind
-        for taken in self._repair.steps:
-            delivered = taken.delivered
-            if delivered and delivered.src == self._pid and route_of(delivered).kind == asked:
-                replies = (e for e in taken.result.step.sent if e.dst == self._pid)
-                if any(route_of(reply).kind in kinds for reply in replies):
-                    return True
-        return False
 
     def rank(self, kind: str) -> int:
         """Return a sort key for a kind of message: the answers to a client come first."""

@@ -1,0 +1,104 @@
+"""Decides what `!` and `why` say about a run.
+
+A property that fails now is explained alone. If none does, the answer is about the whole run: its
+unanswered requests, the latest block that has ended, and what became of each fault. That block gets
+one line, unless it is a livelock or the lesson is about it.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.session.long_run import Slices
+from playground.session.playback.playback import Playback
+from playground.session.playback.waivers import list_expected_failures
+from playground.session.session import Session
+from playground.views.progress import judge_rows
+from playground.views.violation import find_leading_goal
+from playground.why.analysis import explain_in_slices
+from playground.why.explanation import Explanation
+from playground.why.rows import Row, make_row
+from playground.why.survival.report import Survival, explain_survival
+from playground.why.wording import describe_findings, describe_verdict
+
+
+class Answer(NamedTuple):
+    """The explanation of one failure, or else an account of the whole run.
+
+    found        the failure, which may have ended
+    survival     the account of the whole run, which then stands in for `found`
+    passed_over  the unpromised properties that fail even without the run's faults
+    """
+
+    found: Explanation | None
+    survival: Survival | None = None
+    passed_over: tuple[str, ...] = ()
+
+    @property
+    def failure(self) -> Explanation | None:
+        """The failure, if the answer is about it alone."""
+        return None if self.survival else self.found
+
+    def rows(self, shows_code: bool = True) -> list[Row]:
+        """Return the answer as styled text, which is empty if there is nothing to explain."""
+        if self.survival is None:
+            return self.found.rows(shows_code=shows_code) if self.found else []
+        if self.passed_over:  # it would open with "No property is violated"
+            return [make_row(("No promised property has failed.", "good")), *self.survival.rows[1:]]
+        return self.survival.rows
+
+
+def answer_why(
+    session: Session,
+    name: str | None = None,
+    playback: Playback | None = None,
+    passes_over: bool = True,
+) -> Slices[Answer]:
+    """Explain the property `name`, or else the run. Raises BadInput.
+
+    If it `passes_over`, a property that is neither promised nor a topic of the lesson matters less
+    than what the run's faults have done.
+    """
+    if name := name or (yield from _name_leading_goal(session)):
+        return Answer((yield from explain_in_slices(session, name)))
+    topics = _list_topics(session, playback)
+    minor = session.given_up - topics if passes_over and session.state.has_faults else ()
+    found = yield from explain_in_slices(session, minor=minor)
+    if found and not found.ended:
+        return Answer(found)
+    earlier = _describe_ended(found, topics, session.state.has_faults) if found else []
+    survival = yield from explain_survival(session, earlier)
+    failed = tuple(row.name for row in judge_rows(session) if row.has_failed)
+    return Answer(found, survival, failed)
+
+
+def _name_leading_goal(session: Session) -> Slices[str | None]:
+    """Return the stuck goal that the screen names before the violations, if there is one."""
+    alarms = session.state.list_alarms()
+    if not alarms or not all(each.given_up for each in alarms):  # this spares the lookahead
+        return None
+    yield from (0 for _ in session.foresee())
+    goal = find_leading_goal(judge_rows(session))
+    return goal.name if goal else None
+
+
+def _list_topics(session: Session, playback: Playback | None) -> set[str]:
+    """Return the properties that a lesson expects to fail. A challenge may be about any."""
+    if playback is None:
+        return set()
+    scenario = playback.scenario
+    if scenario.challenge:
+        return {each.name for each in session.properties}
+    tables = [scenario.end, *(step.expect for step in scenario.step)]
+    return list_expected_failures(session.properties, tables)
+
+
+def _describe_ended(found: Explanation, topics: set[str], has_faults: bool) -> list[Row]:
+    """Describe a block or a livelock that has ended. Its faults are left to their own rows."""
+    verdict = [*describe_verdict(found, shows_code=False)]
+    is_livelock = found.row is not None and found.row.word == "livelock"
+    if not (is_livelock or found.failed.name in topics):
+        return verdict
+    if not has_faults:
+        return found.rows(shows_code=False)
+    return [*verdict, *(row for row in describe_findings(found) if not row.is_code)]

@@ -1,0 +1,122 @@
+"""What `!` and `why` choose to explain."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from playground.catalog import scenario
+from playground.catalog.catalog import load
+from playground.cli.run import run
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.session.verdicts import run_to_end
+from playground.why import answer_why
+from tests.why.explanations import lesson, play, play_lesson, read
+
+TWO_FAULTS = "ask c Begin; cut {p2} | {c,p1,p3}; heal; drop Prepare c>p3; finish"
+WAITS = "p1, p2 and p3 would wait for Decision from c"
+
+
+def test_a_block_that_has_ended_takes_one_line_and_the_later_fault_is_explained():
+    lines = read(play("two_phase_commit", TWO_FAULTS)).splitlines()
+    assert lines[:3] == [
+        "No property is violated, and no goal is blocked.",
+        "Earlier, at event 2, the verdict on Termination was: blocked only where p2 is cut off, "
+        "until the network heals.",
+        "What became of the 2 faults:",
+    ]
+    assert "abort instead of commit" in lines[-1]
+
+
+def test_a_block_that_is_asked_for_is_explained_without_a_count_of_faults():
+    answer = run_to_end(answer_why(play("two_phase_commit", TWO_FAULTS), "decided"))
+    assert answer.survival is None
+    assert "The run was held up by:" in answer.failure.lines
+
+
+def test_a_block_that_the_lesson_expects_is_explained_and_its_fault_is_named_once():
+    playback = play_lesson("tpc_block")
+    answer = read(playback.session, playback)
+    assert WAITS in answer and answer.count("c crashes") == 1 and "within reach" not in answer
+    assert WAITS not in read(playback.session)
+
+
+def test_a_challenge_may_be_about_any_block(tmp_path):
+    path = tmp_path / "challenge.toml"
+    path.write_text(
+        'title = "Block it"\nprotocol = "two_phase_commit"\n[challenge]\ngoal = "decided blocked"\n'
+    )
+    playback = Playback(scenario.load(path))
+    for line in ("ask c Begin", "run live 3", "crash c", "recover c", "finish"):
+        playback.session.say(line)
+    assert WAITS in read(playback.session, playback)
+
+
+def test_a_livelock_that_has_ended_is_explained_with_its_end():
+    answer = read(lesson("omega_stabilises"))
+    assert "p1 preempts p2" in answer and "within reach again" in answer
+
+
+def test_json_has_the_block_that_has_ended_and_the_fates(capfd):
+    assert run(["why", "tpc_block", "--json"]) == 0
+    report = json.loads(capfd.readouterr().out)
+    assert report["why"]["ended"] and [fate["kind"] for fate in report["fates"]] == ["crash"]
+
+
+def test_a_stuck_goal_precedes_a_violation_that_is_not_promised():
+    assert read(lesson("seq_dup_sequencer")).startswith("Blocked: agreement not reached.")
+
+
+def test_a_request_that_was_lost_in_its_node_s_crash_is_blamed_on_that_crash():
+    assert "because of 1 of its 2 faults:\n   10  p1 crashes" in read(lesson("pb_failover"))
+
+
+def test_servers_that_are_in_sync_are_not_said_to_ignore_each_other():
+    answer = read(lesson("bayou_no_primary"))
+    assert "wait for Push from s1" in answer and "ignore" not in answer
+
+
+def test_a_majority_that_commits_is_named_before_the_block():
+    moves = "ask p1 Submit command=A; run live 30; cut {p1} | {p2,p3}; ask p3 Submit command=C"
+    answer = read(play("raft", f"{moves}; run live 30; ask p2 Submit command=D; run live 20"))
+    assert answer.startswith("p1 is cut off and behind; the majority commits. Blocked")
+
+
+@pytest.mark.parametrize("fault", ["cut {p1} | {p2,p3}", "drop RB p1>p2"])
+def test_a_replay_that_hurries_messages_ahead_of_a_request_says_so(fault):
+    moves = f"ask p1 Broadcast m=a; {fault}; ask p2 Broadcast m=b; finish"
+    answer = read(play("reliable_broadcast", moves))
+    assert answer.startswith("No promised property has failed.")
+    assert "in which the missed messages arrive at once: p2 delivers b" in answer
+
+
+def test_a_forgery_is_not_acquitted_by_a_replay_that_keeps_the_timeouts():
+    moves = "ask A Start plan=dawn; forge M A>B k=2 plan=dawn; deliver M A>B k=2; deliver M A>B"
+    answer = read(play("two_generals", f"{moves}; deliver M B>A; fire A Deadline; fire B Deadline"))
+    assert "This fault may be the cause:\n    2  M #2 · dawn from A to B is forged" in answer
+
+
+SILENT = """
+from protocols.consensus.paxos import *
+
+class ReportsNothing(Acceptor):
+    def promise(self, src, n):
+        if n >= self.promised:
+            self.promised = n
+            self.send(Promise(n, None), to=src)
+"""
+
+
+def test_two_chosen_values_under_a_change_are_not_played_down(tmp_path):
+    (tmp_path / "silent.py").write_text(SILENT)
+    session = Session(load(str(tmp_path / "silent.py")), {"bug": "reports_nothing"})
+    for pid, value in (("p1", "A"), ("p2", "B")):
+        session.say(f"ask {pid} Propose value={value}")
+        for messages in (f"Prepare {pid}>*", f"Promise *>{pid}", f"Accept {pid}>*"):
+            session.say(f"deliver {messages}")
+    session.say("crash p1")  # after a fault, `why` passes over what is not promised
+    verdict, blame, *_ = read(session).splitlines()
+    assert verdict.startswith("agreement is violated") and "not promised" not in verdict
+    assert blame == 'A bug if "Agreement of decisions" can fail too.'
