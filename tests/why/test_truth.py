@@ -8,13 +8,14 @@ from functools import cache
 import pytest
 
 from playground.catalog.catalog import load, names
-from playground.session.verdicts import FAILURES
+from playground.session.verdicts import FAILURES, run_to_end
 from playground.views.violation import find_violation
-from playground.why import explain
+from playground.why import Answer, answer_why, explain
 from tests.sweeps import is_core, sweep
-from tests.why.claims import list_false_claims
+from tests.why.claims import list_false_answers, list_false_claims
 from tests.why.explanations import lesson
 from tests.why.random_runs import list_runs, make_duel
+from tests.why.student_runs import draw_moves, play_moves, play_twin
 
 
 def assert_explained_truthfully(label, session):
@@ -47,6 +48,41 @@ def test_claims_about_many_random_runs_are_true(name):
 def test_claims_about_runs_with_steady_timeouts_are_true(name):
     for seed in range(4):
         assert_explained_truthfully(seed, make_duel(load(name), seed))
+
+
+def assert_answered_truthfully(name, moves):
+    session = play_moves(name, moves)
+    answer = run_to_end(answer_why(session))
+    assert list_false_answers(session, answer, play_twin(name, moves)) == [], moves
+    if answer.found:
+        assert list_false_claims(session, answer.found) == [], moves
+
+
+@pytest.mark.parametrize("name", sweep(names(), also="bully reliable_broadcast token_mutex"))
+def test_the_answers_to_a_few_students_are_true(name):
+    for seed in range(8):
+        assert_answered_truthfully(name, draw_moves(name, seed))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", names())
+def test_the_answers_to_many_students_are_true(name):
+    for seed in range(8, 40 if is_core(name) else 16):
+        assert_answered_truthfully(name, draw_moves(name, seed))
+
+
+@pytest.mark.parametrize(
+    ("name", "moves"),
+    [
+        ("two_phase_commit", "cut {p2} | {c,p1,p3}; heal; drop Prepare c>p3; F"),
+        ("two_phase_commit", "run live 3; crash c; recover c; F"),
+        ("bully", "F; crash p3; ask p1 Elect; F; recover p3; F"),
+        ("reliable_broadcast", "cut {p1} | {p2,p3}; ask p2 Broadcast m=b; heal; F"),
+        ("reliable_broadcast", "drop RB p1>p2; ask p2 Broadcast m=b; F"),
+    ],
+)
+def test_the_answer_is_true_after_a_repair_or_an_idle_fault(name, moves):
+    assert_answered_truthfully(name, moves.split("; "))
 
 
 def shift_first_fact(found):
@@ -90,3 +126,16 @@ def test_the_checker_notices_a_false_claim(name, falsify, kind):
     session, found = explain_once(name)
     falsified = replace(found, **falsify(found))
     assert kind in {claim.kind for claim in list_false_claims(session, falsified)}
+
+
+@pytest.mark.parametrize(
+    ("name", "moves", "kind"),
+    [
+        ("two_phase_commit", "cut {p2} | {c,p1,p3}; heal; drop Prepare c>p3; F", "fault count"),
+        ("two_phase_commit", "run live 3; crash c; recover c; F", "changed decision"),
+    ],
+)
+def test_the_checker_notices_an_answer_that_stops_at_an_ended_block(name, moves, kind):
+    session, twin = play_moves(name, moves.split("; ")), play_twin(name, moves.split("; "))
+    claims = list_false_answers(session, Answer(explain(session)), twin)
+    assert kind in {claim.kind for claim in claims}
