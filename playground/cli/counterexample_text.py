@@ -13,7 +13,7 @@ from contextlib import redirect_stdout
 from playground.checking.search.folding import HURRIED, Counterexample, ScriptLine
 from playground.cli.out import print_text
 from playground.cli.styled_out import StyledPrinter
-from playground.cli.why_text import print_explanation
+from playground.cli.why_text import print_rows
 from playground.session.playback.save import script_lines
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.event_trace import EventTrace, TraceRow
@@ -37,7 +37,7 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
         print_text(HURRIED, "warn", hang=2)
     if found.explanation and found.explanation.rows(verdict=False):
         print_text()
-        print_explanation(found.explanation, verdict=False)
+        print_rows(found.explanation.rows(verdict=False))
 
 
 def print_trace(found: Counterexample, verbose: bool) -> None:

@@ -29,14 +29,13 @@ from playground.why.analysis import explain, explain_in_slices
 from playground.why.answer import Answer, answer_why
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
-from playground.why.survival.report import Survival, explain_survival
+from playground.why.survival.report import explain_survival
 from playground.why.wording import describe_no_failure
 
 __all__ = [
     "MAX_REPLAYED_STEPS",
     "Answer",
     "Explanation",
-    "Survival",
     "answer_why",
     "describe_no_failure",
     "explain",

@@ -27,7 +27,6 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache, partial
-from itertools import takewhile
 from typing import Literal, NamedTuple, assert_never
 
 from playground.core import (
@@ -434,37 +433,29 @@ def _undo_cut(run: RecordedRun, index: int, links: frozenset[tuple[str, str]]) -
     return ReplayChange(frozenset({index}), owed=(Owed(index, is_missed, early=True),))
 
 
-def precedes_request(run: RecordedRun, fault: Fault) -> bool:
-    """Check for a loss or a partition that a request follows before any delivery or timeout.
-
-    Undoing it delivers its messages at once, ahead of that request. The user who had made the same
-    moves without the fault would have delivered them later.
-    """
-    if fault.kind not in ("drop", "partition"):
-        return False
-    actions = (move.action for move in takewhile(_is_manual, run.moves[fault.position :]))
-    return any(isinstance(each, Ask) and not isinstance(each.input, Oracle) for each in actions)
-
-
 def postpone_arrivals(run: RecordedRun, fault: Fault) -> Fault:
-    """Keep a fault's messages behind such a request, until the next delivery or timeout. Arriving
-    sooner, they could avoid a violation that the same moves have without the fault too.
+    """Keep the messages of a loss or a partition behind the requests that the user made next.
+
+    Undoing the fault would deliver them at once, and so might avoid a violation that the same moves
+    have without the fault too. They wait for the run's next delivery or timeout instead, and
+    are not owed at all if the run or the partition is over by then.
     """
-    if not precedes_request(run, fault):
+    scheduled = find_next_scheduled(run, fault.position)
+    manual = (move.action for move in run.moves[fault.position : scheduled])
+    has_request = any(isinstance(a, Ask) and not isinstance(a.input, Oracle) for a in manual)
+    if fault.kind not in ("drop", "partition") or not has_request:
         return fault
-    goes_on = _find_move(run, fault.position, lambda move: not _is_manual(move))
-    owed = tuple(each._replace(since=goes_on - 1) for each in fault.undo.owed)
-    if goes_on == len(run.moves) or _has_healed(fault.move, run.moves[goes_on]):
-        owed = ()
-    return fault._replace(undo=replace(fault.undo, owed=owed))
+    owed = tuple(each._replace(since=scheduled - 1) for each in fault.undo.owed)
+    is_over = scheduled == len(run.moves)
+    if isinstance(cut := fault.move.action, Cut) and not is_over:
+        is_over = cut.links.isdisjoint(run.moves[scheduled].before.world.cuts)
+    return fault._replace(undo=replace(fault.undo, owed=() if is_over else owed))
 
 
-def _is_manual(move: Move) -> bool:
-    return not isinstance(move.result.action, Deliver | Fire | Tick | Elapse)
-
-
-def _has_healed(cut: Move, later: Move) -> bool:
-    return isinstance(cut.action, Cut) and cut.action.links.isdisjoint(later.before.world.cuts)
+def find_next_scheduled(run: RecordedRun, first: int) -> int:
+    """Return the index of the next delivery, timeout or advance of time, as `_find_move` does."""
+    kinds = Deliver | Fire | Tick | Elapse
+    return _find_move(run, first, lambda move: isinstance(move.result.action, kinds))
 
 
 def _restrict_to_unsent(

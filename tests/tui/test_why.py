@@ -138,7 +138,7 @@ async def test_a_fault_precedes_an_unpromised_property_that_fails_anyway():
 
 
 @on_screen
-async def test_after_a_repair_the_events_of_the_whole_run_do_not_lead_to_the_old_answer():
+async def test_after_a_repair_the_list_leads_to_the_ended_block_and_opens_again_elsewhere():
     async with playing("two_phase_commit", size=(120, 40)) as d:
         await d.command("run live 3")
         await d.command("crash c")
@@ -148,7 +148,9 @@ async def test_after_a_repair_the_events_of_the_whole_run_do_not_lead_to_the_old
         await d.command("recover c")
         await d.press("F", WHY)
         await d.until(lambda: "abort instead of commit" in d.text())
-        await d.press("home", "down", "enter")
-        assert d.step == 5
-        await d.press(WHY)
+        await d.press("end", "up", "enter", WHY)
+        assert d.step == 6
         await d.until(lambda: "abort instead of commit" in d.text())
+        await d.press("home", "down", "enter", WHY)
+        await d.until(lambda: "Who waits for what" in d.text())
+        assert d.step == 5

@@ -61,6 +61,7 @@ class _Student:
     def __init__(self, session: Session, random: Random) -> None:
         self.session = session
         self.random = random
+        self.victim = random.choice(session.world.rules.pids)  # students repeat their faults
         self.moves: list[str] = []
 
     def move(self, move: str) -> None:
@@ -89,7 +90,7 @@ class _Student:
 
     def make_fault(self) -> None:
         pids = self.session.world.rules.pids
-        pid = self.random.choice(pids)
+        pid = self.random.choice([self.victim, self.random.choice(pids)])
         rest = ",".join(each for each in pids if each != pid)
         faults = 2 * [f"crash {pid}", f"cut {{{pid}}} | {{{rest}}}"]
         if flights := self.session.state.in_flight():

@@ -120,3 +120,8 @@ def test_two_chosen_values_under_a_change_are_not_played_down(tmp_path):
     verdict, blame, *_ = read(session).splitlines()
     assert verdict.startswith("agreement is violated") and "not promised" not in verdict
     assert blame == 'A bug if "Agreement of decisions" can fail too.'
+
+
+def test_each_crash_that_has_cost_a_request_is_blamed():
+    moves = "ask r1 Read; crash r1; recover r1; ask w1 Write value=B; crash w1; finish"
+    assert "unanswered because of both of its faults" in read(play("weighted_voting", moves))

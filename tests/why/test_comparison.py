@@ -165,3 +165,14 @@ def test_many_faults_are_only_left_out_together():
     session = play("ic_from_bg", *(f"drop m{number}" for number in range(1, 10)))
     replays = [line for line in read_answer(session) if "a replay" in line]
     assert len(replays) == 1 and "without any fault" in replays[0]
+
+
+def test_a_replay_without_one_partition_still_heals_the_next():
+    cut = "cut {p1} | {c,p2,p3}"
+    [sentence] = compare("two_phase_commit", f"{cut}; heal; run live 2; {cut}; heal; run live 40")
+    assert sentence.startswith(SAME)
+
+
+def test_a_replay_that_delivers_ahead_of_the_next_crash_says_so():
+    lines = "crash p1; recover p1; crash p1; recover p1; run live 40"
+    assert "in which the missed messages arrive at once" in compare("two_phase_commit", lines)[0]

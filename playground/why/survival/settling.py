@@ -17,9 +17,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import dropwhile
 from typing import NamedTuple
 
-from playground.core import Cut, Elapse, Fire, Heal
+from playground.core import Ask, Crash, Cut, Elapse, Fire, Heal
 from playground.core.errors import NotEnabled
 from playground.core.monitor import Monitor
 from playground.protocol import Instant
@@ -30,7 +31,7 @@ from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, is_choice
 from playground.session.verdicts import run_schedule
 from playground.why.change import ReplayChange, combine
-from playground.why.faults import Fault, precedes_request
+from playground.why.faults import Fault, find_next_scheduled
 from playground.why.replay import OutOfSteps, Replayer
 from playground.why.run import Move, RecordedRun, ReplayedStep
 from playground.why.survival.ledger import list_outputs
@@ -50,7 +51,7 @@ class Side(NamedTuple):
 
     until   if it has clocks, the time up to which it has been followed
     forced  for a replay, the event of the first timeout that it has only at the user's wish
-    is_hurried  for a replay, whether it delivers messages before a request that the user made first
+    is_hurried  for a replay, whether it delivers messages ahead of a move that the user made first
     """
 
     steps: list[Step]
@@ -106,7 +107,7 @@ class Settler:
         """Repeat the run without these faults, as far as the user has chosen its moves."""
         undo = combine(fault.undo for fault in faults)
         first = faults[0].position
-        last = max([first, *self._list_kept(faults, undo)])
+        last = max([first, *self._list_kept(undo)])
         # What the faults held up must arrive before the timeouts that are repeated. If none are,
         # it waits for its turn, as it would have in a live run.
         owed = tuple(each._replace(early=True) for each in undo.owed if last > first)
@@ -123,19 +124,19 @@ class Settler:
             return None
         repeated = (each.move for each in rerun.steps if each.repeats in self._chosen)
         forced = (script.moves[i].step for i in repeated if _is_free_timeout(script.moves[i]))
-        is_hurried = any(precedes_request(script, fault) for fault in faults)
+        is_hurried = _is_hurried(rerun.steps, find_next_scheduled(script, first))
         steps = [*script.moves[:first], *rerun.steps]
         return Side(steps, rerun.last, forced=next(forced, None), is_hurried=is_hurried)
 
-    def _list_kept(self, faults: Sequence[Fault], undo: ReplayChange) -> Iterator[int]:
-        """Yield the user's moves that still have a point without these faults."""
-        actions = (fault.move.action for fault in faults)
-        uncut = {link for action in actions if isinstance(action, Cut) for link in action.links}
-        for index in self._chosen:
-            move = self._run.moves[index]
-            heals_nothing = isinstance(move.action, Heal) and move.before.world.cuts <= uncut
-            if index not in undo.omitted and not heals_nothing:
+    def _list_kept(self, undo: ReplayChange) -> Iterator[int]:
+        """Yield the user's moves that still have a point after this change."""
+        cuts = self._run.first.world.cuts  # those of the replay
+        for index, move in enumerate(self._run.moves):
+            heals_nothing = isinstance(move.action, Heal) and not cuts
+            if index in self._chosen and index not in undo.omitted and not heals_nothing:
                 yield index
+                cuts |= move.action.links if isinstance(move.action, Cut) else frozenset()
+            cuts &= move.after.world.cuts
 
     def _settle(self, side: Side, until: Instant) -> Slices[Side]:
         """Continue a side. If it has clocks, it goes on at least `until` this time."""
@@ -162,6 +163,12 @@ class Settler:
         now = last.world.time.now if last.world.time else until
         has_ended = live.next(last) is None
         return side._replace(steps=steps, last=last, has_ended=has_ended, until=max(now, until))
+
+
+def _is_hurried(steps: Sequence[ReplayedStep], scheduled: int) -> bool:
+    """Check for an extra delivery that overtakes one of the user's moves before `scheduled`."""
+    overtaken = dropwhile(lambda each: each.repeats is not None, steps)
+    return any(isinstance(s.action, Ask | Crash | Cut) for s in overtaken if s.move < scheduled)
 
 
 def _is_free_timeout(move: Move) -> bool:
