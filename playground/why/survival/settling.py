@@ -125,7 +125,7 @@ class Settler:
         repeated = (each.move for each in rerun.steps if each.repeats in self._chosen)
         forced = (script.moves[i].step for i in repeated if _is_free_timeout(script.moves[i]))
         is_hurried = _is_hurried(rerun.steps, find_next_scheduled(script, first))
-        steps = [*script.moves[:first], *rerun.steps]
+        steps: list[Step] = [*script.moves[:first], *rerun.steps]
         return Side(steps, rerun.last, forced=next(forced, None), is_hurried=is_hurried)
 
     def _list_kept(self, undo: ReplayChange) -> Iterator[int]:
