@@ -125,3 +125,8 @@ def test_two_chosen_values_under_a_change_are_not_played_down(tmp_path):
 def test_each_crash_that_has_cost_a_request_is_blamed():
     moves = "ask r1 Read; crash r1; recover r1; ask w1 Write value=B; crash w1; finish"
     assert "unanswered because of both of its faults" in read(play("weighted_voting", moves))
+
+
+def test_a_sender_s_crash_is_not_blamed_for_a_message_that_is_already_on_its_way():
+    answer = read(play("links", "ask p1 Transmit to=p2 body=a; crash p2; crash p1; finish"))
+    assert "because of 1 of its 2 faults:\n    2  p2 crashes" in answer
