@@ -10,10 +10,11 @@ If only steps 1 and 4 of six have words, the screen passes 2 and 3, and stops at
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Scenario, ScenarioStep
+from playground.text.english import list_words
 
 if TYPE_CHECKING:
     from playground.catalog.comparison import Comparison, ComparisonStep
@@ -34,6 +35,19 @@ def list_narrated(
     if not any(map(has_words, steps)):
         return []
     return [done for done, step in enumerate(steps, 1) if has_words(step) or step.figure]
+
+
+class NarratedStep(NamedTuple):
+    """The script's latest step with events, together with the steps that are joined to it.
+
+    since  the event after which it began
+    words  those of its narration
+    shown  the last event that was on the screen before the current step, which may have no events
+    """
+
+    since: int
+    words: frozenset[str]
+    shown: int
 
 
 class Joining:
@@ -73,6 +87,16 @@ class Joining:
     def list_shown(self, done: int) -> Sequence[ScenarioStep | ComparisonStep]:
         """Return the last played step, after those that are joined to it."""
         return self._steps[self.find_previous(done) : done]
+
+    def find_narrated(self, done: int, find_end: Callable[[int], int]) -> NarratedStep | None:
+        """Return the latest step with events, if any. `find_end` gives a position's last event."""
+        shown = find_end(self.find_previous(done))
+        while done:
+            since = find_end(self.find_previous(done))
+            if since < find_end(done):
+                return NarratedStep(since, list_words(self._steps[done - 1].say), shown)
+            done = self.find_previous(done)
+        return None
 
     def collect_notes(self, done: int) -> str:
         """Return the private notes of the steps that are shown together."""

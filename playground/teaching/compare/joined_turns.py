@@ -6,7 +6,7 @@ is one step of the script, or one typed command, executed in all lanes.
 
 from __future__ import annotations
 
-from playground.catalog.joining import Joining
+from playground.catalog.joining import Joining, NarratedStep
 from playground.teaching.compare.lanes import SideBySide
 
 
@@ -38,6 +38,14 @@ class JoinedTurns:
             return 0
         first = self.joining.find_previous(len(turns)) if self._follows_script else len(turns) - 1
         return turns[first].before[lane]
+
+    def find_narrated(self, lane: str) -> NarratedStep | None:
+        """Return a lane's latest step with events, as long as the lanes follow the script."""
+        if not self._follows_script:
+            return None
+        turns = self._lanes.turns
+        ends = [*(turn.before[lane] for turn in turns), self._lanes.sessions[lane].state.step]
+        return self.joining.find_narrated(len(turns), ends.__getitem__)
 
     def back(self) -> bool:
         """Undo the last command, or the last step and those joined to it. False at the start."""

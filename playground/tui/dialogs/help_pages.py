@@ -34,6 +34,7 @@ SYMBOL_HELP = (
     ("★", "a node that considers itself leader; in the history and the diagram, an output"),
     ("(p1)━▸", "a message in flight from p1; the selected one has a thick wire"),
     ("p1─▶●", "in the history and the diagram: a message from p1 that has been delivered"),
+    ("… 14", "in a lesson's history: rows are left out above this one; the diagram has them all"),
     ("║", "a partition"),
     ("↺ 3×", "a message from a node to itself; three equal messages"),
     ("✖ ┊", "a crashed node"),

@@ -366,7 +366,8 @@ class Board(Tiles):
         lane = self.lanes[index]
         fields = [step.fields for step in comparison.comparison.step]
         lane.panes.stage.pin_fields(fields, comparison.done)
-        lane.panes.show_state(self._turns.find_start(name), wave, index, asking)
+        narrated = self._turns.find_narrated(name)
+        lane.panes.show_state(self._turns.find_start(name), wave, index, asking, narrated)
         lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
         summary = list_summaries(comparison)[index] if comparison.rows and not wave else None
         mark = "▶ " if index == self.chosen else ""

@@ -100,6 +100,8 @@ class Stage(Lines):
         self._still: list[Line] = []  # the drawing and its caption, without motion
         self._moved_at = 0.0  # the time of the last step that could have moved messages
         self._frames = TimerSlot()
+        self._first_target = selection.target  # what was selected when the state was shown
+        self._has_selected = False  # whether the user has chosen anything since
 
     @property
     def hues(self) -> None:
@@ -113,6 +115,8 @@ class Stage(Lines):
         if not self.names_bugs:
             self.views = [replace(view, bug="") for view in self.views]
         self.past.follow(before.step)
+        self._first_target = self.selection.target
+        self._has_selected = not self.can_focus  # a lecture has a caption only on request
         self._layout = None
 
     def pin_fields(self, fields: Sequence[Sequence[str] | None], done: int) -> None:
@@ -165,6 +169,8 @@ class Stage(Lines):
     def show_selection(self, look: Look | None = None) -> None:
         """Take a new selection or look. Call `redraw` afterwards."""
         self.look = look or self.look
+        if self.selection.target != self._first_target or self.selection.marks:
+            self._has_selected = True
         self._layout = None
 
     def redraw(self, wave: Sequence[StepRecord] = ()) -> None:
@@ -179,7 +185,7 @@ class Stage(Lines):
         if self.experiment and self.drawing.surface.is_blank(0):
             advice = line(("Try: ", "key"), *style_prose(self.experiment))
             self.drawing.surface.put(1, 0, elide_line(advice, columns - 2))
-        caption = self._draw_caption(columns)
+        caption = self._draw_caption(self.drawing, columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)
         if wave and old is not None:
@@ -216,13 +222,19 @@ class Stage(Lines):
         selection = self.selection
         return not (self.wave or selection.action or selection.node or selection.flight)
 
-    def _draw_caption(self, columns: int) -> list[Line]:
+    def _draw_caption(self, drawing: StageDrawing, columns: int) -> list[Line]:
         if not self.caption_rows:
             return []
         selected = self.selection.action or self.selection.target is not None
         surface = Surface(columns, CAPTION_ROWS, self._plain_look)
         padding = [line()] * CAPTION_ROWS  # so that every row gets the background
-        for y, cells in enumerate([*self.describe(columns - 2), *padding]):
+        lines = self.describe(columns - 2)
+        undrawn = self.choose_layout(columns).describe_undrawn(drawing, columns - 2)
+        # It takes the preview's row until the user selects something, but never half a sentence.
+        is_wrapped = self.is_idle and len(lines) > 1
+        if undrawn and not (self.wave or self._has_selected or is_wrapped):
+            lines = [undrawn, lines[0]]
+        for y, cells in enumerate([*lines, *padding]):
             blank = " " * (columns - 1 - line_width(cells))
             cells = (" ", ""), *self._hues.paint(cells), (blank, "")
             surface.put(0, y, cells, "target" if selected else "card")
@@ -309,12 +321,12 @@ class Stage(Lines):
         if self.drawing is None or self.drawing.find_steps(y) is None:
             self.action_move(by)
             return
-        oldest = self.drawing.past[0].steps
+        in_view = {step for row in self.drawing.past for step in row.steps}
         newest = self.drawing.past[-1].steps
         # `past.until` is the newest step in view: the one after the newest row, or the one before.
         if by > 0:
-            self.past.until = newest.stop
+            self.past.until = newest.stop if newest.stop <= self.selection.state.step else None
             self.redraw()
-        elif oldest.start > 1:  # else the first step is already visible
+        elif len(in_view) < newest[-1]:  # else all earlier steps are visible
             self.past.until = newest.start - 1
             self.redraw()
