@@ -29,6 +29,7 @@ from playground.values import replace
 from playground.views.hues import Hues
 from playground.views.node_view import NodeView, NodeViews, add_variables
 from playground.views.selection import Selection
+from playground.views.stage.abridging import describe_undrawn
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.cards import count_rows
@@ -229,7 +230,7 @@ class Stage(Lines):
         surface = Surface(columns, CAPTION_ROWS, self._plain_look)
         padding = [line()] * CAPTION_ROWS  # so that every row gets the background
         lines = self.describe(columns - 2)
-        undrawn = self.choose_layout(columns).describe_undrawn(drawing, columns - 2)
+        undrawn = describe_undrawn(self.choose_layout(columns).scene, drawing, columns - 2)
         # It takes the preview's row until the user selects something, but never half a sentence.
         is_wrapped = self.is_idle and len(lines) > 1
         if undrawn and not (self.wave or self._has_selected or is_wrapped):

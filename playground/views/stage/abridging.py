@@ -1,8 +1,8 @@
 """Chooses the rows of a narrated step that is too long for the history.
 
 Its newest rows often repeat one kind, such as the Decide that ends a ballot, while the narration is
-about an earlier one. So each *kind* of row gets its newest one before any gets a second, and the
-kinds that the narration names come first. The rows keep their order, and each gap is marked.
+about an earlier one. So each *kind* that the narration names keeps its newest row, and the step's
+end gets the rest. The rows keep their order, and each gap is marked.
 
 On a low screen, the cards and the messages in flight may leave no row at all. The caption then
 names the narrated messages instead.
@@ -51,7 +51,7 @@ def abridge_step(scene: Scene, lifelines: Lifelines, room: int) -> tuple[Scene, 
 
 
 def describe_undrawn(scene: Scene, drawing: StageDrawing, columns: int) -> Line:
-    """Return "In this step: Prepare p2 → a1-a3" for the narrated messages out of view, or ()."""
+    """Return "Earlier: Prepare p2 → a1-a3" for the narrated messages out of view, or ()."""
     names: Line = ()
     with_routes: Line = ()
     kinds = group_by(
@@ -60,7 +60,7 @@ def describe_undrawn(scene: Scene, drawing: StageDrawing, columns: int) -> Line:
     for (name, remark), strokes in kinds.items():
         senders = node_list(naturally({pid for each in strokes for pid in each.senders}))
         receivers = node_list(naturally({pid for each in strokes for pid in each.receivers}))
-        opening = "; " if names else "In this step: "
+        opening = "; " if names else "Earlier: "
         kind = line((opening, "now"), (name, "strong"), f" ({remark})" if remark else "")
         names += kind
         with_routes += line(*kind, f" {senders} → {receivers}")
@@ -91,7 +91,7 @@ def _rank_rows(rows: Sequence[StrokeRow], words: frozenset[str]) -> list[StrokeR
         row = rows[n]
         is_cited = n == len(rows) - 1 or row.violates or row.mark is not None
         # While a step is animated, only the rows of the moving wave are the latest.
-        return is_cited, row.is_latest, n in named, newest[kinds[n]] == n, n
+        return is_cited, row.is_latest, n in named, n
 
     return [rows[n] for n in sorted(range(len(rows)), key=weigh, reverse=True)]
 

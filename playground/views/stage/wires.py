@@ -118,6 +118,11 @@ class Wires:
             for wire in self._wires
         ]
 
+    @cached_property
+    def _inboxes(self) -> list[tuple[int, list[InFlightMessage]]]:
+        flights = (flight for send in self._sends for flight in send)
+        return sorted(group_by(lambda f: self._cards.x[f.envelope.dst], flights).items())
+
     def count_rows(self, most: int) -> int:
         """Return the rows that the messages need, but at most `most`."""
         if len(self._sends) >= most:
@@ -127,6 +132,8 @@ class Wires:
     def count_spare_rows(self, rows: int) -> int:
         """Return how many of `rows` the messages can give up without losing any text."""
         room = rows - self._counting_rows
+        if len(self._sends) > room > 0 and self._scene.look.narrated:
+            return max(room - max(len(stack_messages(each, room)) for _, each in self._inboxes), 0)
         if len(self._sends) >= room:
             return 0
         return max(room - sum(self._choose_heights(room)), 0)
@@ -144,7 +151,7 @@ class Wires:
         if len(self._sends) <= len(room):
             self._draw_wires(room, roomy)
         else:
-            self._draw_stacks(self._sends, room or rows)
+            self._draw_stacks(room or rows)
         self._draw_counts(rows[-1])
 
     def _draw_counts(self, y: int) -> None:
@@ -250,15 +257,13 @@ class Wires:
         self._drawing.add_chip(chip._replace(x=start, y=y))
         return self._drawing.chips[-1]
 
-    def _draw_stacks(self, sends: list[Send], rows: range) -> None:
+    def _draw_stacks(self, rows: range) -> None:
         """Draw each inbox as a stack, scrolled to the selection."""
         current = self._scene.current
         maker = ChipMaker(self._scene)
         room = len(rows)
-        flights = (flight for send in sends for flight in send)
-        inboxes = sorted(group_by(lambda f: self._cards.x[f.envelope.dst], flights).items())
         grid: list[list[tuple[int, Target]]] = []  # row n has the nth chip of each stack
-        for x, inbox in inboxes:
+        for x, inbox in self._inboxes:
             stack = stack_messages(inbox, room)
             # If the stack is too tall, its last row is kept for "+3 more".
             chip_count = len(stack) if len(stack) <= room else max(room - 1, 1)
