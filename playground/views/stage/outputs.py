@@ -13,7 +13,7 @@ from playground.text.elision import fit_event
 from playground.text.styled_text import clip, line, width
 from playground.views.grouping import group_by
 from playground.views.stage.lifelines import Lifelines
-from playground.views.stage.past import RowOutput
+from playground.views.stage.past import RowOutput, Stroke
 from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
 
 
@@ -27,35 +27,51 @@ def merge_outputs(outputs: Iterable[RowOutput]) -> list[RowOutput]:
 
 
 def write_beside(
-    strip: Strip, lifelines: Lifelines, outputs: Sequence[RowOutput]
+    strip: Strip, lifelines: Lifelines, stroke: Stroke, outputs: Sequence[RowOutput]
 ) -> list[RowOutput]:
     """Write outputs beside the symbols on their lifelines, and return those that find no room.
 
-    An output that the row already shows for another node needs only its star. One that violates a
-    property is never squeezed in.
+    If all outputs of the row are equal, one text is enough, and the others need only a star. An
+    output that violates a property is never squeezed in.
     """
     x_of = dict(lifelines.places)
+    are_all_equal = len({output.text for output in outputs}) == 1
     unplaced = []
     for equal in group_by(lambda output: (output.text, output.tag), outputs).values():
-        text = equal[0].text
-        tag = equal[0].tag
-        columns = [x_of[output.pid] for output in equal]
-        has_room = any(find_side(strip, x, width(f" ★ {text} ")) for x in columns)
+        slots = [_find_room(strip, lifelines, stroke, output) for output in equal]
+        has_room = any(slots) if are_all_equal else all(slots)
         if equal[0].is_wrong or lifelines.crowded or not has_room:
             unplaced += equal
             continue
-        for x in columns:
-            if not try_beside(strip, x, text, tag):
-                strip.write(x, line(("★", tag)))
+        for output in equal:
+            if not try_beside(strip, lifelines, stroke, output):
+                strip.write(x_of[output.pid], line(("★", output.tag)))
     return unplaced
 
 
-def try_beside(strip: Strip, x: int, text: str, tag: str) -> bool:
-    """Write an output beside the symbol at column `x`, and return whether there was room."""
-    slot = find_side(strip, x, width(f" ★ {text} "))
+def try_beside(strip: Strip, lifelines: Lifelines, stroke: Stroke, output: RowOutput) -> bool:
+    """Write an output beside its node's symbol, and return whether there was room."""
+    slot = _find_room(strip, lifelines, stroke, output)
     if slot:
-        strip.fill(slot, line((f" ★ {text} " if slot.direction == RIGHT else f" {text} ★ ", tag)))
+        text = f" ★ {output.text} " if slot.direction == RIGHT else f" {output.text} ★ "
+        strip.fill(slot, line((text, output.tag)))
     return slot is not None
+
+
+def _find_room(
+    strip: Strip, lifelines: Lifelines, stroke: Stroke, output: RowOutput
+) -> Slot | None:
+    """Return the room for an output beside its node's symbol.
+
+    A text that follows another node's symbol reads as that node's, so it must be true of that too.
+    """
+    x_of = dict(lifelines.places)
+    slot = find_side(strip, x_of[output.pid], width(f" ★ {output.text} "))
+    if slot is None or slot.direction == RIGHT:
+        return slot
+    texts = {each.pid: each.text for each in merge_outputs(stroke.outputs)}
+    earlier = (pid for pid in stroke.receivers or stroke.senders if x_of[pid] < slot.edge)
+    return slot if all(texts.get(pid) == texts[output.pid] for pid in earlier) else None
 
 
 def find_side(strip: Strip, x: int, columns: int) -> Slot | None:

@@ -58,12 +58,12 @@ class _WholeRowPainter(RowPainter):
     def _write_output(self, output: RowOutput, first_line: int) -> int:
         """Write an output on the first line that has room, and return the last line it takes."""
         x = self._x[output.pid]
-        text = self._spell(output.text)
-        has_symbol = self._pattern.shape != "rule" and not output.is_wrong
-        if first_line == 0 and has_symbol and try_beside(self._strip, x, text, output.tag):
+        output = output._replace(text=self._spell(output.text))
+        has_symbol = first_line == 0 and self._pattern.shape != "rule" and not output.is_wrong
+        if has_symbol and try_beside(self._strip, self._lifelines, self._stroke, output):
             return 0
         sign = line(("✗" if output.is_wrong else "★", output.tag))
-        cells = line((text, output.tag))
+        cells = line((output.text, output.tag))
         for index in range(max(first_line, 1), len(self._strips)):
             strip = self._strips[index]
             is_free = strip.measure_slot(x, RIGHT).columns > 0

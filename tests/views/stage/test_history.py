@@ -197,3 +197,10 @@ def test_every_row_shows_exactly_its_steps_and_the_regions_stay_put(name):
                 assert len({event.what for event in events}) == 1
                 assert all(rows[y][drawing.lifelines[pid]] in "●○★✖" for pid in receivers)
     assert len(stages) == 1
+
+
+def test_an_output_does_not_follow_the_arrowhead_of_a_node_that_lacks_it():
+    asks = (f"ask p1 Broadcast m={m}" for m in "ab")
+    session = play("fbcast", *asks, "drop FB p1>p2 seq=1", "deliver FB p1>p3 seq=1", "deliver *")
+    arrow, output = history(session, columns=80)[-2:]
+    assert arrow.endswith("▶● ●") and output == "Delivered b · from p1 ★"
