@@ -8,7 +8,8 @@ violation. From that the student reasons. It holds back what the playground has 
     previews  the effect of the selected event, and the valence
 
 Each is hidden at every question, since hiding it only where it matters would itself be a hint.
-But a livelock that the lesson has already shown stays. Unlike a block, it names no way out.
+But a cell that was shown at the step before stays, and so does a livelock that the lesson has
+shown. Unlike a block, it names no way out.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from playground.text.styled_text import line
 from playground.values import replace
 from playground.views.marks import mark_of
 from playground.views.property_rows import PropertyRow
+from playground.views.tables import name_row
 
 HIDDEN_EFFECT_LINE = line(("Its effect is shown once the question is answered.", "dim"))
 
@@ -36,11 +38,21 @@ def hide_goals(
     return [row for row in rows if not row.goal or row.word in shown]
 
 
-def hide_conclusions(drawing: Drawing) -> Drawing:
-    """Return a drawing with only what has happened."""
+def hide_conclusions(drawing: Drawing, shown: Drawing | None = None) -> Drawing:
+    """Return a drawing with only what has happened, and the cells that were `shown` before."""
     if isinstance(drawing, Table) and drawing.unjudged:
-        drawing = replace(drawing, rows=drawing.unjudged)
+        known = _index_cells(shown) if isinstance(shown, Table) else {}
+        kept = {at: cell for at, cell in _index_cells(drawing).items() if known.get(at) == cell}
+        rows = [
+            [kept.get((name_row(row), x), cell) for x, cell in enumerate(row)]
+            for row in drawing.unjudged
+        ]
+        drawing = replace(drawing, rows=rows)
     return replace(drawing, note="") if _has_judging_note(drawing) else drawing
+
+
+def _index_cells(table: Table) -> dict[tuple[str, int], object]:
+    return {(name_row(row), x): cell for row in table.rows for x, cell in enumerate(row)}
 
 
 def _has_judging_note(drawing: Drawing) -> bool:

@@ -39,13 +39,13 @@ TABLE_COLUMNS = 90
 
 
 def list_pictures(run: Snapshot, unjudged: bool = False) -> Drawings:
-    """Return a run's pictures. If `unjudged`, they lose their conclusions and notes, which may
-    give away the answer to a question.
+    """Return a run's pictures. If `unjudged`, they lose their new conclusions and their notes,
+    which may give away the answer to a question.
     """
     pictures = drawings(run.session, run.before, run.state)
     if not unjudged:
         return pictures
-    hidden = ((hide_conclusions(now), hide_conclusions(then)) for now, then in pictures)
+    hidden = ((hide_conclusions(now, shown=then), then) for now, then in pictures)
     return [(replace(now, note=""), then) for now, then in hidden]
 
 
