@@ -2,7 +2,8 @@
 
 The preview of a step and its caption have the same facts, in two tenses. The most important come
 first: outputs, a new role, sent messages, and changes to the rows of a card. A fact is stated whole
-or not at all, because half of one could be false.
+or not at all, because half of one could be false. If only some of the outputs or of the sent
+messages fit, the sentence says that there are more.
 
 In a `StepRecord`, `what` is the message, timer or input that was handled, and `told` has the
 outputs. A card's row has changed if it has a previous value, `was`.
@@ -304,8 +305,23 @@ def fit_facts(
 
     If not even one fits, the result is the cause alone, or ().
     """
-    sentences = (_join_facts(each, would) for each in _list_versions(facts, cause))
-    return next((each for each in sentences if line_width(each) <= columns), ())
+    for version in _list_versions(facts, cause):
+        stated = version[1:] if cause else version
+        sentence = line(*_join_facts(version, would), _mention_rest(stated, facts))
+        if line_width(sentence) <= columns:
+            return sentence
+    return ()
+
+
+def _mention_rest(stated: Sequence[StepFact], facts: Sequence[StepFact]) -> str:
+    """Return " (+2 more)" if the `stated` facts break off among the outputs or the messages."""
+    ranks = [fact.rank for fact in stated]
+    if not ranks or ranks[-1] not in (OUTPUT, SEND):
+        return ""
+    rest = [fact.rank for fact in facts].count(ranks[-1]) - ranks.count(ranks[-1])
+    # After "sent Vote to c", a number would seem to count receivers.
+    remark = f" (+{rest} more)" if ranks[-1] == OUTPUT else " (and more)"
+    return remark if rest else ""
 
 
 def _list_versions(facts: Sequence[StepFact], cause: StepFact | None) -> Iterator[list[StepFact]]:

@@ -2,7 +2,8 @@
 
 import pytest
 
-from playground.text.styled_text import plain_text
+from playground.text.styled_text import line, plain_text
+from playground.views.facts import OUTPUT, SEND, StepFact, fit_facts
 from playground.views.selection import Selection
 from playground.views.stage.captions import describe_selection
 from tests.helpers import played
@@ -49,3 +50,16 @@ def test_a_variable_that_is_not_on_the_card_is_not_named():
     session = played("raft", "ask p2 Submit command=B")
     assert [change.field for change in session.last().changes] == ["waiting"]
     assert caption(session) == "p2 got the request Submit B."
+
+
+@pytest.mark.parametrize(
+    ("columns", "rest"), [(200, "A, B, C and D (+1 more)"), (30, "A and B (+3 more)")]
+)
+def test_a_sentence_counts_the_outputs_that_it_leaves_out(columns, rest):
+    facts = [StepFact(OUTPUT, "committed", line(value), nodes="p2") for value in "ABCDE"]
+    assert plain_text(fit_facts(facts, columns)) == f"p2 committed {rest}"
+
+
+def test_a_sentence_says_that_there_are_further_messages():
+    facts = [StepFact(SEND, "sent", line(f"{kind} to c"), nodes="p2") for kind in ("Vote", "Query")]
+    assert plain_text(fit_facts(facts, 30)) == "p2 sent Vote to c (and more)"

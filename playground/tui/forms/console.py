@@ -198,7 +198,10 @@ def _describe_reactions(form: Console, values: Values) -> list[Line]:
 
 
 def _list_by_node(heading: str, texts: Texts) -> Line:
-    nodes = (f"{pid}: {', '.join(own[-MAX_SHOWN_MESSAGES:])}" for pid, own in texts.items())
+    nodes = []
+    for pid, own in texts.items():
+        earlier = "… " if len(own) > MAX_SHOWN_MESSAGES else ""
+        nodes.append(f"{pid}: {earlier}{', '.join(own[-MAX_SHOWN_MESSAGES:])}")
     return line((f"{heading}  ", "dim"), "   ".join(nodes))
 
 
