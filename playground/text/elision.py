@@ -18,6 +18,7 @@ parts of a ballot, a vote or a vector.
     fit_entry      a listing      a given entry     … c:3 …
     fit_compound   a compound     a given part      {…,S2:1,…}
     clip_ballots   any text       all but names     (4,Ali…) A
+    strip_ballot   a vote         no parentheses    4,Al… A
 
 A word that is too long loses its end or its middle, and never its beginning.
 """
@@ -189,6 +190,14 @@ def clip_ballots(text: str, columns: int) -> str:
         room -= 1
         shown = _BALLOT.sub(partial(_clip_ballot, room), text)
     return shown
+
+
+def strip_ballot(text: str, columns: int) -> str:
+    """Fit "(1,p1) A" as "1,p1 A" or "1,… A", or return "" if it is no ballot or still too long."""
+    if not _BALLOT.match(text):
+        return ""
+    bare = clip_ballots(text, columns + len("()")).removeprefix("(").replace(")", "", 1)
+    return bare if width(bare) <= columns else ""
 
 
 def _clip_ballot(name_columns: int, ballot: re.Match[str]) -> str:

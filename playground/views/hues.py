@@ -88,7 +88,8 @@ class Hues:
     def _compile(self) -> None:
         """Build the patterns for data and for prose. Each has the groups `leader` and `value`."""
         self._paint_line.cache_clear()
-        ballot = rf"\(\d+, ?(?P<leader>{_alternation(self._leaders)})\)"
+        # On a narrow card, a value may begin with a ballot that has no parentheses.
+        ballot = rf"(?:\(|^)\d+, ?(?P<leader>{_alternation(self._leaders)})(?:\)|(?!\S))"
         words = _alternation(self._values)
         # A whole word or a log's entry (A₁), but no name as in A.x, A=1, A(1) or A✓.
         alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(✓]))"

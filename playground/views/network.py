@@ -20,7 +20,7 @@ from itertools import accumulate, pairwise
 from math import inf
 from typing import NamedTuple
 
-from playground.protocol.pictures import Arrow, Network
+from playground.protocol.pictures import DOWN, Arrow, Network
 from playground.text.styled_text import Line, line, line_width, pad, width, wrap
 from playground.views.marks import FigureRow, add_symbol, tag_of, text_of
 
@@ -480,11 +480,12 @@ def _make_listed_row(cells: Line, arrows: Line) -> FigureRow:
     """Return a row of the list. `arrows` are those of its `cells` that follow the node's label.
 
     The tag "bad" shows a violation only on an arrow: on a label it may just mean a crashed node.
+    A bare link is no content, so an abridged ring keeps the node or the link that has the token.
     """
-    tags = [tag for text, tag in cells if text.strip()]
+    tags = [tag for text, tag in cells if text.strip() not in ("", DOWN.strip())]
     return FigureRow(
         cells,
         is_bad="warn" in tags or any(tag == "bad" for _, tag in arrows),
         is_new="now" in tags,
-        has_content=len(tags) > 1,
+        has_content=any(tag not in ("name", "dim") for tag in tags),
     )

@@ -14,8 +14,8 @@ from playground.text.styled_text import Line, line, wrap
 from playground.views.marks import mark_of, text_of
 from playground.views.pictures import draw_state, drawing_of, split_wide_tables, stack_pictures
 
-ASCII_SYMBOLS = str.maketrans("├┤└─→←✗✓☠", "[]+-=<!+!")
-ASCII_GRAPH_SYMBOLS = ASCII_SYMBOLS | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
+ASCII_SYMBOLS = str.maketrans("├┤└─→←✗✓☠", "[]+-><!+!")
+ASCII_GRAPH_SYMBOLS = ASCII_SYMBOLS | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼", "=.||:++++++<>^v")
 """ASCII replacements for the symbols in pictures, for screen readers."""
 
 
@@ -28,12 +28,16 @@ def _draw_captioned(session: Session, columns: int, plainly: bool) -> Iterator[L
     """Yield a blank line, the caption and the lines of each picture."""
     for picture in session.protocol.pictures:
         now = draw_state(picture, session.state)
-        ascii_signs = ASCII_GRAPH_SYMBOLS if isinstance(now, Network) else ASCII_SYMBOLS
-        signs = ascii_signs if plainly else {}
         caption = wrap(line((" ".join(picture.doc.split()), "dim")), columns)
         whole = stack_pictures(split_wide_tables([(now, now)], columns), columns)
         for row in ((), *filter(None, caption), *whole):
-            yield tuple((text.translate(signs), tag) for text, tag in row)
+            yield tuple((_spell_plainly(text, now), tag) for text, tag in row) if plainly else row
+
+
+def _spell_plainly(text: str, drawing: Drawing) -> str:
+    if isinstance(drawing, Timeline):  # the result in "read → A", unlike the link p1→p2
+        text = text.replace(" → ", " = ")
+    return text.translate(ASCII_GRAPH_SYMBOLS if isinstance(drawing, Network) else ASCII_SYMBOLS)
 
 
 def as_json(session: Session) -> list[dict[str, Any]]:

@@ -17,7 +17,7 @@ from itertools import accumulate, chain, repeat
 
 from textual import events
 
-from playground.text.elision import elide_line
+from playground.text.elision import elide, elide_line
 from playground.text.english import capitalise, format_count
 from playground.text.styled_text import (
     Cell,
@@ -165,18 +165,22 @@ class PropertyBar(ScreenBar):
         first = self.violated[0]
         sentence = f" ✗ {make_visible(first.verdict.format_line())}"
         others = len(self.violated) - 1
-        more = _offer_more(others) if others else ""
+        more = f" {_offer_more(others)}" if others else ""
         blame = capitalise(first.blame.clause())
         top = plain_text(wrap(line(sentence), columns)[0])
         overflow = sentence.removeprefix(top).strip()
         if not overflow:
             texts = [top, f"   {blame}"]
-        elif width(f"   {overflow}. {blame} {more}") <= columns:
+        elif width(f"   {overflow}. {blame}{more}") <= columns:
             texts = [top, f"   {overflow}. {blame}"]
         else:
             texts = [top, f"   {overflow}", f"   {blame}"]
-        texts[-1] = pad(texts[-1], columns - len(more)) + more
-        return [((pad(text, columns), "alarm"),) for text in texts]
+        room = columns - len(more)
+        if not overflow and not self._is_low and width(texts[-1]) > room:
+            start = plain_text(wrap(line(blame), columns - 3)[0])
+            texts[1:] = f"   {start}", f"   {blame.removeprefix(start).strip()}"
+        texts[-1] = pad(elide(texts[-1], room), room) + more
+        return [((pad(elide(text, columns), columns), "alarm"),) for text in texts]
 
     def _draw_properties(self, columns: int) -> Line:
         """Return the safety properties, the goals and the valence. The goals get room first."""

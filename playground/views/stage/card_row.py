@@ -31,8 +31,9 @@ MAX_CARD_COLUMNS = 56
 NARROW_SCREEN_COLUMNS = 80
 """Up to this width, the cards also take the first and the last column."""
 
-PADDED_COLUMNS = 17
-"""The width from which a card has a blank column on either side."""
+LEFT_PADDED_COLUMNS = 17
+RIGHT_PADDED_COLUMNS = len(" accepted (1,p1) A ")
+"""The widths from which a card has a blank column on that side."""
 
 MAX_GAP = 6
 """The most columns between two cards."""
@@ -87,10 +88,9 @@ class CardRow:
         self._places = places
         self._drawing = drawing
         self._surface = drawing.surface
-        is_padded = places.columns >= PADDED_COLUMNS
         # Without colours, only its left edge sets a card off from its neighbour.
-        self._left_margin = 1 if is_padded or scene.look.plain else 0
-        self._right_margin = 1 if is_padded else 0
+        self._left_margin = 1 if places.columns >= LEFT_PADDED_COLUMNS or scene.look.plain else 0
+        self._right_margin = 1 if places.columns >= RIGHT_PADDED_COLUMNS else 0
         self.top = 1 + places.rows
         middles = [left + places.columns // 2 for left in places.lefts]
         self.x = {view.pid: x for x, deck in zip(middles, decks, strict=True) for view in deck}

@@ -23,7 +23,7 @@ from typing import NamedTuple
 
 from playground.core import Fire
 from playground.protocol.labels import MAX_ITEMS, SEPARATOR
-from playground.text.elision import elide, elide_line, elide_or_clip
+from playground.text.elision import elide, elide_line, elide_or_clip, strip_ballot
 from playground.text.styled_text import (
     Line,
     clip,
@@ -35,6 +35,7 @@ from playground.text.styled_text import (
     pad,
     width,
 )
+from playground.values import replace
 from playground.views.node_rows import COMPOUND_COLUMNS, NO_VALUE, VariableRow, fit_value
 from playground.views.node_view import NodeView
 from playground.views.partitions import node_list
@@ -396,6 +397,9 @@ def _draw_name_and_value(
     changed = row.was is not None and up  # a row has its previous value only just after a change
     disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     room = columns - len(disk)
+    room_beside_name = room - width(row.title) - 1
+    if width(row.now) > room_beside_name and (bare := strip_ballot(row.now, room_beside_name)):
+        row = replace(row, now=bare, listing=None)
     # A long name gives way to the value, but keeps a third of the row.
     new_entry = row.listing.items[row.entry[0]] if row.listing and row.entry else ""
     room_beside_value = room - 1 - max(row.least_width, min(width(new_entry), COMPOUND_COLUMNS))
