@@ -35,8 +35,8 @@ def _draw_captioned(session: Session, columns: int, plainly: bool) -> Iterator[L
 
 
 def _spell_plainly(text: str, drawing: Drawing) -> str:
-    if isinstance(drawing, Timeline):  # the result in "read → A", unlike the link p1→p2
-        text = text.replace(" → ", " = ")
+    # Between spaces, ">" would read as a comparison. A timeline's arrow points to a result.
+    text = text.replace(" → ", " = " if isinstance(drawing, Timeline) else "-->")
     return text.translate(ASCII_GRAPH_SYMBOLS if isinstance(drawing, Network) else ASCII_SYMBOLS)
 
 

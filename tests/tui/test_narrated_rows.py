@@ -40,6 +40,21 @@ async def test_a_long_step_keeps_the_narrated_message_and_marks_each_gap():
         assert [int(each) for each in re.findall(r"(?m)^… *(\d+)", d.pane("stage"))] == gaps
 
 
+@pytest.mark.parametrize(
+    ("name", "step", "size", "keys", "row"),
+    [
+        ("px_agent_restart", 4, LECTURE, "L", "Promise A ─a1"),
+        ("tpc_read_only", 3, LOW, "", "recovered"),
+        ("tpc_unlogged_vote", 3, LOW, "", "c─ Decision"),
+    ],
+)
+@on_screen
+async def test_no_input_fault_or_violation_displaces_the_end_of_a_step(name, step, size, keys, row):
+    async with playing(name, size, until=step) as d:
+        await d.press(*keys)
+        assert row in d.pane("stage") and list_rows(d)[-1][-1] == d.step
+
+
 @pytest.mark.parametrize("size", [LECTURE, LOW])
 @on_screen
 async def test_a_step_without_events_changes_no_row(size, tmp_path):

@@ -1,8 +1,8 @@
 """Chooses the rows of a narrated step that is too long for the history.
 
 Its newest rows often repeat one kind, such as the Decide that ends a ballot, while the narration is
-about an earlier one. So each *kind* that the narration names keeps its newest row, and the step's
-end gets the rest. The rows keep their order, and each gap is marked.
+about an earlier one. So each kind of message that the narration names keeps its newest row, and the
+step's end gets the rest. The rows keep their order, and each gap is marked.
 
 On a low screen, the cards and the messages in flight may leave no row at all. The caption then
 names the narrated messages instead.
@@ -21,7 +21,7 @@ from playground.views.grouping import group_by
 from playground.views.partitions import node_list
 from playground.views.stage.history import draw_row
 from playground.views.stage.lifelines import Lifelines
-from playground.views.stage.past import Pattern, Stroke, StrokeRow
+from playground.views.stage.past import Stroke, StrokeRow
 from playground.views.stage.scene import Scene
 from playground.views.stage.surface import StageDrawing
 
@@ -37,7 +37,8 @@ def abridge_step(scene: Scene, lifelines: Lifelines, room: int) -> tuple[Scene, 
     """Return the narrated step's best rows for `room` lines, and the scene that labels them."""
     narrated = scene.look.narrated
     assert narrated is not None
-    best = _rank_rows(scene.list_narrated(), narrated.words)[:room]
+    # Some rows are taken in reserve, for the line that is left if one of two lines does not fit.
+    best = _rank_rows(scene.list_narrated(), narrated.words)[: 2 * room]
     scene = scene.with_past(best)
     kept: list[StrokeRow] = []
     for row in best:
@@ -51,53 +52,54 @@ def abridge_step(scene: Scene, lifelines: Lifelines, room: int) -> tuple[Scene, 
 
 
 def describe_undrawn(scene: Scene, drawing: StageDrawing, columns: int) -> Line:
-    """Return "Earlier: Prepare p2 → a1-a3" for the narrated messages out of view, or ()."""
+    """Return "Earlier: Prepare p2 → a1,a2" for the narrated kinds without a row or chip, or ()."""
+    narrated = scene.look.narrated
+    if narrated is None:
+        return ()
+    arrows = [row.stroke for row in scene.list_narrated() if _is_named(row.stroke, narrated.words)]
+    in_view = {row.steps for row in drawing.past}
+    flights = (scene.state.flights[key] for chip in drawing.chips for key in chip.keys)
+    drawn = {_name_kind(each) for each in arrows if each.steps in in_view}
+    drawn |= {split_label(flight.envelope.message)[0] for flight in flights}
+    kinds = group_by(lambda each: (_name_kind(each), each.pattern.text), arrows)
     names: Line = ()
     with_routes: Line = ()
-    kinds = group_by(
-        lambda each: (_name_kind(each.pattern), each.pattern.text), _list_undrawn(scene, drawing)
-    )
     for (name, remark), strokes in kinds.items():
-        senders = node_list(naturally({pid for each in strokes for pid in each.senders}))
-        receivers = node_list(naturally({pid for each in strokes for pid in each.receivers}))
-        opening = "; " if names else "Earlier: "
-        kind = line((opening, "now"), (name, "strong"), f" ({remark})" if remark else "")
-        names += kind
-        with_routes += line(*kind, f" {senders} → {receivers}")
+        if name not in drawn:
+            opening = "; " if names else "Earlier: "
+            kind = line((opening, "now"), (name, "strong"), f" ({remark})" if remark else "")
+            names += kind
+            with_routes += line(*kind, _format_route(strokes))
     return with_routes if line_width(with_routes) <= columns else elide_line(names, columns)
 
 
-def _list_undrawn(scene: Scene, drawing: StageDrawing) -> list[Stroke]:
-    """Return the step's arrows whose kind the narration names, but no row or chip has."""
-    if scene.look.narrated is None:
-        return []
-    arrows = [row.stroke for row in scene.list_narrated() if row.stroke.pattern.shape == "arrow"]
-    in_view = {row.steps for row in drawing.past}
-    flights = (scene.state.flights[key] for chip in drawing.chips for key in chip.keys)
-    missing = {_name_kind(each.pattern) for each in arrows}
-    missing -= {_name_kind(each.pattern) for each in arrows if each.steps in in_view}
-    missing -= {split_label(flight.envelope.message)[0] for flight in flights}
-    named = {name for name in missing if mentions(scene.look.narrated.words, name)}
-    return [each for each in arrows if _name_kind(each.pattern) in named]
+def _format_route(arrows: Sequence[Stroke]) -> str:
+    senders = naturally({pid for each in arrows for pid in each.senders})
+    receivers = naturally({pid for each in arrows for pid in each.receivers})
+    if len(senders) > 1 and len(receivers) > 1:  # it would suggest a message for every pair
+        return ""
+    return f" {node_list(senders)} → {node_list(receivers)}"
 
 
 def _rank_rows(rows: Sequence[StrokeRow], words: frozenset[str]) -> list[StrokeRow]:
     """Sort rows by importance. The last comes first, because it has led to the cards' state."""
-    kinds = [(row.stroke.pattern.verb, _name_kind(row.stroke.pattern)) for row in rows]
-    newest = {kind: n for n, kind in enumerate(kinds)}
-    named = {n for (_, name), n in newest.items() if mentions(words, name)}
+    arrows = [row.stroke for row in rows if _is_named(row.stroke, words)]
+    arrows.sort(key=lambda each: not each.pattern.text)  # a message that was ignored says less
+    newest = {(each.pattern.verb, _name_kind(each)): each.steps for each in arrows}
 
-    def weigh(n: int) -> tuple[int, ...]:
-        row = rows[n]
-        is_cited = n == len(rows) - 1 or row.violates or row.mark is not None
+    def weigh(row: StrokeRow) -> tuple[int, ...]:
+        steps = row.stroke.steps
+        is_cited = row.violates or row.mark is not None
         # While a step is animated, only the rows of the moving wave are the latest.
-        return is_cited, row.is_latest, n in named, n
+        return row is rows[-1], is_cited, row.is_latest, steps in newest.values(), steps.start
 
-    return [rows[n] for n in sorted(range(len(rows)), key=weigh, reverse=True)]
+    return sorted(rows, key=weigh, reverse=True)
 
 
-def _name_kind(pattern: Pattern) -> str:
-    """Return what narration would call a row: "Prepare", "Retry" or "crashed"."""
-    if pattern.payload:
-        return split_label(pattern.payload.message)[0]
-    return pattern.text.partition(" ")[0] or pattern.verb
+def _is_named(stroke: Stroke, words: frozenset[str]) -> bool:
+    return stroke.pattern.shape == "arrow" and mentions(words, _name_kind(stroke))
+
+
+def _name_kind(arrow: Stroke) -> str:
+    assert arrow.pattern.payload is not None
+    return split_label(arrow.pattern.payload.message)[0]
