@@ -262,6 +262,8 @@ def fit_change(now: str, was: str, columns: int) -> str:
         if width(up_to_change) <= columns:
             longer = f"… {elide(now[start:], columns - len('… '))}"
             return longer if longer.startswith(up_to_change) else up_to_change
+    if changed is not words[-1] and width(changed[0]) < columns:
+        return f"{changed[0]}…"
     shown = _clip_word(changed[0], columns)
     if shown.endswith("…") and was.startswith(shown[:-1], changed.start()):  # it looks unchanged
         return clip_middle(changed[0], unchanged - changed.start(), columns)

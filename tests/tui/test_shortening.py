@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from playground.text.elision import strip_ballot
+from playground.text.elision import fit_change, strip_ballot
 from playground.text.styled_text import plain_text
 from playground.views.hues import Hues
 from playground.views.picture_export import picture_lines
@@ -28,7 +28,11 @@ def test_a_ballot_without_parentheses_keeps_its_round_and_its_value(vote, shown)
     assert strip_ballot(vote, 6) == shown
 
 
-def test_such_a_ballot_has_its_colour_but_a_vector_has_none():
+def test_a_changed_word_does_not_pass_for_the_whole_value():
+    assert fit_change("accepts 1/2", "0/2", 8) == "accepts…"
+
+
+def test_a_bare_ballot_has_its_colour_but_a_vector_has_none():
     hues = Hues(["ask p1 Propose value=A"])
     assert hues.find("1,p1") == hues.find("(1,p1)") != ""
     assert hues.find("{p2:1,p1:3}") == ""
