@@ -72,6 +72,20 @@ async def test_a_step_without_events_changes_no_row(size, tmp_path):
 
 
 @on_screen
+async def test_a_script_may_go_back_before_it_asks(tmp_path):
+    lesson = tmp_path / "lesson.toml"
+    lesson.write_text(
+        'title = "Back"\nprotocol = "paxos"\n'
+        '[[step]]\nsay = "A wins."\ndo = ["ask p1 Propose value=A", "finish"]\n'
+        '[[step]]\nsay = "Again."\ndo = ["goto 1", "crash a1"]\n'
+        'ask = { question = "Can it?", choices = ["yes", "no"], answer = "yes" }\n'
+    )
+    async with playing(str(lesson), LECTURE, until=1) as d:
+        await d.press("space")
+        assert "Can it?" in d.text() and list_rows(d) == [range(1, 2), range(2, 3)]
+
+
+@on_screen
 async def test_the_wheel_reaches_the_omitted_rows_and_returns():
     async with playing("of_takeover_bound", LECTURE, until=4) as d:
         stage = d.play.stage_panes.stage
