@@ -45,9 +45,9 @@ async def test_an_abridged_ring_keeps_the_token():
         assert "p1 [token] ─▶ p2" in d.pane("picture")
 
 
-@pytest.mark.parametrize(("size", "end"), [((80, 24), r"\w …"), ((100, 30), "timer at p2")])
+@pytest.mark.parametrize(("size", "end"), [((80, 24), "late Beat …"), ((100, 30), "a late …")])
 @on_screen
-async def test_an_excuse_is_whole_or_ends_after_a_word(size, end):
+async def test_an_excuse_is_shortened_by_whole_words(size, end):
     async with playing("pb_false_suspicion", size, until=3) as d:
         assert re.search(rf"Not a bug.*{end}\s+2 more", d.pane("verdicts"))
 

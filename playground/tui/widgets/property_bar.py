@@ -176,9 +176,6 @@ class PropertyBar(ScreenBar):
         else:
             texts = [top, f"   {overflow}", f"   {blame}"]
         room = columns - len(more)
-        if not overflow and not self._is_low and width(texts[-1]) > room:
-            start = plain_text(wrap(line(blame), columns - 3)[0])
-            texts[1:] = f"   {start}", f"   {blame.removeprefix(start).strip()}"
         texts[-1] = pad(elide(texts[-1], room), room) + more
         return [((pad(elide(text, columns), columns), "alarm"),) for text in texts]
 
