@@ -288,7 +288,7 @@ def _describe_course(name: str, path: Path) -> Entry:
     entry, top = _describe_script("course", full, path, full.split("/")[0])
     if deck := _read_value(top, "deck"):
         return entry._replace(more=INDEX_LABEL, about=f"{entry.about} {deck}", is_index=True)
-    minutes = sum(map(int, re.findall(r"\nminutes\s*=\s*(\d{1,9})", entry.source)))
+    minutes = sum(map(int, re.findall(r"[\n{,][ \t]*minutes\s*=\s*(\d{1,9})", entry.source)))
     return entry._replace(more=f"{minutes} min")
 
 

@@ -15,11 +15,14 @@ from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput, describe_unlisted
 
 ROOT = Path(__file__).resolve().parents[2] / "scenarios"
-LANE_PATTERN = re.compile(r"^[ \t]*\[\[\s*lane\s*\]\]", re.MULTILINE)
-"""Matches a [[lane]] header, which identifies a file as a comparison."""
+_TABLES = r"^[ \t]*(?:\[\[\s*KEY\s*\]\]|KEY[ \t]*=[ \t]*\[(?:\s|#.*\n)*\{)"
+"""Matches the start of an array of tables in either of its forms, `[[KEY]]` or `KEY = [{`."""
 
-PART_PATTERN = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
-"""Matches a [[part]] header, which identifies a file as a course."""
+LANE_PATTERN = re.compile(_TABLES.replace("KEY", "lane"), re.MULTILINE)
+"""Matches a lane, which identifies a file as a comparison."""
+
+PART_PATTERN = re.compile(_TABLES.replace("KEY", "part"), re.MULTILINE)
+"""Matches a part, which identifies a file as a course."""
 
 COMPARISONS = "compare"
 COURSES = "courses"
