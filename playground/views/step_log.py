@@ -23,7 +23,7 @@ from typing import NamedTuple
 
 from playground.core import Forge, World
 from playground.core.network import Link
-from playground.protocol import Pid
+from playground.protocol import Output, Pid
 from playground.session.branch import Branch
 from playground.session.causality import Order, Vector, VectorClocks, causal_orders
 from playground.session.events import StepRecord, step_record
@@ -35,6 +35,7 @@ from playground.session.transitions import (
     MessageAction,
     ReplayMessage,
     SessionAction,
+    list_outputs,
 )
 from playground.session.verbs import StepVerb
 from playground.views.message_labels import Payload
@@ -73,6 +74,7 @@ class DiagramStep(NamedTuple):
     flight     the message in flight on which it acted, as that was before
     late       whether a later message to its receiver overtook this one, or its round had ended
     tampering  how its message was tampered with, in this step or before
+    kept       for a crash in the previous step, the outputs of that step that still happened
     """
 
     event: StepRecord
@@ -85,6 +87,7 @@ class DiagramStep(NamedTuple):
     flight: InFlightMessage | None = None
     late: bool = False
     tampering: Tampering | None = None
+    kept: list[tuple[Pid, Output]] | None = None
 
 
 class StepLog:
@@ -224,6 +227,7 @@ class StepLog:
             event = step_record(before, action, result)
             cause = self._find_cause(before, action)
             flight = before.flights.get(action.key) if isinstance(action, ON_FLIGHT) else None
+            kept = list_outputs(result.step.node_steps) if isinstance(action, CrashInStep) else None
             yield DiagramStep(
                 event,
                 world.down,
@@ -233,6 +237,7 @@ class StepLog:
                 result.state.ticks,
                 _find_payload(event, flight, before.world),
                 flight,
+                kept=kept,
             )
             before = result.state
 

@@ -132,7 +132,7 @@ class Process(Role):
             self.request("rounds", k, Appoint(self.leader))
 
     def __pane__(self) -> Pane:
-        leads = self.leader == self.pid
+        leads = self.leader == self.pid and has_omega(self.consensus)
         return Pane(
             f"{'leader' if leads else 'process'} · instance {self.k}",
             leads=leads,

@@ -204,3 +204,19 @@ def test_an_output_does_not_follow_the_arrowhead_of_a_node_that_lacks_it():
     session = play("fbcast", *asks, "drop FB p1>p2 seq=1", "deliver FB p1>p3 seq=1", "deliver *")
     arrow, output = history(session, columns=80)[-2:]
     assert arrow.endswith("▶● ●") and output == "Delivered b · from p1 ★"
+
+
+@pytest.mark.parametrize(("effects", "outputs"), [(1, 0), (4, 1)])
+def test_an_event_that_a_crash_cut_short_shows_only_the_outputs_that_happened(effects, outputs):
+    votes = "ask c Begin", "deliver Prepare *", "deliver Vote *"
+    session = play("two_phase_commit", *votes, f"crash c after={effects}")
+    assert " ".join(history(session)).count("Decided") == outputs
+    session.say("undo")
+    assert " ".join(history(session)).count("Decided") == 1
+
+
+def test_no_card_shows_a_leader_that_the_consensus_protocol_ignores():
+    session = play("to_broadcast", "leader * p1")
+    assert "LEADER" not in " ".join(text(draw(session)))
+    session = play("to_broadcast", "leader * p1", consensus="consensus/omega_consensus")
+    assert "LEADER" in " ".join(text(draw(session)))
