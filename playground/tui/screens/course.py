@@ -247,6 +247,8 @@ class ContentsScreen(ListScreen):
         place = self._highlighted
         if isinstance(place, SectionHeading):
             place = CoursePlace(place.file, place.number)
+            if (as_lecture or self._is_lecturing) and not place.is_shown:
+                place = place.next_shown or place
         self.post_message(self.Chosen(place, as_lecture))
 
 
@@ -293,8 +295,10 @@ def _format_slides(places: list[CoursePlace], columns: int) -> list[Line]:
             continue
         slide = "" if place.continues_slide else make_visible(place.part.slide)
         step = f" (step {place.part.start})" if place.part.start else ""
-        title = clip(make_visible(place.title), max(columns - left - 2 - len(step), 1))
-        rows.append(line((pad(slide, left), "strong"), "  ", title, (step, "dim")))
+        remark = step if place.is_shown else f"{step} (repeat)"
+        title = clip(make_visible(place.title), max(columns - left - 2 - len(remark), 1))
+        style = "" if place.is_shown else "dim"
+        rows.append(line((pad(slide, left), "strong"), "  ", (title, style), (remark, "dim")))
     return rows
 
 
@@ -312,6 +316,9 @@ def _describe_lesson(place: CoursePlace, columns: int, is_lecturing: bool) -> li
             lines = parse_paragraphs(about)
     except BadInput as error:
         return [line(("✗ ", "bad"), make_visible(str(error)))]
+    if not place.is_shown:
+        note = "A lecture passes over this part: the section shows its lesson elsewhere."
+        lines = [line((note, "dim")), *lines]
     return [line((make_visible(place.title), "strong")), *lines]
 
 

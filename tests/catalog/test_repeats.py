@@ -1,0 +1,58 @@
+"""Which parts of an index a lecture shows, and where they end."""
+
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import courses
+from playground.catalog.course import load
+from playground.catalog.part_names import PartName, find_place
+
+
+def write_index(folder, *parts, sections=True):
+    """Each part is a slide, a lesson and perhaps a further key."""
+    text = 'title = "T"\ndeck = "D"\n' + ('[[week]]\ntitle = "W"\n' if sections else "")
+    for slide, lesson, *keys in map(str.split, parts):
+        keys += ["week = 1"] if sections else []
+        text += "\n".join(["[[part]]", f'slide = "{slide}"', f'play = "{lesson}"', *keys, ""])
+    path = Path(folder, "index.toml")
+    path.write_text(text)
+    return load(path)
+
+
+@pytest.mark.parametrize(
+    ("parts", "repeats"),
+    [
+        (["A px_happy", "B px_duel", "C consensus/px_happy"], {2}),
+        (["A px_duel", "A px_happy", "B px_happy"], {1}),
+        (["A px_happy start=3", "B px_happy"], {0}),
+        (["A px_happy", "B px_happy start=3", "C px_happy start=2"], {2}),
+        (["A px_happy", "B px_duel", "B px_happy start=3"], {2}),
+        (["A px_happy", 'B px_happy notes="Again."', 'C px_happy title="Recap"'], set()),
+    ],
+)
+def test_a_lesson_belongs_to_one_part_unless_another_adds_something(parts, repeats, tmp_path):
+    assert write_index(tmp_path, *parts).repeats == repeats
+
+
+def test_only_a_shown_part_of_a_section_ends_early(tmp_path):
+    parts = "A tpc_plain", "B tpc_plain", "C tpc_plain start=1", "D tpc_plain start=3"
+    assert [place.end for place in write_index(tmp_path, *parts).places] == ["1a", None, 2, None]
+    plain = write_index(tmp_path, *parts, sections=False)
+    assert [(place.is_shown, place.end) for place in plain.places] == 4 * [(True, None)]
+
+
+def test_no_class_of_inf346_returns_to_a_lesson_that_it_has_finished():
+    shown = [place for place in load(courses.find("inf346")).places if place.is_shown]
+    finished = [(place.part.week, place.script) for place in shown if place.end is None]
+    assert len(finished) == len(set(finished)) > 50
+
+
+def test_the_class_on_paxos_has_its_slide_on_ballots():
+    slides = [place.part.slide for place in load(courses.find("chase")).list_class(5)]
+    assert "Rounds and Ballots" in slides
+
+
+def test_a_link_finds_a_lesson_that_has_moved_to_another_slide():
+    place = find_place(load(courses.find("inf346")), PartName("of_takeover_bound.synod-ofcons-ii"))
+    assert (place.script.stem, place.part.slide) == ("of_takeover_bound", "Correctness")
