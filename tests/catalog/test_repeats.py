@@ -7,6 +7,9 @@ import pytest
 from playground.catalog import courses
 from playground.catalog.course import load
 from playground.catalog.part_names import PartName, find_place
+from playground.teaching.lecture.notes import notes_at
+from playground.teaching.lecture.place import LecturePlace
+from playground.text.styled_text import plain_text
 
 
 def write_index(folder, *parts, sections=True):
@@ -56,3 +59,10 @@ def test_the_class_on_paxos_has_its_slide_on_ballots():
 def test_a_link_finds_a_lesson_that_has_moved_to_another_slide():
     place = find_place(load(courses.find("inf346")), PartName("of_takeover_bound.synod-ofcons-ii"))
     assert (place.script.stem, place.part.slide) == ("of_takeover_bound", "Correctness")
+
+
+def test_the_notes_announce_the_next_slide_with_its_first_step(tmp_path):
+    file = write_index(tmp_path, "A tpc_plain", "B tpc_plain start=3")
+    notes = notes_at(LecturePlace(str(file.script(0)), 4, str(file.path), 0))
+    following = " ".join(map(plain_text, notes.following))
+    assert "next slide: B" in following and "What must c do first" in following
