@@ -9,6 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from playground.catalog import scenarios
 from playground.cli import history_text, styled_out
@@ -18,6 +19,7 @@ from playground.cli.styled_out import StyledPrinter
 from playground.session.events import StepRecord
 from playground.text.styled_text import make_visible, width
 from playground.views.event_text import event_text
+from playground.views.step_log import StepLog
 from tests.helpers import blocks
 from tests.sweeps import sweep
 
@@ -92,6 +94,10 @@ def test_a_lesson_is_drawn_with_every_output_label_and_fault(
         assert all(width(row) <= COLUMNS for row in printed.splitlines())
         drawing = re.split(r"\n {5}(?:[!✗] )?(?:events? \d|\S+ now: |in flight: )", printed)[0]
         events = [*playback.session.past(played.taken)]
+        log = StepLog(playback.session)
+        for index, following in enumerate(events[1:]):
+            if (kept := log[following.n].kept) is not None:  # a crash has cut the event short
+                events[index] = replace(events[index], told=tuple(kept))
         signs = len(re.findall(r"★|(?<=.)✗", drawing))
         assert signs >= sum(len(event.told) for event in events)
         for event in events:
