@@ -217,6 +217,12 @@ async def test_a_solution_is_downloaded_and_graded_and_nothing_else_is_written(
 @on_screen
 async def test_a_link_to_a_part_of_an_index_opens_the_step_of_its_slide(browser: Browser) -> None:
     async with browser.visiting("?open=courses/chase&part=tpc_plain.2pc-phase-2") as d:
+        assert "3 of 5" in d.text() and "Two votes are not enough" in d.text()
+
+
+@on_screen
+async def test_a_released_number_keeps_the_step_that_its_slide_had(browser: Browser) -> None:
+    async with browser.visiting("?open=courses/chase&part=69") as d:
         assert "4b of 5" in d.text() and "Phase 2: each" in d.text()
 
 
