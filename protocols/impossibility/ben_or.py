@@ -277,7 +277,9 @@ def rounds_and_coins(system: System) -> Table:
     for p in system.all(Process):
         if p.pid in told and (p.r - 1, p.pid) in said:
             cells[p.r - 1, p.pid] = Cell(f"{said[p.r - 1, p.pid]} → decides {told[p.pid]}", "good")
-    legend = Cell("report → proposal (? if empty) → coin or decision", "dim")
+    has_coins = any(p.coin == "random" for p in system.all(Process))
+    ending = "coin or decision" if has_coins else "decision"
+    legend = Cell(f"report → proposal (? if empty) → {ending}", "dim")
     rounds = sorted({r for r, _ in cells})
     return grid("round", rounds, [p.pid for p in system.all(Process)], cells, legend)
 

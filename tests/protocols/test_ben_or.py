@@ -10,7 +10,7 @@ from playground.core import World
 from playground.session.bivalence import is_bivalent
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, fuzz, load, replay, simulate
-from protocols.impossibility.ben_or import Process
+from protocols.impossibility.ben_or import Process, rounds_and_coins
 from tests.helpers import played, session
 from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
@@ -124,3 +124,9 @@ def test_equal_proposals_must_be_decided_in_the_first_round() -> None:
 @pytest.mark.parametrize("setup", [{"rounds": 1}, {"n": 2, "f": 0, "coin": "keep"}])
 def test_termination_needs_random_coins_and_unlimited_rounds(setup: dict[str, object]) -> None:
     assert "decided" not in fuzz(BEN_OR, 500, setup=setup).check().checked
+
+
+@pytest.mark.parametrize("coin", ["random", "other", "keep"])
+def test_the_legend_mentions_a_coin_only_if_processes_toss_one(coin: str) -> None:
+    run = played(NAME, *asks("001"), setup={"coin": coin})
+    assert ("coin" in repr(rounds_and_coins.draw(run.world))) == (coin == "random")
