@@ -334,15 +334,19 @@ def describe_rejection(envelope: Envelope, auth: Auth) -> str:
 
 
 def _describe_losses(before: World, result: Transition) -> str:
-    """Count the messages that a step has lost, by their cause."""
+    """Count the messages that a step has lost, by their cause, after the time if that moved."""
     lost = result.step.lost
     # Messages to crashed nodes stay in flight until a round ends or their deadline passes. The
     # messages of the next round are new, so only a partition drops them.
     time_passes = isinstance(result.action, Tick | Elapse)
     waiting = set(before.network) if time_passes else set()
     waited = sum(envelope in waiting for envelope in lost)
-    causes = {"their receivers are down": waited, "across the partition": len(lost) - waited}
-    return "; ".join(f"{count} lost: {cause}" for cause, count in causes.items() if count)
+    down = "its receiver is down" if waited == 1 else "their receivers are down"
+    causes = {down: waited, "across the partition": len(lost) - waited}
+    facts = [f"{count} lost: {cause}" for cause, count in causes.items() if count]
+    if isinstance(result.action, Elapse):
+        facts.insert(0, _describe_hidden_effect(result))
+    return "; ".join(facts)
 
 
 def _describe_hidden_effect(result: Transition) -> str:

@@ -55,6 +55,13 @@ def test_a_new_round_says_why_it_loses_messages(lines, detail) -> None:
     assert run.last().detail == detail
 
 
+def test_time_that_loses_a_message_is_still_stated() -> None:
+    run = Session(load("heartbeat"))
+    for line in ("deliver * *>p1,p2", "deliver * p1>p3", "crash p3", "advance 5"):
+        run.say(line)
+    assert run.last().detail == "the time is now 5; 1 lost: its receiver is down"
+
+
 def test_a_tick_that_is_cut_short_at_one_node_is_whole_at_the_others() -> None:
     run = flooded("tick", "crash p1 after=1")
     assert [f"{f.envelope.src}>{f.envelope.dst}" for f in run.state.in_flight()] == [
