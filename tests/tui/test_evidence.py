@@ -184,3 +184,11 @@ async def test_the_legend_finds_a_row_if_the_heading_has_no_room():
         await d.pass_time(1)
         assert "logs by slot" not in d.pane("picture")
         assert "? not known to be committed" in d.pane("picture")
+
+
+@pytest.mark.parametrize(("columns", "end"), [(100, "Also violated: Validity"), (76, "press o")])
+@on_screen
+async def test_a_second_violation_is_named_if_it_fits(columns, end):
+    async with playing("om_async", until=3) as d:
+        lines = d.play.query_one(PropertyBar).draw(columns)
+        assert plain_text(lines[-1]).strip().endswith(end)

@@ -175,7 +175,11 @@ class PropertyBar(ScreenBar):
             texts = [top, f"   {overflow}. {blame}"]
         else:
             texts = [top, f"   {overflow}", f"   {blame}"]
-        room = columns - len(more)
+        if others:  # a narration may be about one of them
+            names = ", ".join(make_visible(row.caption) for row in self.violated[1:])
+            named = f"  Also violated: {names} "
+            more = named if width(texts[-1] + named) <= columns else more
+        room = columns - width(more)
         texts[-1] = pad(elide(texts[-1], room), room) + more
         return [((pad(elide(text, columns), columns), "alarm"),) for text in texts]
 
