@@ -14,7 +14,7 @@ receive the same final log of the old view (INSTALL). Once all have it, they del
 from playground.protocol import Map, Message, Pid, Record, initially, upon
 from playground.protocol import Role as Role  # importable in earlier releases
 from playground.protocol.broadcast import Broadcast, Broadcaster, Delivered, Payload
-from playground.protocol.display import Pane, as_list, as_log, describe, label_as, subscript
+from playground.protocol.display import Pane, as_list, as_log, describe, label_as, phrase, subscript
 from playground.protocol.membership import NewView
 
 Place = tuple[int, Pid]  # a sequence number, and the process that assigned it
@@ -48,9 +48,23 @@ class Resume(Message,    label="RESUME"):    view: int
 # fmt: on
 
 
+def _describe_flushed(m: Flushed) -> str:
+    ordered = sorted(m.placed, key=m.placed.__getitem__)
+    contents = phrase(
+        m.log and f"log {as_log(m.log)}",
+        ordered and f"ordered {as_list(ordered)}",
+        m.open and f"open {as_list(m.open)}",
+    )
+    return phrase(f"view {m.view}", contents or "nothing")
+
+
 label_as(Item, "{m}")
 label_as(Flush, lambda m: f"view {m.view} · {as_list(m.members)}")
-label_as(Flushed, lambda m: f"view {m.view} · log {as_log(m.log)} · open {as_list(m.open)}")
+label_as(
+    Flushed,
+    _describe_flushed,
+    formerly=lambda m: f"view {m.view} · log {as_log(m.log)} · open {as_list(m.open)}",
+)
 label_as(Install, lambda m: f"view {m.view} · {as_list(m.members)} · log {as_log(m.log)}")
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from playground.catalog import scenario, scenarios
-from playground.protocol.display import pane_of
+from playground.protocol.display import describe, pane_of
 from playground.session.playback.fields import list_rows, read_clock
 from playground.session.playback.playback import Playback
 from tests.helpers import played
@@ -68,3 +68,11 @@ def test_a_caption_names_what_the_second_quorum_counts():
         "synod_ofcons", "ask p1 Propose value=A", "deliver Read p1>p2", "deliver Gather p2>p1"
     )
     assert "has 1 of 2 acks" in caption(run)
+
+
+def test_a_flush_shows_what_is_ordered_but_not_delivered():
+    sent = {
+        each.message for state in states(play_lesson("atm_uniform")) for each in state.world.network
+    }
+    [flushed] = [message for message in sent if type(message).__name__ == "Flushed"]
+    assert describe(flushed) == "Flushed view 2 · ordered withdraw"
