@@ -45,8 +45,9 @@ def test_only_a_shown_part_of_a_section_ends_early(tmp_path):
     assert [(place.is_shown, place.end) for place in plain.places] == 4 * [(True, None)]
 
 
-def test_no_class_of_inf346_returns_to_a_lesson_that_it_has_finished():
-    shown = [place for place in load(courses.find("inf346")).places if place.is_shown]
+@pytest.mark.parametrize("name", ["chase", "inf346"])
+def test_no_class_returns_to_a_lesson_that_it_has_finished(name):
+    shown = [place for place in load(courses.find(name)).places if place.is_shown and place.script]
     finished = [(place.part.week, place.script) for place in shown if place.end is None]
     assert len(finished) == len(set(finished)) > 50
 
@@ -54,6 +55,21 @@ def test_no_class_of_inf346_returns_to_a_lesson_that_it_has_finished():
 def test_the_class_on_paxos_has_its_slide_on_ballots():
     slides = [place.part.slide for place in load(courses.find("chase")).list_class(5)]
     assert "Rounds and Ballots" in slides
+
+
+@pytest.mark.parametrize(
+    ("section", "story"),
+    [
+        (4, "tpc_plain tpc_veto tpc_block tpc_phase2_crash 3pc_happy"),
+        (5, "px_colo_happy px_duel px_happy px_unknown_success"),
+        (7, "tpc_byz_tm three_generals om1_n4_lieutenant om1_n4_commander pbft_normal"),
+    ],
+)
+def test_the_main_lessons_of_a_class_come_in_the_order_of_the_deck(section, story):
+    main = load(courses.find("chase")).list_class(section)
+    lessons = [*dict.fromkeys(place.script.stem for place in main if place.script)]
+    assert [lesson for lesson in lessons if lesson in story.split()] == story.split()
+    assert lessons[0] == story.split()[0]
 
 
 def test_a_link_finds_a_lesson_that_has_moved_to_another_slide():

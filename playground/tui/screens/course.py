@@ -81,10 +81,20 @@ class CourseScreen(ActionScreen):
     def __init__(self, place: CoursePlace) -> None:
         super().__init__()
         self.place = place
+        self._is_lecturing = False
 
     @property
     def following(self) -> CoursePlace | None:
         return self.place.following
+
+    def _adapt_to_mode(self, actions: Sequence[UserAction]) -> Sequence[UserAction]:
+        if not self._is_lecturing:
+            return actions
+        return [replace(a, **END_LECTURES) if a.id == "app.lecture" else a for a in actions]
+
+    def _follow_mode(self, is_lecturing: bool) -> None:
+        self._is_lecturing = is_lecturing
+        self.query_one(KeyBar).set_content(self.offer_keys())
 
     def set_title(self, where: str) -> None:
         title = line((f" {make_visible(self.place.file.course.title)}", "strong"))
@@ -143,13 +153,9 @@ class ContentsScreen(ListScreen):
         self._headings = [SectionHeading(each.file, each.number) for each in firsts]
         rows = [*self._headings, *places, *self._scores.values()]
         self._rows = sorted(rows, key=lambda row: row.number)
-        self._is_lecturing = False
 
     def list_actions(self) -> Sequence[UserAction]:
-        actions = SECTION_ACTIONS if self._headings else COURSE_ACTIONS
-        if not self._is_lecturing:
-            return actions
-        return [replace(a, **END_LECTURES) if a.id == "app.lecture" else a for a in actions]
+        return self._adapt_to_mode(SECTION_ACTIONS if self._headings else COURSE_ACTIONS)
 
     def offer_keys(self) -> Sequence[UserAction]:
         return self.list_actions()
@@ -190,8 +196,7 @@ class ContentsScreen(ListScreen):
         self.watch(self.app, "lecturing", self._follow_mode)
 
     def _follow_mode(self, is_lecturing: bool) -> None:
-        self._is_lecturing = is_lecturing
-        self.query_one(KeyBar).set_content(self.offer_keys())
+        super()._follow_mode(is_lecturing)
         self._describe_highlighted()
 
     def on_key(self, event: events.Key) -> None:
@@ -331,6 +336,12 @@ class PageScreen(CourseScreen, CommandScreen):
     def following(self) -> CoursePlace | None:
         return find_score_after(self.place) or self.place.following
 
+    def list_actions(self) -> Sequence[UserAction]:
+        return self._adapt_to_mode(COURSE_ACTIONS)
+
+    def offer_keys(self) -> Sequence[UserAction]:
+        return self.list_actions()
+
     def compose(self) -> ComposeResult:
         yield SplitBar(id="title")
         with Backdrop(id="page"):
@@ -341,6 +352,7 @@ class PageScreen(CourseScreen, CommandScreen):
     def on_mount(self) -> None:
         self._show_position(overflows=False)
         self.publish_position()
+        self.watch(self.app, "lecturing", self._follow_mode)
 
     def _show_position(self, overflows: bool) -> None:
         place = self.place
