@@ -176,15 +176,18 @@ def _make_vote_cells(
 def _tally_promises(promised: list[Any], n: int, leading: Container[Any]) -> dict[Any, Cell]:
     """Return the status of each ballot in phase 1, given the promises of n acceptors.
 
-    `promised` has a ballot for each promise. Of the ballots with a majority, all but the highest
-    are "preempted", and the highest is "leading" once it is among `leading`. The rest show a count.
+    `promised` has a ballot for each promise. The highest ballot with a majority is "leading" once
+    it is among `leading`, and all lower ones are "preempted". The rest show a count.
     """
     counts = Counter(promised)
     found = {ballot: Cell(format_count(k, "promise"), "dim") for ballot, k in counts.items()}
-    won = sorted(ballot for ballot, count in counts.items() if 2 * count > n)
-    found |= dict.fromkeys(won[:-1], Cell("preempted", "dim"))
-    if won and won[-1] in leading:  # promises that are still in flight make no leader
-        found[won[-1]] = Cell("leading", "strong")
+    won = [ballot for ballot, count in counts.items() if 2 * count > n]
+    if not won:
+        return found
+    highest = max(won)
+    found |= {ballot: Cell("preempted", "dim") for ballot in counts if ballot < highest}
+    if highest in leading:  # promises that are still in flight make no leader
+        found[highest] = Cell("leading", "strong")
     return found
 
 

@@ -39,6 +39,15 @@ def test_paxos_is_ballots_against_acceptors() -> None:
     ]
 
 
+def test_a_ballot_is_preempted_even_if_it_never_had_a_majority() -> None:
+    run = played("consensus/paxos", "ask p1 Propose value=A", "deliver Prepare p1>a1")
+    run.say("ask p2 Propose value=B")
+    run.say("deliver Prepare p2>a2")
+    assert rows(run)[1].endswith("1 promise")
+    run.say("deliver Prepare p2>a3")
+    assert rows(run)[1].endswith("preempted")
+
+
 def test_of_too_many_columns_the_first_and_the_last_are_shown() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", setup={"acceptors": 61})
     assert rows(run)[0].endswith("  a10  a11  a61  … 49 more")
