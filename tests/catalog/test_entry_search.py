@@ -154,7 +154,7 @@ def test_every_slide_title_finds_its_lessons(entries: list[Entry]) -> None:
     ("query", "first"),
     [
         ("2PC", ["two_phase_commit", "tpc_happy", "tpc_plain"]),
-        ("Byzantine Fault Tolerance", ["pbft", "pbft_normal", "pbft_vs_paxos"]),
+        ("Byzantine Fault Tolerance", ["pbft", "pbft_normal", "tpc_byz_tm"]),
     ],
 )
 def test_a_slides_lesson_follows_the_normal_case_of_a_protocol_of_that_name(

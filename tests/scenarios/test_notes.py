@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import tomllib
 from functools import cache
+from itertools import accumulate
 from pathlib import Path
 from typing import Any
 
@@ -78,8 +79,13 @@ def test_the_scenarios_that_notes_refer_to_exist() -> None:
 
 
 def test_every_suggestion_is_tried_here() -> None:
-    steps = ((name, *step) for name, each in tables("step").items() for step in enumerate(each, 1))
-    assert {(name, n) for name, n, step in steps if TRY.search(step.get("notes", ""))} == set(TRIED)
+    suggested = set()
+    for name, steps in tables("step").items():
+        numbers = accumulate(0 if step.get("continues") else 1 for step in steps)
+        for number, step in zip(numbers, steps, strict=True):
+            if TRY.search(step.get("notes", "")):
+                suggested.add((name, number))
+    assert suggested == set(TRIED)
 
 
 @pytest.mark.parametrize(("name", "number"), TRIED)
