@@ -39,7 +39,9 @@ def write_beside(
     unplaced = []
     for equal in group_by(lambda output: (output.text, output.tag), outputs).values():
         slots = [_find_room(strip, lifelines, stroke, output) for output in equal]
-        has_room = any(slots) if are_all_equal else all(slots)
+        cramped = (output for output, slot in zip(equal, slots, strict=True) if slot is None)
+        misleads = any(_precedes_words(strip, stroke, x_of[output.pid]) for output in cramped)
+        has_room = any(slots) if are_all_equal and not misleads else all(slots)
         if equal[0].is_wrong or lifelines.crowded or not has_room:
             unplaced += equal
             continue
@@ -47,6 +49,11 @@ def write_beside(
             if not try_beside(strip, lifelines, stroke, output):
                 strip.write(x_of[output.pid], line(("★", output.tag)))
     return unplaced
+
+
+def _precedes_words(strip: Strip, stroke: Stroke, x: int) -> bool:
+    """Whether a mark's words follow column `x`, so that a star there would make them an output."""
+    return stroke.pattern.shape == "mark" and strip.measure_slot(x + 1, RIGHT).columns == 0
 
 
 def try_beside(strip: Strip, lifelines: Lifelines, stroke: Stroke, output: RowOutput) -> bool:

@@ -206,6 +206,12 @@ def test_an_output_does_not_follow_the_arrowhead_of_a_node_that_lacks_it():
     assert arrow.endswith("▶● ●") and output == "Delivered b · from p1 ★"
 
 
+def test_a_timer_that_causes_equal_outputs_does_not_read_as_an_output():
+    lines = "deliver *", "crash p3", "advance 13", "fire p1 Check of=p3", "fire p2 Check of=p3"
+    timers, outputs = history(play("heartbeat", *lines), columns=100)[-2:]
+    assert "◷ Check p3" in timers and outputs.count("★ Suspect p3") == 2
+
+
 @pytest.mark.parametrize(("effects", "outputs"), [(1, 0), (4, 1)])
 def test_an_event_that_a_crash_cut_short_shows_only_the_outputs_that_happened(effects, outputs):
     votes = "ask c Begin", "deliver Prepare *", "deliver Vote *"
