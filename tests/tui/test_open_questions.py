@@ -97,7 +97,7 @@ async def test_a_value_is_called_chosen_only_once_the_question_about_that_is_ans
         assert "A ✓" in d.pane("picture") and "chosen" in d.pane("picture")
 
 
-@pytest.mark.parametrize(("name", "step"), [("px_agent_restart", 4), ("px_amnesia", 3)])
+@pytest.mark.parametrize(("name", "step"), [("px_agent_restart", 4), ("px_amnesia", 2)])
 @on_screen
 async def test_a_value_that_was_shown_as_chosen_stays_so_at_a_later_question(name, step):
     async with playing(name, until=step) as d:

@@ -149,7 +149,7 @@ def test_a_traitor_keeps_the_name_of_its_role():
         ("cl_money", "conclusion", "Marker", 2),
         ("sm1_n3", "5 of 6", "Order", 4),
         ("wv_majority", "conclusion", "Present none", 2),
-        ("px_agent_restart", "1 of 5", "Prepare", 1),
+        ("px_agent_restart", "1b of 5", "Prepare", 1),
     ],
 )
 def test_each_fan_of_a_roomy_figure_has_one_label(name, place, row, count):
