@@ -19,9 +19,9 @@ Why      The clocks grow along each process and along each message, and so along
 Roles    p1, p2, .. are identical.
 Limits   Wall clocks agree with causality only while none is set or drifts: Lamport's algorithm for
          synchronizing physical clocks is not included. His processes never crash; these keep their
-         logical clocks on disk. If one loses its disk and repeats an event's timestamps, the
-         properties and the picture may take the two events for one. Lamport's total order
-         of events appears only in the picture; `lamport_mutex` uses it.
+         logical clocks on disk. One that loses its disk numbers its events from 1 again, so the
+         picture, and the causal history of later events, may take two events for one. Lamport's
+         total order of events appears only in the picture; `lamport_mutex` uses it.
 Cost     No extra messages: each message carries one counter, or n for a vector clock.
 Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978); Fidge
          (1988) and Mattern (1989) for vector clocks.
@@ -31,11 +31,13 @@ Aliases  clocks, Lamport clock, Lamport timestamps, Lamport time, Lamport logica
 """
 
 from collections.abc import Iterable, Iterator
+from itertools import pairwise
 from typing import Annotated
 
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
+from playground.protocol import traces
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, describe, label_as, phrase
 from playground.protocol.display import as_pairs as as_pairs  # importable in earlier releases
@@ -43,6 +45,7 @@ from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import no_reply
 from playground.protocol.steps import Emit, NodeStep, Observation, Send, seen_if_listed
+from playground.protocol.steps import told_if_listed
 
 Time = Annotated[int, ranked]
 Vector = Map[Pid, int]
@@ -160,6 +163,7 @@ demo = Demo(
 
 
 events = outputs(Happened)
+_local_order = traces(Happened)  # unlike the set `events`, it keeps both of two equal events
 
 
 class _Hop(Record):
@@ -214,26 +218,42 @@ def _classify_pairs(system: System) -> Iterator[tuple[Event, Event, bool]]:
         yield one, other, before(one, other) or is_local or (one, other) in messages
 
 
+def _list_successive_events(system: System) -> list[tuple[Event, Event]]:
+    """Return each event with the next one of its process, whatever numbers they were given."""
+    history = [happened.event for _, happened in told_if_listed(system, _local_order)]
+    return [(one, other) for one, other in pairwise(history) if one.pid == other.pid]
+
+
+def _is_at_most(vector: Vector, other: Vector) -> bool:
+    return all(n <= other.get(p, 0) for p, n in vector.items())
+
+
 def said(event: Event) -> str:
     return f"event {event.number} of {event.pid}"
 
 
-@always("LC.S1", sees=[events, _hops], label="Clock Condition")
+@always("LC.S1", sees=[events, _hops, _local_order], label="Clock Condition")
 def times_grow(system: System) -> Verdict:
     """If one event happened before another, its Lamport timestamp is lower."""
     for one, other, is_before in _classify_pairs(system):
         if is_before and one.time >= other.time:
             return Clash(f"{said(one)} happened before {said(other)}, but has time {one.time}")
+    for one, other in _list_successive_events(system):
+        if one.time >= other.time:
+            return Clash(f"{one.pid} has an event at time {one.time}, then one at {other.time}")
     return True
 
 
-@always("LC.S2", sees=[events, _hops], label="Vector clock condition")
+@always("LC.S2", sees=[events, _hops, _local_order], label="Vector clock condition")
 def vectors_tell(system: System) -> Verdict:
     """An event's vector is lower than another's if and only if it happened before the other."""
     for one, other, is_before in _classify_pairs(system):
-        lower = all(n <= other.vector.get(p, 0) for p, n in one.vector.items())
-        if lower != is_before:
+        if _is_at_most(one.vector, other.vector) != is_before:
             return Clash(f"the vectors of {said(one)} and {said(other)} contradict causality")
+    for one, other in _list_successive_events(system):
+        if one.vector == other.vector or not _is_at_most(one.vector, other.vector):
+            first, second = describe(one.vector), describe(other.vector)
+            return Clash(f"{one.pid} has an event with vector {first}, then one with {second}")
     return True
 
 

@@ -27,6 +27,20 @@ def test_times_and_vectors_agree_with_happened_before(lines: list[str]) -> None:
     assert "violated" not in run.verdicts().values()
 
 
+def test_a_timestamp_that_is_reused_after_a_lost_disk_violates_both_conditions() -> None:
+    run = played(CLOCKS, "ask p1 Act", "crash p1", "recover p1 amnesia", "ask p1 Act")
+    assert run.verdicts()["times_grow"] == "violated"
+    assert run.verdicts()["vectors_tell"] == "violated"
+    assert run.outside() == ["amnesia of p1"]
+
+
+def test_a_lamport_clock_that_catches_up_after_a_lost_disk_keeps_the_clock_condition() -> None:
+    run = played(CLOCKS, "ask p1 Act", "crash p1", "recover p1 amnesia")
+    run.say("ask p2 Tell to=p1")
+    run.say("deliver News p2>p1")
+    assert run.verdicts()["times_grow"] == "holds"
+
+
 # ---- planted mistakes
 
 
