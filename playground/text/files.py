@@ -6,12 +6,13 @@ import re
 import unicodedata
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 
 import msgspec
 import tomli
 
-from playground.text.errors import BadInput, Place, nearest_name, suggest_choice
+from playground.text.errors import BadInput, Place
+from playground.text.file_slips import describe_slip
 from playground.text.numbers import MAX_LENGTH
 from playground.text.places import TOKEN, locate
 
@@ -20,19 +21,12 @@ S = TypeVar("S", bound=msgspec.Struct)
 MAX_DEPTH = 60
 """The deepest nesting of tables and arrays, well below Python's recursion limit."""
 
-TYPO_SIMILARITY = 0.75
-"""A key that is this close to a known one is taken for a typo, and not for a misplaced setting."""
-
 TOO_DEEP_MESSAGE = "this TOML is nested too deeply"
 TOO_LONG_MESSAGE = f"a number may have at most {MAX_LENGTH} digits"
 BACKSLASH_REMEDY = "put the text in single quotes, or double the backslash"
 FENCE_MESSAGE = (
     "this is not valid TOML: {} is a Markdown code fence; "
     "delete the fences and any text outside them"
-)
-UNTIL_HINT = (
-    'to run on, add "finish" or "run fifo N" to a step\'s do; to open after step N, write '
-    "start = N; to end early, give a step stop = true"
 )
 
 _FENCE = re.compile(r"```|~~~")
@@ -65,7 +59,8 @@ def read(source: str, path: Path, kind: type[S]) -> S:
     try:
         return msgspec.convert(table, kind)
     except msgspec.ValidationError as error:
-        raise _validation_error(str(error), source, path, kind) from None
+        sentence, keys = describe_slip(str(error), table, kind)
+        raise BadInput(sentence, Place(str(path), *(locate(source, keys) or (1, 1)))) from None
 
 
 def check_escapes(source: str, path: Path) -> Iterator[BadInput]:
@@ -88,6 +83,8 @@ def _syntax_error(error: tomli.TOMLDecodeError, path: Path) -> BadInput:
         hint = _name_lookalike(source[error.pos : error.pos + 1])
         if error.msg.startswith(("Unescaped", "Invalid hex")):  # as in \land and \uparrow
             hint = f"; {BACKSLASH_REMEDY}"
+        elif error.msg == "Invalid value" and source[error.pos : error.pos + 1].isalpha():
+            hint = "; put text in quotes, and write true and false in lower case"
         place = Place(str(path), error.lineno, error.colno)
         return BadInput(f"this is not valid TOML: {_lower_first(error.msg)}{hint}", place)
     line = source.count("\n", 0, offset) + 1
@@ -133,81 +130,6 @@ def _name_lookalike(char: str) -> str:
 def locate_key(source: str, path: Path, *keys: str | int) -> Place:
     """Return the location of a key path, as in place(..., "step", 2, "do", 0)."""
     return Place(str(path), *(locate(source, keys) or (None, None)))
-
-
-def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> BadInput:
-    """Turn a msgspec validation message into a BadInput with a location.
-
-    msgspec has no fields for the problem or its place. Its message has the form "PROBLEM - at
-    `$.step[2].do`".
-    """
-    sentence, _, where = message.partition(" - at `")
-    keys = _split_path(where.rstrip("`"))
-    if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
-        name = unknown.group(1)
-        sentence = f"unknown key {name!r}; {_advise_on_key(name, kind, keys)}"
-        keys = [*keys, name]
-    elif missing := re.fullmatch(r"Object missing required field `(.*)`", sentence):
-        sentence = f"the key {missing.group(1)!r} is missing"
-    elif value := re.fullmatch(r"Invalid enum value '(.*)'", sentence):
-        choices = _list_allowed(kind, keys)
-        sentence = f"{value[1]!r} is not allowed here; {suggest_choice(value[1], choices)}"
-    else:
-        name = ".".join(str(k) for k in keys) or "the file"
-        remedy = _advise_on_brackets(sentence, kind, keys)
-        sentence = f"{name}: {_lower_first(sentence).replace('`', '')}{remedy}"
-    return BadInput(sentence, Place(str(path), *(locate(source, keys) or (1, 1))))
-
-
-def _advise_on_key(name: str, kind: Any, keys: list[str | int]) -> str:
-    known = _list_allowed(kind, keys)
-    if name == "until" and not {"do", "start"}.isdisjoint(known):
-        return UNTIL_HINT
-    if "step" in known and name in _list_allowed(kind, [*keys, "step", 0]):
-        return "it belongs under [[step]]"
-    if "setup" not in known or nearest_name(name, known, TYPO_SIMILARITY):
-        return suggest_choice(name, known)
-    # Only the protocol knows its settings, so any key may be one.
-    place = "under [setup]" if "title" in known else "in setup = { ... }"
-    return f"a setting of the protocol belongs {place}; otherwise, {suggest_choice(name, known)}"
-
-
-def _advise_on_brackets(problem: str, kind: Any, keys: list[str | int]) -> str:
-    """Return what to write if a value has too few or too many brackets, after "; ", or else ""."""
-    types = re.fullmatch(r"Expected `(array|object)(?: \| null)?`, got `(\w+)`", problem)
-    if not (types and keys and isinstance(keys[-1], str)):
-        return ""
-    key = keys[-1]
-    match types.groups():
-        case "array", _ if len(keys) == 1 and _list_allowed(kind, [key, 0]):  # of tables
-            return f"; write [[{key}]], with two brackets"
-        case "object", "array" if len(keys) == 1:
-            return f"; write [{key}], with one bracket"
-        case "array", "str":
-            return f'; write {key} = ["..."], in brackets'
-    return ""
-
-
-def _split_path(where: str) -> list[str | int]:
-    """Split a path such as `$.step[2].do` into ["step", 2, "do"]."""
-    steps = re.findall(r"\.([^.\[]+)|\[(\d+|\.\.\.)\]", where)
-    return [name or int(index) for name, index in steps if index != "..."]
-
-
-def _list_allowed(kind: Any, keys: list[str | int]) -> list[str]:
-    """Return the keys of the table, or the values of the Literal, expected at a key path."""
-    from playground.protocol import typed_values as types  # a valid file loads without protocols
-
-    for key in keys:
-        if args := types.arguments_of(kind):
-            kind = (
-                args[0] if types.class_of(kind) is tuple else args[-1]
-            )  # an item, or a table's value
-        else:
-            kind = types.annotations_of(kind)[str(key)]
-        # Of several alternatives, a Literal is the one whose values an error can suggest.
-        kind = max(types.list_members(kind), key=lambda member: len(types.choices_of(member)))
-    return [*map(str, types.choices_of(kind) or getattr(kind, "__struct_fields__", ()))]
 
 
 def _lower_first(sentence: str) -> str:

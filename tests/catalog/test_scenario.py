@@ -99,7 +99,7 @@ BAD = [
     (DUEL.replace("proposers = 2", "propsers = 2"), "did you mean proposers?", 6),
     (DUEL.replace("proposers = 2", 'proposers = "two"'), "two is not an integer", 6),
     (DUEL.replace('"lossy"', '"losy"'), "'losy' is not allowed here; did you mean lossy?", 10),
-    (DUEL.replace("crashes = 1", "crashes = -1"), "model.crashes", 11),
+    (DUEL.replace("crashes = 1", "crashes = -1"), "crashes should be at least 0", 11),
     (DUEL.replace("crashes = 1", "crashs = 1"), "did you mean crashes?", 11),
     (DUEL.replace("ask p1", "ask p7"), "unknown node 'p7'", 15),
     (DUEL.replace("ask p1", "aks p1"), "unknown command 'aks'; did you mean ask?", 15),
@@ -113,7 +113,7 @@ BAD = [
     (DUEL.replace("agreement", "agrement"), "did you mean agreement?", 24),
     (DUEL.replace('answer = "A"', 'answer = "C"'), "the answer 'C' is not one of the choices", 21),
     (DUEL.replace("outside = []", "outside = 3"), "outside takes a list of strings", 25),
-    (DUEL.replace("say =", "say = 3 #"), "step.0.say: expected str, got int", 14),
+    (DUEL.replace("say =", "say = 3 #"), 'say should be text; write "3", in quotes', 14),
 ]
 
 

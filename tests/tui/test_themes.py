@@ -64,7 +64,7 @@ def test_without_a_folder_only_the_built_in_themes_exist() -> None:
         ),
         ('accent = "red"\n', "the key 'primary' is missing"),
         ('primary = "red"\nacent = "red"\n', "2:1: unknown key 'acent'; did you mean accent?"),
-        ('primary = "red"\ndark = "yes"\n', "2:1: dark: expected bool, got str"),
+        ('primary = "red"\ndark = "yes"\n', "2:1: dark should be true or false"),
         ("primary = \n", "not valid TOML"),
     ],
 )

@@ -45,7 +45,7 @@ from playground.session.long_run import Cancelled, LongTask, Slices, estimate_st
 from playground.session.playback.determinism import find_nondeterministic_handler
 from playground.session.playback.expectations import (
     Expectation,
-    check,
+    check_in_file,
     compare,
     describe_unknown_exemptions,
     flatten,
@@ -58,6 +58,7 @@ from playground.session.playback.waivers import find_waived_in_scenario
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput, Place, locate_errors
+from playground.text.file_slips import refuse_misplaced
 from playground.text.files import check_escapes
 from playground.text.grammar import parse
 from playground.values import replace
@@ -114,6 +115,9 @@ class Playback:
         setup = self.scenario.setup
         if self.scenario.program_hash:  # it was saved, not written by hand
             setup = restore_setup(protocol.name, setup)
+        for name in sorted(setup.keys() - protocol.parameters.keys()):
+            with locate_errors(file.place, "setup", name):
+                refuse_misplaced(name, Scenario, ["setup"])
         try:
             nodes = protocol.setup(setup)
             model = self.scenario.model.over(protocol, nodes)
@@ -458,7 +462,7 @@ class Playback:
             if about is not None and about[0] in self._byzantine:
                 continue
             with locate_errors(self._locate_expectation, what, *keys):
-                check(session, what, expected)
+                check_in_file(session, what, expected, Scenario, keys)
 
     def _setup_place(self, error: BadInput) -> Place:
         """Return where the file has the argument that an error of the set-up is about."""

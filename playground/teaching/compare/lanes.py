@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from playground.catalog import catalog
-from playground.catalog.comparison import Lane, load
+from playground.catalog.comparison import Comparison, Lane, load
 from playground.catalog.parts import Numbering, Until, check_parts
 from playground.session.long_run import LongTask
 from playground.session.playback import expectations
@@ -326,4 +326,4 @@ class SideBySide:
         session = self.sessions[lane.name]
         for what, expected in flatten(session, table):
             with locate_errors(self.file.place, *keys, what):
-                expectations.check(session, what, expected)
+                expectations.check_in_file(session, what, expected, Comparison, keys)
