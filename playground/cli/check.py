@@ -11,6 +11,7 @@ from playground.catalog.resolver import AmbiguousName, describe_candidates, find
 from playground.catalog.stored_names import name_script
 from playground.cli import names
 from playground.cli.compare import open_comparison
+from playground.cli.guesses import find_protocol
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument
 from playground.cli.out import (
@@ -97,9 +98,10 @@ class _Checker:
 
     def check(self, name: str) -> _Checked:
         try:
-            # Resolving a protocol's exact name would replace it by its lesson. It is to be refused.
+            # Resolving a protocol's name would replace it by its lesson. It is to be refused.
             if not find_exact_kind(name):
-                name = resolve_name(name, ("scenario", "comparison", "course"))
+                kinds = ("scenario", "comparison", "course")
+                name = find_protocol(name) or resolve_name(name, kinds)
             if courses.exists(name):
                 return self._check_course(name)
             if comparisons.exists(name) or scenarios.exists(name):

@@ -31,7 +31,7 @@ from playground.cli.out import (
 from playground.cli.play import open_playback, script_json
 from playground.cli.table import DECK_FORMATS
 from playground.formats.export.recognition import is_export
-from playground.text.errors import BadInput, describe_unknown
+from playground.text.errors import BadInput, suggest_choice
 from playground.text.writing import refuse_overwrite, write_text
 
 if TYPE_CHECKING:
@@ -277,7 +277,8 @@ def command(
 ) -> int:
     """Export a run as slides (SVG, Markdown or PPTX), a diagram, a recording, or a trace."""
     if to not in FORMAT_NAMES:
-        raise BadInput(describe_unknown("format", to, FORMAT_NAMES) + advise_on_format(to))
+        advice = advise_on_format(to) or suggest_choice(to, FORMAT_NAMES)
+        raise BadInput(f"unknown format {to!r}; {advice}")
     if week is not None and to not in DECK_FORMATS:
         raise BadInput(f"--week selects a week of a course; export that as {_DECK_CHOICE}")
     if week is not None and until is not None:

@@ -30,11 +30,18 @@ def describe_misleading_name(output: Path, to: str) -> str:
 
 
 def advise_on_format(unknown: str) -> str:
-    """Return a clause that says how to get a format which needs another program, or ""."""
-    if unknown.lower() == "pdf":
-        return "; for a PDF, export with --to slides, then print index.html from a browser"
-    if unknown.lower() == "png":
-        return f"; for a PNG, {_advise_on_figure(Path('figure'), 'png')}"
+    """Say how to get a format that has another name or needs another program, or return ""."""
+    match unknown.lower():
+        case "pdf":
+            return "for a PDF, export with --to slides, then print index.html from a browser"
+        case "png" | "jpg" | "jpeg":
+            return f"for a PNG, {_advise_on_figure(Path('figure'), 'png')}"
+        case "gif" | "video" | "mp4":
+            return "for a recording, export with --to cast, which asciinema plays"
+        case "ppt" | "powerpoint":
+            return "for PowerPoint, export with --to pptx"
+        case suffix if to := OWN_SUFFIXES.get(f".{suffix}"):
+            return f"for .{suffix}, export with --to {to}"
     return ""
 
 

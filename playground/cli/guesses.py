@@ -11,7 +11,7 @@ from playground.catalog.settings import SIZE_WORDS, describe_sizes
 from playground.catalog.spelling import squeeze
 from playground.cli.out import print_notice
 from playground.cli.table import COMMANDS
-from playground.cli.usage import FAULT_FLAGS
+from playground.cli.usage import find_meant_flag
 from playground.text.errors import BadInput
 from playground.text.shell import join, quote
 
@@ -74,8 +74,7 @@ def refuse_guessed_setting(arguments: Sequence[str], flags: Collection[str]) -> 
     # A word that follows an option may be its value.
     name, *others = [b for a, b in pairwise(["", *words]) if {a, b}.isdisjoint(options)] or [""]
     guesses = [word for word in others if re.match(r"\w+=", word) and not resolver.is_file(word)]
-    known = set(flags).union(*FAULT_FLAGS)  # those get their own advice
-    guesses += [word for word in options if word.partition("=")[0] not in known]
+    guesses += [word for word in options if not _fits_flag(word.partition("=")[0], flags)]
     exact_name = find_protocol(name) if guesses else ""
     if not exact_name:
         return
@@ -93,6 +92,11 @@ def refuse_guessed_setting(arguments: Sequence[str], flags: Collection[str]) -> 
         raise BadInput(f"{key} is a setting; write {prefix} {quote(f'{key}={value}')}")
     if key in SIZE_WORDS:
         raise BadInput(f"{name} takes no {guesses[0]}; {describe_sizes(protocol, prefix)}")
+
+
+def _fits_flag(typed: str, flags: Collection[str]) -> bool:
+    """Check whether a flag is the command's, or is a word for one and so gets its own advice."""
+    return typed in flags or bool(find_meant_flag(typed, flags))
 
 
 def find_protocol(name: str) -> str:

@@ -11,19 +11,22 @@ import typer
 from typer._click.exceptions import NoSuchOption
 
 from playground.catalog.settings import SIZE_WORDS
+from playground.cli.export_names import advise_on_format
 from playground.text.errors import nearest_name
 
-FAULT_FLAGS = (
-    ("--crash", "--crashes"),
-    ("--loss", "--losses", "--drop", "--drops"),
-    ("--duplicate", "--duplicates", "--copy", "--copies"),
-    ("--recover", "--recovery", "--recoveries"),
-    ("--timer", "--timers", "--timeout", "--timeouts"),
-    ("--forge", "--forgery", "--forgeries"),
-    ("--corrupt", "--traitor", "--traitors"),
-    ("--drift", "--drifts"),
-)
-"""The spellings that users try for each kind of fault. Search and simulate take different ones."""
+FAULT_WORDS = {
+    "crash crashes kill fail failures faults": "search takes --crashes; the screen has :crash",
+    "loss losses lossy drop drops": "simulate takes --loss 0.2; the screen has :drop",
+    "duplicate duplicates copy copies": "simulate takes --duplicate 0.2; the screen has :duplicate",
+    "recover recovery recoveries restart": "search takes --recoveries; the screen has :recover",
+    "timer timers timeout timeouts": "search takes --timers; the screen has :fire",
+    "forge forgery forgeries": "search takes --forgeries; the screen has :forge",
+    "corrupt traitor traitors byzantine faulty": "search takes --corrupt; the screen has :corrupt",
+    "drift drifts": "search takes --drifts; the screen has :clock",
+    "partition partitions cut isolate": "the screen has :cut",
+    "delay delays latency reorder": "search tries every order; the screen has :hold",
+}
+"""The words that users try in a flag for each kind of fault, and the ways to inject that fault."""
 
 
 def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[str]:
@@ -48,7 +51,8 @@ def describe_usage_error(bad: typer.TyperException) -> str:
     options = ctx.command.get_params(ctx) if ctx else ()
     flags = [flag for option in options for flag in long_flags(option)]
     if isinstance(bad, NoSuchOption) and ctx:
-        message = bad.message + _suggest_flag(bad.option_name, flags, ctx.info_name)
+        advice = _suggest_flag(bad.option_name, flags, ctx.info_name)
+        message = f"{bad.message} ({advice})" if advice else bad.message
     for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):
         message = re.sub(f"a valid {name}( range)?", words, message)
     message = re.sub(
@@ -56,6 +60,8 @@ def describe_usage_error(bad: typer.TyperException) -> str:
     )
     if "--set" in flags and re.match(r"unexpected argument (\w+=|(with )?\d+( \w+)?$)", message):
         message += " (write each setting as --set NAME=VALUE)"
+    elif message == "Missing option '--to'":
+        message += " (name a format, as in --to svg, --to slides or --to pptx)"
     elif message == "unexpected argument lecture":
         message += " (open the lesson, then press L)"
     elif ctx and ctx.command.name == "open" and message.startswith("unexpected argument"):
@@ -68,25 +74,46 @@ def long_flags(option: Any) -> list[str]:
     return [flag for flag in option.opts if flag.startswith("--")]
 
 
-def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
-    """Return advice in parentheses for a flag that a command does not have, or ""."""
+def find_meant_flag(typed: str, flags: Collection[str]) -> str:
+    """Return the flag of a command for the same fault as a guessed one, or ""."""
     # In a command that has no bound on timers, a timeout can only mean its time limit.
     if typed.startswith("--timeout") and "--time" in flags and "--timers" not in flags:
-        return " (did you mean --time?)"
-    if typed == "--set" or (typed.lstrip("-") in SIZE_WORDS and "--nodes" not in flags):
-        return " (settings follow a protocol, as in playground raft --set n=5)"
+        return "--time"
+    words = _find_fault(typed).split()
+    return next((flag for flag in flags if flag.lstrip("-") in words), "")
+
+
+def _find_fault(typed: str) -> str:
+    """Return the key of FAULT_WORDS that has a word of a flag such as --drop-rate, or ""."""
+    words = set(typed.split("-"))
+    return next((each for each in FAULT_WORDS if not words.isdisjoint(each.split())), "")
+
+
+def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
+    """Return advice for a flag that a command does not have, or ""."""
+    word = typed.lstrip("-")
+    if meant := find_meant_flag(typed, flags):
+        return f"did you mean {meant}?"
+    if typed == "--set" or (word in SIZE_WORDS and "--nodes" not in flags):
+        return "settings follow a protocol, as in playground raft --set n=5"
     if typed == "--week" and command == "course":
-        return " (choose it in the course's list; only export takes --week)"
-    for spellings in FAULT_FLAGS:
-        if typed in spellings:
-            return _advise_on_fault(spellings, flags, command)
-    closest = nearest_name(typed.lstrip("-"), [flag.lstrip("-") for flag in flags])
-    return f" (did you mean --{closest}?)" if closest else ""
+        return "choose it in the course's list; only export takes --week"
+    if fault := _find_fault(typed):
+        is_fuzz = command == "fuzz"
+        return "fuzz injects every fault that the model allows" if is_fuzz else FAULT_WORDS[fault]
+    if advice := _advise_on_format(word, flags):
+        return advice
+    closest = nearest_name(word, [flag.lstrip("-") for flag in flags])
+    return f"did you mean --{closest}?" if closest else ""
 
 
-def _advise_on_fault(spellings: Collection[str], flags: Collection[str], command: str) -> str:
-    if accepted := [flag for flag in flags if flag in spellings]:
-        return f" (did you mean {accepted[0]}?)"
-    if command == "fuzz":
-        return " (fuzz injects every fault that the model allows; search takes bounds on them)"
-    return " (search takes a bound on this kind of fault)"
+def _advise_on_format(word: str, flags: Collection[str]) -> str:
+    """Say how to get the format that a flag names or asks for, or return ""."""
+    from playground.cli.export import FORMAT_NAMES  # slow to import
+
+    if word == "format" and "--json" in flags:
+        return "did you mean --json?"
+    if word in (*FORMAT_NAMES, "format", "export"):
+        to = word if word in FORMAT_NAMES else "FORMAT"
+        return f"write playground export SCENARIO --to {to}"
+    return advise_on_format(word)

@@ -18,6 +18,7 @@ from playground.catalog.silence import make_silent_to
 from playground.core import Ask as AskNode
 from playground.core import Corrupt, Envelope, Fire, Forge, Heal, SetClock, World
 from playground.core import Cut as CutLinks
+from playground.core.enabled import enabled_actions
 from playground.core.network import Link
 from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
@@ -160,6 +161,8 @@ class Resolver:
             return [flight]
         if found := self.select(command, state.in_flight()):
             return found
+        if selector == c.Selector() and not state.flights:
+            raise BadInput(_list_flights(state))
         raise BadInput(f"no {selector} is in flight; {_list_flights(state)}")
 
     def select(
@@ -407,7 +410,9 @@ def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
 
 def _list_flights(state: State) -> str:
     if not (flights := state.in_flight()):
-        return "nothing is in flight"
+        due = (each for each in enabled_actions(state.world) if isinstance(each, Fire))
+        way_on = ", but a timer is due; step takes the next event" if any(due) else ""
+        return f"nothing is in flight{way_on}"
     more = f" and {len(flights) - MAX_LISTED} more" if len(flights) > MAX_LISTED else ""
     listed = ", ".join(f"{flight.name} {flight.envelope}" for flight in flights[:MAX_LISTED])
     return f"there {'is' if len(flights) == 1 else 'are'} {listed}{more}"

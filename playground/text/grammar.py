@@ -43,8 +43,9 @@ def _describe_unknown_command(word: str) -> str:
     for example, _ in SCREEN_HELP:
         if word == example.split()[0]:
             return f"{word} works only on the screen, as in :{example}; remove it from a script"
-    if meant := _VERB_SYNONYMS.get(word.lower()):
-        return f"unknown command {word!r}; did you mean {meant}?"
+    for meant, guesses in _GUESSED_VERBS.items():
+        if word.lower() in guesses.split():
+            return f"unknown command {word!r}; did you mean {meant}?"
     return describe_unknown("command", word, _PARSERS)
 
 
@@ -373,11 +374,28 @@ _PARSERS: dict[str, Callable[[str], Command]] = {
     "bookmark": _name_parser(c.BookmarkCommand, "bookmark start"),
 }
 
-_VERB_SYNONYMS = {
-    "kill": "crash", "restart": "recover", "partition": "cut", "reconnect": "heal",
-    "send": "forge", "inject": "forge", "lose": "drop", "copy": "duplicate", "delay": "hold",
-    "change": "edit", "timer": "fire", "timeout": "fire", "random": "seed", "wait": "advance",
-}  # fmt: skip
-"""Common synonyms of commands, for suggestions."""
+_GUESSED_VERBS = {
+    "crash": "kill stop fail down pause",
+    "recover": "restart revive resume reboot up",
+    "cut, as in cut {p1} | {p2,p3}": "partition isolate split disconnect",
+    "heal": "reconnect connect repair",
+    "ask, as in ask p1 Propose value=A": "request submit propose put get read write",
+    "fire, for a timer that starts an election, or leader, to set a leader detector": (
+        "elect election campaign"
+    ),
+    "fire": "timer timeout",
+    "corrupt": "byzantine traitor lie",
+    "forge": "send inject",
+    "drop": "lose",
+    "duplicate": "copy dup",
+    "hold": "delay reorder",
+    "edit": "change modify tamper",
+    "seed": "random",
+    "advance": "wait sleep",
+    "step": "next continue",
+    "undo": "back rewind",
+    "goto 0": "reset",
+}
+"""What to suggest for the words that users try by analogy with other tools."""
 
 COMMAND_WORDS: tuple[str, ...] = tuple(_PARSERS)

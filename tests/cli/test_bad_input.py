@@ -56,6 +56,14 @@ def refused(ran: Ran) -> str:
         ("play px_happy --speed nan", "--speed should be a number of events per second"),
         ("play px_happy --until x", "'x' is not a step"),
         ("play px_happy --sped 2", "no such option: --sped (did you mean --speed?)"),
+        ("pbft --byzantine 1", "search takes --corrupt; the screen has :corrupt"),
+        ("raft --drop-rate 0.2", "simulate takes --loss 0.2"),
+        ("simulate raft --drop-rate 0.2", "did you mean --loss?"),
+        ("paxos --timeout 5", "timeout is a setting; write --set timeout=5"),
+        ("export px_duel --pdf", "export with --to slides, then print index.html"),
+        ("export px_duel --svg", "write playground export SCENARIO --to svg"),
+        ("export px_duel --to md", "export with --to markdown"),
+        ("check two-phase-commit", "try playground search commit/two_phase_commit"),
         ("play", "missing argument"),
         ("simulate paxos --schedule fifi", "did you mean fifo?"),
         ("simulate paxos --set acceptor=3", "did you mean acceptors?"),
@@ -71,7 +79,7 @@ def refused(ran: Ran) -> str:
         ("simulate paxos --runs 0", "0 is not in the range"),
         ("export px_happy --to jsn", "did you mean json?"),
         (
-            "export px_happy --to pdf",
+            "export px_happy --to xyz",
             "choose from svg, text, mermaid, cast, json, itf, tla, shiviz, jepsen, slides",
         ),
         ("export px_happy", "missing option '--to'"),
@@ -117,7 +125,7 @@ def test_a_mistake_in_an_ask_is_reported(cli: Cli, ask: str, words: str) -> None
         ("ask p1", "aks p1", ":7:", "did you mean ask?"),
         ("p1.n", "p1.m", ":8:", "unknown field of p1 'm'"),
         ("p1.n", "p9.n", ":8:", "unknown node 'p9'"),
-        ('{ "p1.n" = "(1, p1)" }', "3", ":8:", "expected"),
+        ('{ "p1.n" = "(1, p1)" }', "3", ":8:", "expect should be a table"),
     ],
 )
 def test_a_mistake_in_a_scenario_is_reported_with_its_place(

@@ -8,7 +8,7 @@ import typer
 
 from playground.cli.app import app
 from playground.cli.table import COMMANDS
-from playground.cli.usage import FAULT_FLAGS
+from playground.cli.usage import FAULT_WORDS
 
 OPTIONS = [
     (name, option)
@@ -40,12 +40,20 @@ def test_the_last_value_wins(cli):
 @pytest.mark.parametrize("command", ["search", "simulate", "fuzz"])
 def test_every_spelling_of_a_fault_is_accepted_or_gets_a_hint(cli, command):
     known = {flag for name, option in OPTIONS if name == command for flag in option.opts}
-    for spellings in FAULT_FLAGS:
-        for flag in set(spellings) - known:
-            ran = cli(command, "paxos", flag, "1")
-            hint = re.search(r"did you mean (--\w+)\?|search takes", ran.err)
+    for words in FAULT_WORDS:
+        spellings = {f"--{word}" for word in words.split()}
+        for flag in spellings - known:
+            ran = cli(command, "raft", flag, "1")
+            ways = "the screen has|fuzz injects|is a setting"
+            hint = re.search(rf"did you mean (--\w+)\?|{ways}", ran.err)
             assert ran.status == 2 and hint, ran.err
-            assert hint[1] in (known & set(spellings) or {None, "--time"}), ran.err
+            assert hint[1] in (known & spellings or {None, "--time"}), ran.err
+
+
+def test_the_flags_that_a_hint_names_exist():
+    for ways in FAULT_WORDS.values():
+        for command, flag in re.findall(r"(\w+) takes (--\w+)", ways):
+            assert any(name == command and flag in option.opts for name, option in OPTIONS)
 
 
 def test_a_new_protocol_is_renamed_only_in_whole_words(cli):

@@ -272,6 +272,8 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("ask p1 Propose value=(,)", "a value is missing before ','"),
         ("delivr m1", "did you mean deliver?"),
         ("kill p1", "did you mean crash?"),
+        ("isolate p1", "did you mean cut, as in cut {p1} | {p2,p3}?"),
+        ("elect p1", "did you mean fire, for a timer that starts an election"),
         ("forge Accept", "sender and receiver, as in forge Accept p1>a2"),
         ("deliver", "expected a message"),
         ("deliver Request", "write Request SENDER>RECEIVER, or Request * for all"),

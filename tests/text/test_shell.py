@@ -142,7 +142,8 @@ PORTABLE = {
 UNQUOTED = {
     "catalog/bugs.py": {"found", "bug", "broken"},  # passes through `requote`
     "cli/app.py": {"__version__"},  # no command
-    "cli/export_names.py": {"name", "source", "target", "promised"},  # quoted, or formats
+    "cli/export_names.py": {"name", "source", "target", "promised", "to"},  # quoted, or formats
+    "cli/usage.py": {"to"},  # a format
     "cli/narrate.py": {"numbering.steps"},
     "cli/new.py": {"settings"},  # several words, each quoted
     "cli/new_change.py": {"setting"},  # stored in the new file
