@@ -13,11 +13,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from itertools import groupby
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from playground.core import Fire
+from playground.core import Envelope, Fire
 from playground.protocol import Choice, Decision, Event, Message, Pid
+from playground.protocol.accidents.calls import supervise_display
+from playground.protocol.execution import layer_at
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord
 from playground.session.state import State
@@ -61,6 +64,7 @@ INFINITIVES = OUTPUT_VERBS | {
     "faced": "face",
     "followed": "follow",
     "has": "have",
+    "proposed": "propose",
     "refused": "refuse",
     "removed": "remove",
     "reported": "report",
@@ -99,7 +103,7 @@ def list_facts(step: StepRecord, before: State, after: State) -> list[StepFact]:
         found += [(pid, fact) for fact in _list_card_facts(pid, before, after)]
     shared = list_nodes_by_fact(found)
     facts = [fact._replace(nodes=_name_nodes(pids)) for fact, pids in shared.items()]
-    facts += _list_sends(step)
+    facts += _list_sends(step, before)
     if step.told:
         facts = [_rank_beside_outputs(fact, facts) for fact in facts]
     facts.sort(key=lambda fact: fact.rank)
@@ -143,7 +147,7 @@ def _describe_output(output: Event) -> StepFact:
     return StepFact(OUTPUT, "reported", _spell(words, parts[1:]), _spell(words))
 
 
-def _list_sends(step: StepRecord) -> Iterator[StepFact]:
+def _list_sends(step: StepRecord, before: State) -> Iterator[StepFact]:
     """Yield a fact for each kind of message, with what all of them say and the cause does not."""
     known = split_label(step.what)[1] if isinstance(step.what, Message) else ()
     envelopes = (flight.envelope for flight in step.sent)
@@ -162,11 +166,22 @@ def _list_sends(step: StepRecord) -> Iterator[StepFact]:
         receivers = _name_nodes(each.dst for each in group)
         brief = _spell([name, *filter(REFUSALS.__contains__, parts)])
         if receivers == step.src and is_refusal(first) and not name.startswith("Refus"):
+            if reason := _find_reason(step, group[0], before):
+                spelt = _spell([name], [reason])
             yield StepFact(SEND, "refused", line("with ", *spelt), line("with ", *brief), senders)
         else:
             is_mutual = senders == receivers and senders != group[0].src
             to = line(" among themselves" if is_mutual else f" to {receivers}")
             yield StepFact(SEND, "sent", spelt + to, brief + to, senders)
+
+
+def _find_reason(step: StepRecord, refusal: Envelope, before: State) -> str:
+    """Return why a role has refused a message, if its `_explain_refusal` says so, or else ""."""
+    with suppress(Exception):  # most roles lack the method, and a forged message may break it
+        role: Any = layer_at(before.world.nodes[refusal.src], refusal.path)
+        explain = type(role)._explain_refusal
+        return make_visible(supervise_display(explain, role, step.src, step.what))
+    return ""
 
 
 def _spell(words: Sequence[str], details: Sequence[str] = ()) -> Line:
@@ -227,6 +242,8 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
             yield StepFact(ROLE, "followed", _spell([part.removeprefix("follows ")]))
         elif part.startswith("trusts "):
             yield StepFact(ROLE, "trusted", _spell([part.removeprefix("trusts ")]))
+        elif part.startswith("proposed "):
+            yield StepFact(ROLE, "proposed", _spell([part.removeprefix("proposed ")]))
         elif _ROLE_NAME.fullmatch(part):
             yield StepFact(ROLE, "became", _spell([part]))
         else:
@@ -249,6 +266,10 @@ def _describe_row(row: VariableRow) -> StepFact:
         return StepFact(MINOR, "set", line(f"{name} to ", (row.now, "strong")))
     if row.title == "voted for":  # Raft's name for it, which many protocols have taken over
         return StepFact(ROW, "voted", line("for ", (row.now, "strong")))
+    if row.title == "highQC":  # HotStuff's highest quorum certificate
+        return StepFact(ROLE, "has", line("a QC for ", (row.now, "strong")))
+    if row.lists_supporters:
+        return StepFact(ROW, "counted", line((row.now, "strong"), f" for {name}"))
     if row.now.startswith("until "):  # what `expiry_label` writes
         return StepFact(ROW, "set", line(f"{name} ", (row.now, "strong")))
     first, *others = [row.now] if row.listing else row.now.split(SEPARATOR)

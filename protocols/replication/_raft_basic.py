@@ -300,6 +300,28 @@ class BasicServer(Role):
     def after_commit(self) -> None:
         """Called on the leader when it has advanced its commit index."""
 
+    # ---- display
+
+    def _explain_refusal(self, src: Pid, request: Message) -> str:
+        """Say why this server is about to refuse a request, for the sentence about that event."""
+        if not isinstance(request, RequestVote | AppendEntries):
+            return ""
+        if request.term < self.term:
+            return f"term {request.term} is over"
+        if isinstance(request, AppendEntries):
+            return self._explain_mismatch(request.prev_index, request.prev_term)
+        if request.term == self.term and self.voted_for not in (None, src):
+            return f"has voted for {self.voted_for}"
+        return self._explain_lag(src, request.last_term, request.last_index)
+
+    def _explain_lag(self, candidate: Pid, last_term: Term, last_index: Slot) -> str:
+        return f"{candidate}'s log is behind" if (last_term, last_index) < self.last() else ""
+
+    def _explain_mismatch(self, index: Slot, term: Term) -> str:
+        if index > self.last_log_index():
+            return f"lacks #{index}"
+        return f"its #{index} differs" if self.term_at(index) != term else ""
+
     def __pane__(self) -> Pane:
         members, leads = self.members(), self.state == "leader"
         votes = tally(self.votes & members, majority([*members]))

@@ -228,6 +228,11 @@ class PreVoting(LeadershipTransfer):
             self.votes |= {src}
             self.campaign_if_pre_voted()
 
+    def _explain_refusal(self, src: Pid, request: Message) -> str:
+        if isinstance(request, PreVote):
+            return self._explain_lag(src, request.last_term, request.last_index)
+        return super()._explain_refusal(src, request)
+
     def campaign_if_pre_voted(self) -> None:
         """Start an election once a majority has granted its pre-vote."""
         if self.is_majority(self.votes):
