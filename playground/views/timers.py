@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from math import ceil
 
 from playground.core import Fire
@@ -11,7 +12,7 @@ from playground.session.spelling import spell
 from playground.session.state import State
 from playground.text.layer_names import add_layer, name_layer
 from playground.text.styled_text import make_visible
-from playground.values import Record, format_time, naturally
+from playground.values import Record, format_time, naturally, replace
 
 BAR_COLUMNS = 3
 """The number of segments in a countdown bar."""
@@ -27,6 +28,7 @@ class TimerView(Record):
     new      whether it has just been set
     command  the command that fires it
     bar      the remaining part of its nominal duration, as in "▰▰▱"; "" in a timed model
+    has_namesake  whether only its layer tells it from another timer of the node
     """
 
     fire: Fire
@@ -36,21 +38,25 @@ class TimerView(Record):
     new: bool = False
     command: str = ""
     bar: str = ""
+    has_namesake: bool = False
 
     @property
     def brief(self) -> str:
-        """The timer's text and deadline, without its layer."""
-        return f"{self.text} {self.when}".rstrip()
+        """The timer's text and deadline, with its layer only if that is needed."""
+        text = f"{self.text} {self.when}".rstrip()
+        return add_layer(text, self.layer) if self.has_namesake else text
 
     def __str__(self) -> str:
-        return add_layer(self.brief, self.layer)
+        return self.brief if self.has_namesake else add_layer(self.brief, self.layer)
 
 
 def timer_views(pid: Pid, before: State, now: State) -> tuple[TimerView, ...]:
     """Return a node's timers, ordered by deadline in a timed model."""
     timers = naturally(timer for owner, timer in now.world.timers if owner == pid)
     timers.sort(key=lambda timer: _deadline(now, pid, timer) or 0)
-    return tuple(timer_view(now, pid, timer, _is_new(before, now, pid, timer)) for timer in timers)
+    views = [timer_view(now, pid, timer, _is_new(before, now, pid, timer)) for timer in timers]
+    counts = Counter(view.brief for view in views)
+    return tuple(replace(view, has_namesake=counts[view.brief] > 1) for view in views)
 
 
 def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> TimerView:
