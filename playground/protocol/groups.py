@@ -202,7 +202,7 @@ def causal_order(system: System) -> Verdict:
     return True
 
 
-@eventually("GM.L1", sees=[history], lasting=False, label="View Convergence")
+@eventually("GM.L1", sees=[history], lasting=False, label="Latest view installed")
 def settled(system: System) -> Verdict:
     """All members of the latest view are up and have installed it."""
     last = {pid: mine[-1].view for pid, mine in stays(system)}

@@ -21,6 +21,9 @@ CODE_PATTERN = re.compile(r"\b[A-Z0-9]{2,3}\.[SL]\d+[a-z]?\b")
 FORMER_LABELS = {
     "causalconsistency": "Weak Causal Consistency",
     "consistentcut": "Valid global state",
+    "obstructionfreetermination": "Value decided",
+    "termination": "All decided",
+    "viewconvergence": "Latest view installed",
 }
 """Released labels, normalized, and today's. Users' files may still have the former."""
 

@@ -186,6 +186,7 @@ demo = Demo(
     "instead of B.",
     moves=["ask p2 Propose value=B", 12],
     lesson="reg_of_duel",
+    waived=["decided"],
 )
 
 
@@ -204,9 +205,11 @@ def returned(system: System) -> Verdict:
     return all(p.phase == "idle" and (p.pid, p.ballot) not in silent for p in system.up(Process))
 
 
-@eventually("OF.L2", sees=[decisions], label="Obstruction-free termination")
+@eventually("OF.L2", sees=[decisions], label="Value decided")
 def decided(system: System) -> Verdict:
-    """A value is decided. This is guaranteed only if a process proposes alone long enough."""
+    """A value is decided. Obstruction-free termination guarantees this only if a running process
+    proposes alone for long enough.
+    """
     return bool(system.seen(decisions))
 
 

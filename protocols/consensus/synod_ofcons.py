@@ -44,6 +44,7 @@ Aliases  OFCons, obstruction-free consensus
 """
 
 from collections import Counter
+from dataclasses import replace
 from typing import Annotated, Literal as OneOf
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, Pid, Role, Timer
@@ -325,6 +326,7 @@ demo = Demo(
     "nothing is chosen; if later, p1 decides.",
     moves=["duplicate Read p1>p2", 10],
     lesson="of_chosen",
+    waived=["decided", "chosen"],
 )
 
 
@@ -350,6 +352,7 @@ validity = consensus.validity.known_as("OF.S1", "C1")
 agreement = consensus.agreement.known_as("OF.S2")
 irrevocable = consensus.irrevocable
 decided = consensus.termination(Process).unless("loss")  # nothing is retransmitted
+decided = replace(decided, label="All decided")  # Termination (C3) is `returns`
 
 
 @always("C2", sees=[consensus.decisions], label="Non-uniform agreement")
