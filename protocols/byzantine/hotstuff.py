@@ -17,7 +17,8 @@ Rules    1. View v's leader is replica v mod n. Replicas send their current lead
             vote. On Commit, they lock it and vote.
          5. On Decide, they execute, reply, leave the view, and send the next leader highQC in
             NewView.
-         6. On a timeout or f+1 later NewViews, a replica leaves its view, and broadcasts NewView.
+         6. On a timeout or f+1 later NewViews, a replica may leave its view, and broadcasts
+            NewView.
 Limits   The timer belongs to a view, not to a request: a leader may ignore a client, and the next
          leader serves it. But a leader picks the waiting request with the lowest digest, so an
          endless stream of others can delay one forever. Liveness is judged after the last request,

@@ -15,13 +15,15 @@ Rules    1. View v's leader is replica v mod n. A quorum certificate (QC) is n-f
          4. A higher QC locks the certified block's parent.
          5. Given three successive certified blocks from consecutive views, a replica executes up to
             the first.
-         6. On a timeout or f+1 later NewViews, it advances its view, broadcasts its highest QC in
-            NewView, and resends its last Vote to the new leader.
+         6. On a timeout or f+1 later NewViews, it may advance its view, broadcasts its highest
+            QC in NewView, and resends its last Vote to that view's leader.
 Limits   As in HotStuff. The clients do not fill the pipeline, since each waits for a reply before
          its next request. With a single client, three empty blocks follow every request.
 Why      Rule 5, the three-chain rule, needs consecutive views because another chain may have been
          certified in a gap. Without the resent votes of rule 6, nothing would ever be decided with
          n = 4 and one crashed replica, because no four consecutive leaders would be up.
+Pace     After view 1, a timeout leaves a view only if n-f replicas have announced it, or a later
+         one.
 Changes  Those of HotStuff apply, and so do its clients and its pacemaker. A replica enters the next
          view when it votes, and still votes for a late block of the view before its own. The paper
          resends no votes, and fills a gap between views with dummy blocks. Rule 4 locks across a
@@ -236,8 +238,8 @@ workload = pbft.workload
 demo = Demo(
     experiment="crash r2, the next leader, at the start. Does block B1 still get a QC?",
     answer="Yes, if the other three have voted for it. Their Votes go to the crashed r2 (rule 3), "
-    "but after a timeout they resend them to the following leader, r3, which can then form the QC "
-    "(rule 6).",
+    "also after the first timeout, which only announces view 2. The next one starts view 3, whose "
+    "leader r3 gets them and forms the QC (rule 6; the paper resends no votes).",
     moves=["crash r2", 27],
     lesson="hs_chained_dead",
 )
