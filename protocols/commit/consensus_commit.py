@@ -133,13 +133,16 @@ class Site(commit.TransactionManager, commit.ResourceManager):
             self.set_timer(Impatience())
 
     def __pane__(self) -> Pane:
+        count = len(self.sites)
+        yes_votes = tally([*self.votes.values()].count("yes"), count)
+        is_too_late = self.decided == "abort" and self.all_agree()
         return Pane(
             "coordinator" if self.coordinates else "",
             leads=self.coordinates,
             vote=self.vote,
-            yes_votes=tally([*self.votes.values()].count("yes"), len(self.sites)),
+            yes_votes=f"{count}/{count} (too late)" if is_too_late else yes_votes,
             decided=self.decided,
-        )
+        ).formerly(yes_votes=yes_votes)
 
 
 label_as(Prepare, "to commit", formerly="")  # Paxos has a Prepare too
@@ -163,9 +166,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     experiment="deliver both Prepares, then crash p1. All voted yes: what is decided?",
-    answer="Abort. Only p1 collects the votes, so a site that times out does not know that all "
-    "said yes, and proposes abort (rule 4). Unlike in 2PC nobody blocks, since two of the three "
-    "sites suffice for consensus.",
+    answer="Abort. Until the decision only p1 collects votes, so a site that times out does not "
+    "know that all said yes, and proposes abort (rule 4). Unlike in 2PC nobody blocks, since two "
+    "of the three sites suffice for consensus.",
     moves=[2, "crash p1", 6],
     lesson="cc_slow_coordinator",
 )

@@ -364,10 +364,10 @@ class Leader(Learner, commit.TransactionManager):
                 self.send(Decision(outcome), to=self.participants)
 
     def __pane__(self) -> Pane:
+        """A leader has no star, since none is elected and several may be active at once."""
         replies = self.promises if self.phase == "asks" else self.reports
         return Pane(
             f"leader · {self.phase}",
-            leads=self.phase != "idle",
             replies=tally(replies, majority(self.acceptors)),
             outcome=self.outcome,
             round=self.round,
