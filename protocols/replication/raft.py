@@ -41,11 +41,12 @@ Removal  A removed follower never receives the new configuration, so it keeps st
          (4.2.3) prevents that with a minimum election timeout, which needs clocks; see
          `raft_lease`.
 Limits   A command is forwarded only once, and an uncommitted entry may be overwritten.  So a
-         command may be lost, and must then be submitted again.  Without `noop`, entries of earlier
-         terms stay uncommitted until another command is submitted.  Only a leader that has
-         committed an entry of its term takes a read or a membership change.  Any other server
-         ignores the request, where the thesis redirects or delays it.  A read's heartbeats are not
-         retransmitted.  Election timeouts are not randomized: the schedule decides which one fires.
+         command may be lost, and must then be submitted again.  A command whose Forward is
+         duplicated can occupy two slots.  Without `noop`, entries of earlier terms stay uncommitted
+         until another command is submitted.  Only a leader that has committed an entry of its term
+         takes a read or a membership change.  Any other server ignores the request, where the
+         thesis redirects or delays it.  A read's heartbeats are not retransmitted.  Election
+         timeouts are not randomized: the schedule decides which one fires.
 Cost     Per command: 2(n-1) messages, 2 delays until the leader commits, and 1 disk write at each
          server; followers learn of the commit with the next message.  An election takes 2(n-1)
          messages and 2 delays, or twice that with `prevote`.  A new leader's no-op costs as much as

@@ -7,19 +7,21 @@ Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.
          of the 2f+1 replicas are down or recovering at once, so each recovering replica lowers the
          crash bound by one.  With disk=true no state is lost, at the cost of a disk write at each
          replica.
-Rules    1. Each view's primary numbers commands and sends Prepare. All 2f+1 replicas ignore older
-            views.
+Rules    1. Each view's primary sends numbered commands, even duplicates, in Prepare. All 2f+1
+            replicas ignore older views.
          2. Backups append in order, and answer PrepareOK. After f answers, the primary commits. Its
             next Prepare or Commit announces that.
-         3. A backup that missed entries or a view fetches the log with GetState.
+         3. A backup lacking entries or a view fetches the log with GetState.
          4. On a timeout or a later StartViewChange, a replica leaves its view and broadcasts
             StartViewChange. Once f others have, it sends the next primary its log in DoViewChange.
          5. Of f+1 logs, that primary takes the most recent: by last normal view, then length.
             Backups adopt it from StartView, and acknowledge.
-         6. A restarted replica remembers its view. It sends nothing but Recovery until f+1 answer,
+         6. A restarted replica remembers its view. It sends only Recovery until f+1 answer,
             including the latest view's primary, whose log it adopts.
 Limits   If more than f replicas are without their state at once, the system blocks forever, even
          when all are up again.  It then commits nothing wrong, but may have lost commands.
+         There is no client table, so a command that is resubmitted, or whose Forward is duplicated,
+         can occupy two slots.  The sessions of `state_machine` apply it once.
 Why      A committed command is in the memory of f+1 replicas, so one of the logs in rule 5 has it.
          A log's last normal view is the last one in which its replica was neither changing views
          nor recovering.  Without rule 6, a majority of replicas that have lost their state could
@@ -50,6 +52,8 @@ Aliases  VR, VSR, Viewstamped, VR Revisited, Viewstamped Replication Revisited, 
          TigerBeetle
 """
 
+from collections import Counter
+from collections.abc import Sequence
 from typing import Annotated, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
@@ -428,7 +432,18 @@ def logs_by_slot(system: System) -> Table:
     """The log of each replica: ✓ committed, ? not known to be committed."""
     replicas = system.all(Replica)
     table = logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.commit for r in replicas})
-    return logs.of_servers(system, table, [r.pid for r in replicas if r.leads()])
+    table = logs.of_servers(system, table, [r.pid for r in replicas if r.leads()])
+    return Table(table.head, table.rows, table.note or _note_repetition(replicas))
+
+
+def _note_repetition(replicas: Sequence[Replica]) -> str:
+    """Name a command that one log holds more than once, which no property forbids."""
+    for replica in replicas:
+        for command, slots in Counter(replica.log.values()).items():
+            if slots > 1:
+                label = logs.command_label(command)
+                return f"{label} has {slots} slots: no client table filters duplicates"
+    return ""
 
 
 @showpiece(timers=1)
