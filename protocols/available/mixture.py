@@ -20,7 +20,7 @@ Why      Deposits commute, and a deposit never invalidates another operation. Bu
          nothing but the log, so every server reaches the same result.
 Roles    p1, p2, .. replicate the account over `order`, which can be any replicated log. The timer
          `Again` repeats the messages of rules 2 and 3. A server that recovers sends its totals
-         again.
+         again. Read, Gather, Impose, Ack and Decide are messages of the default log, Multi-Paxos.
 Limits   Only the server that took a deposit retransmits it. If it crashes, balances may differ
          until it recovers, or until a server that has the deposit handles another payment. In
          the paper, a token orders the strong operations instead of a replicated log.

@@ -9,8 +9,8 @@ Model    Asynchronous. Links delay, reorder and duplicate messages, but do not l
 Rules    1. To broadcast a message, a process sends it to all by reliable broadcast (RB).
          2. The processes run separate instances of consensus, numbered 1, 2, 3 and so on. Each
             decides one batch of messages.
-         3. A process that has undelivered messages proposes them all to the next instance: at once
-            if one is its own, and otherwise when its timer Help fires.
+         3. A process that has undelivered messages proposes their ids (p2.1 is p2's first) to the
+            next instance: at once if one is its own, and otherwise when its timer Help fires.
          4. It delivers the decided batches in the order of their instances, each in its listed
             order. It waits for a missing decision or message.
          5. Messages that the decided batch leaves out are proposed again in the next instance.

@@ -395,7 +395,7 @@ def _accepted(votes: Map[Slot, Vote]) -> Listing:
     return as_log(votes, lambda slot: f"#{slot} {logs.command_label(votes[slot][1])}")
 
 
-label_as(Read, "{ballot} · from #{start}")
+label_as(Read, "{ballot} · log from #{start}")
 label_as(Gather, lambda m: f"{describe(m.ballot)} · accepted {_accepted(m.votes)}")
 label_as(Impose, lambda m: f"{describe(m.ballot)} · #{m.slot} {logs.command_label(m.command)}")
 label_as(Ack, "{ballot} · #{slot}")

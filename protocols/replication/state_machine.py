@@ -21,7 +21,7 @@ Why      Replicas of a deterministic object reach the same state if they apply t
          duplicates.
 Roles    p1, p2, .. are replicas over `order`, which can be any replicated log and is Multi-Paxos by
          default.  Clients c1, c2, .. call operations: `Call f=add value=1`.  `Resend` is their
-         timeout.
+         timeout.  Read, Gather, Impose, Ack and Decide are messages of Multi-Paxos, not of clients.
          With reads "confirmed", read-only operations bypass the log: the log supplies a read index
          that the replica must reach first.  Not every log supports this.
 Limits   A client has one request at a time.  A new call abandons the pending one, which may or may
