@@ -36,6 +36,7 @@ from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Sign
 from playground.protocol.display import Pane, as_pairs, label_as
 from playground.protocol.model import TRUST
+from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 
 
 # fmt: off
@@ -133,6 +134,19 @@ def notices_spread(system: System) -> Verdict:
     notices = {(q.pid, q.incarnation) for q in up}
     notices |= {(who, p.known(who)) for p in steady for who in p.last}
     return all(p.known(who) >= latest for p in steady for who, latest in notices if who != p.pid)
+
+
+@picture()
+def notices(system: System) -> Table:
+    """Each row shows what one process knows of the others' restarts."""
+    everyone = [p.pid for p in system.all(Process)]
+    up = system.up(Process)
+    cells = {(p.pid, who): _describe_restarts(p.known(who)) for p in up for who in p.others}
+    return of_nodes(system, grid("view of", everyone, everyone, cells))
+
+
+def _describe_restarts(incarnation: int) -> Cell:
+    return Cell(f"restart {incarnation}", "good") if incarnation else Cell("no notice", "dim")
 
 
 @showpiece(crashes=1, recoveries=1)
