@@ -259,6 +259,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
+    requests=[("p2", Transmit("p1", "c"))],
     experiment="deliver the first Store, then crash p1. Which of a and b reaches p2?",
     answer="Only a, once p2's timer Poll fires (rule 4): what is already in p1's register "
     "outlives p1. But p1 makes one write at a time (rule 3), and crashes before it can write the "

@@ -196,7 +196,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 demo = Demo(
     cues={24: "ask p1 Confirm number=2", 33: "ask p1 Confirm number=3"},
     requests=[("p1", Confirm(2)), ("p1", Confirm(3))],
-    experiment="once A commits, read (`a`). Read again under the lease. What is sent?",
+    experiment="once A commits, Confirm (`a`) a read. Repeat under the lease: what is sent?",
     answer=(
         "Nothing: while its lease lasts, p1 answers at once (rule 4). The first read's Heartbeats "
         "earn the lease, because a follower that has just heard from its leader ignores "
