@@ -26,7 +26,8 @@ class Demo(Record):
     experiment what to try in the default set-up, and a question; 73 characters fit in 80 columns
     answer     the experiment's answer and its reason. State it of the protocol, since the user's
                run may be any. A "rule 4" in it is quoted from the docstring
-    moves      what carries out the experiment: commands, and numbers of presses of `enter`
+    moves      what carries out the experiment: commands, and numbers of presses of `enter`. The
+               forms propose its crashes and requests
     lesson     the name of the scenario that goes on from the experiment
     """
 

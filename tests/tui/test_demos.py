@@ -106,8 +106,12 @@ async def test_both_sides_of_a_partition_keep_mining() -> None:
 @pytest.mark.parametrize(
     ("name", "before", "proposed"),
     [
-        ("nakamoto", [], "ask a Pay coin=y payee=shop"),
-        ("nakamoto", ["ask a Pay coin=y payee=shop"], "ask a Pay coin=z payee=shop"),
+        ("nakamoto", ["ask b Mine"] * 2, "ask a Pay coin=y payee=shop"),
+        (
+            "nakamoto",
+            ["ask b Mine", "ask b Mine", "ask a Pay coin=y payee=shop"],
+            "ask a Pay coin=z payee=shop",
+        ),
         ("to_broadcast", [], "ask p3 Broadcast m=c"),
         ("raft_joint", ["run live 90"], "ask p4 Submit command=B"),
         ("raft", ["run live 30", "cut {p1} | {p2,p3}"], "ask p3 Submit command=C"),

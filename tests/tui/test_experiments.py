@@ -16,6 +16,7 @@ from playground.session.demo import demo_of, start_free_play
 from playground.session.simulate import workload
 from playground.text.commands import EditCommand, MessageCommand
 from playground.text.grammar import parse
+from playground.tui.forms.message_forms import ask_form
 from playground.tui.session.experiment import spell_experiment
 from playground.views.explain.page import build_page
 from playground.views.explain.page_text import render_markdown
@@ -97,6 +98,25 @@ def test_every_protocol_has_a_tested_experiment_with_its_answer(name):
     assert sum(1 if isinstance(move, str) else move for move in demo.moves) <= MAX_KEYS
 
 
+def list_asks(name):
+    return [move for move in demo_of(catalog.load(name)).moves if str(move).startswith("ask ")]
+
+
+@pytest.mark.parametrize("name", [*filter(list_asks, catalog.names())])
+def test_the_request_form_proposes_the_experiments_requests(name):
+    protocol = catalog.load(name)
+    session = start_free_play(protocol, {})
+    for command in workload(session):
+        session.say(command)
+    for command in spell_experiment(protocol):
+        if command in list_asks(name):
+            form = ask_form(session, {})
+            proposed = session.resolver.ask(parse(form.spell(form.values())))
+            wanted = session.resolver.ask(parse(command))
+            assert (proposed.pid, proposed.input) == (wanted.pid, wanted.input)
+        session.say(command)
+
+
 def test_the_readme_quotes_an_experiment():
     readme = (Path(__file__).parents[2] / "README.md").read_text("utf-8")
     assert f"Try: {demo_of(catalog.load('raft')).experiment}" in readme
@@ -133,7 +153,7 @@ async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tm
     [
         ("weighted_voting", [11], "✓ got nothing"),
         ("raft", [6], "? not known to be committed"),
-        ("raft", [5, "drop AppendEntries p1>p2", "crash p1", 2], "refuse with Vote (denied)"),
+        ("raft", [5, "drop AppendEntries p1>p2", "crash p1", 2], "refuse with Vote (p2's log is"),
         ("raft_joint", [], "{p1,p2,p3}"),
         ("primary_backup", [], "pending: only in messages in flight"),
         ("master_lease", [21, "crash p1", 3], "p3 would trust p2."),

@@ -17,7 +17,12 @@ from playground.tui.forms.form import (
     format_assignments,
     text_field,
 )
-from playground.tui.forms.request_defaults import default_node, default_request, with_default_value
+from playground.tui.forms.request_defaults import (
+    default_node,
+    default_request,
+    list_experiment_requests,
+    with_default_value,
+)
 
 E = TypeVar("E", bound=Event)
 
@@ -46,8 +51,11 @@ def ask_form(session: Session, values: Values) -> Form:
 
     like = default if default is not None and type(default).__name__ == kind.value else None
     event = inputs[kind.value]
+    is_planned = (pid.value, like) in list_experiment_requests(session)
     fields = [
-        field if field.key in values else with_default_value(session, pid.value, event, field)
+        field
+        if is_planned or field.key in values
+        else with_default_value(session, pid.value, event, field)
         for field in event_fields(event, session, values, like)
     ]
     defaults = {field.key: field.value for field in fields}

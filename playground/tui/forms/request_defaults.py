@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from itertools import chain, count
 from string import ascii_lowercase, ascii_uppercase
@@ -15,6 +17,9 @@ from playground.protocol.detector import Oracle
 from playground.protocol.replies import payload_field, reply_rule
 from playground.session.demo import demo_of
 from playground.session.session import Session
+from playground.text.commands import AskCommand
+from playground.text.errors import BadInput
+from playground.text.grammar import parse
 from playground.tui.forms.form import FormField
 from playground.values import text
 from playground.views.effect import try_at_node
@@ -79,20 +84,49 @@ def _unused_demo_requests(session: Session) -> list[Ask]:
         return []
     used = {(request.pid, request.input) for request in session.state.requests}
     proposed = demo_of(session.protocol).requests
-    return [ask for ask in proposed if ask[:2] not in used]  # by node and input
+    unused = [ask for ask in proposed if ask[:2] not in used]  # by node and input
+    return [*list_experiment_requests(session), *unused]
+
+
+def list_experiment_requests(session: Session) -> list[Ask]:
+    """Return the requests among the experiment's moves that the user has not made yet. They
+    follow the workload of the default set-up.
+    """
+    workload = session.protocol.workload(session.nodes)
+    if session.setup or session.state.asks < len(workload):
+        return []
+    made = Counter((request.pid, request.input) for request in session.state.requests)
+    for pid, *inputs in workload:
+        made -= Counter((pid, each) for each in inputs)  # an experiment may repeat one of these
+    left: list[Ask] = []
+    for request in _read_requests(session, demo_of(session.protocol).moves):
+        if made[request]:
+            made[request] -= 1
+        else:
+            left.append(request)
+    return left
+
+
+def _read_requests(session: Session, moves: Sequence[str | int]) -> Iterator[tuple[Pid, Input]]:
+    for move in moves:
+        with suppress(BadInput):  # playing the experiment reports a wrong move
+            if isinstance(move, str) and isinstance(command := parse(move), AskCommand):
+                ask = session.resolver.ask(command)
+                yield from ((ask.pid, each) for each in (ask.input, *ask.then))
 
 
 def default_request(session: Session, pid: Pid) -> Input | None:
     """Return the default input for a node in the request form, or None.
 
-    In order of preference: an input that the node is waiting for, the next in its client program,
-    its next in the demo, its first in the workload, or another node's from the workload.
+    In order of preference: its next in the experiment, an input that it is waiting for, the next
+    in its client program or in the demo, its first in the workload, or another node's from there.
     """
     world = session.world
     program = world.programs.get(pid)
     # The node's own requests come first.
     workload = sorted(session.protocol.workload(session.nodes), key=lambda ask: ask[0] != pid)
     candidates = chain(
+        (first for to, first, *_ in list_experiment_requests(session) if to == pid),
         (ask.input for ask in required_inputs(world) if ask.pid == pid),
         program.inputs if program else (),
         (first for to, first, *_ in _unused_demo_requests(session) if to == pid),
