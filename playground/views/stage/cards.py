@@ -63,6 +63,9 @@ PHASE_COLUMNS = 8
 _STUMP = re.compile(r"[\w=]{4,}")
 """Enough of a cut word to recognize it, once an ellipsis has replaced the last letter."""
 
+_TICK_BEFORE_NOUN = re.compile(r"(?<=/\d) ✓(?= \w+s$)")
+"""The tick in "3/3 ✓ NewViews", which says less than the name of what is counted."""
+
 
 class CardEntry(NamedTuple):
     """A row of a card. The lower its `rank`, the sooner it gets room. It may show a `timer`."""
@@ -375,8 +378,10 @@ def draw_status(view: NodeView, rest: HeaderRest, columns: int) -> Iterator[Card
     if status := rest.status:
         is_important = _is_important(view, status)
         is_plain = not is_important or status == view.role  # else it would read as a field
-        if is_plain and width(f"({status})") <= columns:
-            status = f"({status})"
+        has_name = " " in status  # as "term 2" has; "E1" would read as the previous field's value
+        if is_plain or not has_name:
+            marked = (f"({status})",) if is_plain else (f"status {status}", f"({status})")
+            status = next((each for each in marked if width(each) <= columns), status)
         text = elide_or_clip(status, columns)
         if view.status_changed:
             yield CardEntry(line((text, "now")), RESULT)
@@ -400,6 +405,8 @@ def _draw_name_and_value(
     room_beside_name = room - width(row.title) - 1
     if width(row.now) > room_beside_name and (bare := strip_ballot(row.now, room_beside_name)):
         row = replace(row, now=bare, listing=None)
+    if width(row.now) > room_beside_name:
+        row = replace(row, now=_TICK_BEFORE_NOUN.sub("", row.now))
     # A long name gives way to the value, but keeps a third of the row.
     new_entry = row.listing.items[row.entry[0]] if row.listing and row.entry else ""
     room_beside_value = room - 1 - max(row.least_width, min(width(new_entry), COMPOUND_COLUMNS))
