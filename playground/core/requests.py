@@ -54,6 +54,9 @@ class OutputRecord(Record):
         return self.step - 1 if self.redone else self.step
 
 
+RequestIdentity = tuple[int, Pid, Input]
+
+
 class ClientRequest(Record):
     """An input to a node.
 
@@ -94,6 +97,11 @@ class ClientRequest(Record):
     def pending(self) -> bool:
         is_open = self.reply is None and self.ignored is None and self.decided is None
         return is_open and not self.abandoned and expects_reply(self.input)
+
+    @property
+    def identity(self) -> RequestIdentity:
+        """What tells it from the run's other requests, and stays the same in later states."""
+        return self.step, self.pid, self.input
 
     @property
     def is_turned_down(self) -> bool:

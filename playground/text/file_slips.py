@@ -49,7 +49,7 @@ TYPE_NAMES = {
 """The authors' words for the types in msgspec's messages."""
 
 
-def describe_slip(message: str, table: dict[str, Any], kind: Any) -> tuple[str, KeyPath]:
+def describe_slip(message: str, table: Any, kind: Any) -> tuple[str, KeyPath]:
     """Return a sentence for msgspec's message about a table, and the key path that is at fault.
 
     msgspec has no fields for the problem or its place. Its message has the form "PROBLEM - at

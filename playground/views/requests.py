@@ -9,13 +9,13 @@ otherwise from whom its node can reach.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from functools import lru_cache, partial
 from itertools import islice
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Ask, World, perform
-from playground.core.requests import ClientRequest, can_be_answered
+from playground.core.requests import ClientRequest, RequestIdentity, can_be_answered
 from playground.protocol import Input, Output, Pid
 from playground.protocol.channels import Transmit
 from playground.protocol.labels import describe
@@ -79,10 +79,19 @@ class RequestOutcome(NamedTuple):
         return FATE_MARKS[self.fate][1]
 
 
-def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> RequestOutcome:
+NO_ANSWER = RequestOutcome("pending", "no answer")
+
+
+def request_outcome(
+    request: ClientRequest,
+    state: State,
+    again_key: str = "",
+    forgotten: Collection[RequestIdentity] = (),
+) -> RequestOutcome:
     """Describe what became of a request.
 
     `again_key` is the key that starts a new run. It is offered if the protocol runs only once.
+    `forgotten` are the requests for which the lookahead has found no answer.
     """
     pid = request.pid
     if request.discarded:
@@ -101,7 +110,9 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
     if request.abandoned:
         why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
         return RequestOutcome("unknown", f"outcome unknown: {why}")
-    return _find_obstacle(request, state) or _describe_wait(request, state)
+    outcome = _find_obstacle(request, state) or _describe_wait(request, state)
+    is_waiting = outcome.fate == "pending" and not outcome.obstructed
+    return NO_ANSWER if is_waiting and request.identity in forgotten else outcome
 
 
 def _describe_futility(request: ClientRequest, state: State) -> str:
@@ -226,7 +237,12 @@ def _is_over(request: ClientRequest, state: State) -> bool:
 
 
 def request_lines(
-    state: State, columns: int, rows: int, again_key: str = "", preloaded: int = 0
+    state: State,
+    columns: int,
+    rows: int,
+    again_key: str = "",
+    preloaded: int = 0,
+    forgotten: Collection[RequestIdentity] = (),
 ) -> list[tuple[Pid, Line]]:
     """List up to `rows` requests with their nodes, preferring the newest and the unanswered.
 
@@ -237,7 +253,8 @@ def request_lines(
     def rank(index: int) -> tuple[bool, bool, bool, int]:
         request = requests[index]
         is_noise = index < preloaded and request.ignored is not None and request.reply is None
-        return not is_noise, index == len(requests) - 1, request.pending, index
+        is_waiting = request.pending and request.identity not in forgotten
+        return not is_noise, index == len(requests) - 1, is_waiting, index
 
     best_first = sorted(range(len(requests)), key=rank, reverse=True)
     shown = [requests[index] for index in sorted(best_first[:rows])]
@@ -245,7 +262,7 @@ def request_lines(
     widest = max(map(width, names), default=0)
     lines = []
     for request, name in zip(shown, names, strict=True):
-        outcome = request_outcome(request, state, again_key)
+        outcome = request_outcome(request, state, again_key, forgotten)
         tag = outcome.tag
         cells = line((f"{outcome.sign} ", tag), pad(name, widest + 2), (outcome.text, tag))
         lines.append((request.pid, elide_line(cells, columns)))

@@ -109,6 +109,8 @@ class Gestures(GesturePart):
                 return self.why.explain("".join(names).strip())
             case [verb, *_] if verb in search_request.VERBS:
                 return self.searching.search(typed)
+            case ["deliver"] if not self.session.state.flights:  # `enter` would fire a timer
+                return self.execute("deliver *")
             case [word] if action := find_action(word):
                 self.screen.call_later(self.screen.run_action, action.id)
                 return None

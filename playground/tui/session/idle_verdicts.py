@@ -13,7 +13,8 @@ from time import perf_counter
 
 from textual.screen import Screen
 
-from playground.session.outlook import Outlook, foresee_from, has_requests_at_risk
+from playground.core.requests import RequestIdentity
+from playground.session.outlook import Outlook, foresee_from, has_pending_request
 from playground.session.playback.waivers import list_expected_failures
 from playground.session.state import State
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
@@ -21,7 +22,7 @@ from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
 from playground.views.open_question import hide_goals
-from playground.views.progress import defer_to_script, list_notes, list_rows
+from playground.views.progress import defer_to_script, find_forgotten, list_notes, list_rows
 from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
 
@@ -51,6 +52,16 @@ class IdleVerdicts:
         self._work: Computation[Outlook] | None = None
         self._situation: object = None  # the faults, requests and goals of `_state`
         self._is_postponed = False
+        self._forgotten: frozenset[RequestIdentity] = frozenset()
+
+    @property
+    def forgotten(self) -> frozenset[RequestIdentity]:
+        """The requests that the latest outlook left unanswered; none while a script is followed.
+
+        They outlast that outlook, or a card would flicker between "waits" and "no answer".
+        """
+        is_scripted = self._opened.playback is not None and not self._opened.has_left_script
+        return frozenset() if is_scripted else self._forgotten
 
     @property
     def is_pending(self) -> bool:
@@ -121,13 +132,17 @@ class IdleVerdicts:
         if state is not self._session.state:
             return False
         has_open_goal = "open" in quick_verdicts(state, self._session.properties).values()
-        return has_open_goal or has_requests_at_risk(state)
+        return has_open_goal or has_pending_request(state)
 
     def finish(self) -> None:
         """Compute the verdicts on the current state at once."""
         self.cancel()
         self._state = self._session.state
-        self._outlook = run_to_end(self._session.foresee())
+        self._take(run_to_end(self._session.foresee()))
+
+    def _take(self, outlook: Outlook) -> None:
+        self._outlook = outlook
+        self._forgotten = find_forgotten(outlook)
         self._show()
 
     def postpone(self) -> None:
@@ -159,8 +174,7 @@ class IdleVerdicts:
             try:
                 next(work)
             except StopIteration as stop:
-                self._outlook = stop.value
-                self._show()
+                self._take(stop.value)
                 return
             if perf_counter() > until:
                 self._start(PAUSE_SECONDS, work, only_in)

@@ -10,7 +10,7 @@ from playground.text.elision import elide, elide_or_clip, fit_event
 from playground.text.styled_text import Line, line, width
 from playground.views.event_text import event_text
 from playground.views.node_view import NodeView
-from playground.views.requests import is_refused, request_outcome
+from playground.views.requests import NO_ANSWER, is_refused, request_outcome
 from playground.views.stage.scene import Scene
 from playground.views.violation import find_last_step, find_violation
 
@@ -22,9 +22,13 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         return line((_shorten("✗", event_text(wrong), columns), "alarm"))
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
-        outcome = request_outcome(request, scene.state)  # as in the list of requests
+        outcome = request_outcome(request, scene.state, forgotten=scene.look.forgotten)
+        asked = event_text(request.input)
+        if outcome == NO_ANSWER:
+            name = fit_event(asked, columns - width(f": {outcome.text}"))
+            text = f"{name}: {outcome.text}" if name else elide(outcome.text, columns)
+            return line((text, outcome.tag))
         if outcome.fate in ("pending", "failed"):
-            asked = event_text(request.input)
             text = f"{outcome.sign} {asked} {'waits' if outcome.fate == 'pending' else 'is lost'}"
             if width(text) > columns:
                 text = _shorten(outcome.sign, asked, columns)

@@ -1,0 +1,51 @@
+"""A card says "no answer" of a request that the lookahead leaves unanswered, and else "waits"."""
+
+from tests.tui.driver import on_screen, playing
+
+SIZE = 80, 24
+
+
+@on_screen
+async def test_a_discarded_read_has_no_answer_and_yields_to_the_next():
+    async with playing("raft_lease", SIZE) as d:
+        await d.command("run live 30")
+        d.play.verdicts.finish()
+        assert "Confirm 1: no answer" in d.text()
+        await d.press("enter")  # the next outlook is not there yet
+        assert "Confirm 1: no answer" in d.text()
+        await d.command("ask p1 Confirm number=2")
+        await d.command("run live 30")
+        d.play.verdicts.finish()
+        assert "Confirmed" in d.text() and "Confirm 1: no answer" not in d.text()
+
+
+@on_screen
+async def test_a_request_waits_for_a_lock_that_its_holder_will_release():
+    async with playing("central_mutex", SIZE) as d:
+        for command in ("run fifo 30", "ask c1 Enter", "ask c2 Enter", "run fifo 4"):
+            await d.command(command)
+        d.play.verdicts.finish()
+        assert "Enter waits" in d.text() and "no answer" not in d.text()
+
+
+@on_screen
+async def test_a_request_waits_for_the_end_of_a_partition():
+    async with playing("raft", SIZE) as d:
+        await d.command("cut {p1} | {p2,p3}")
+        d.play.verdicts.finish()
+        assert "Submit A waits" in d.text()
+
+
+@on_screen
+async def test_deliver_says_that_only_a_timer_is_due():
+    async with playing("raft", SIZE) as d:
+        before = d.step
+        await d.command("deliver")
+        assert "nothing is in flight, but a timer is due" in d.notices()
+        assert d.step == before
+
+
+@on_screen
+async def test_the_end_of_a_long_status_has_a_name():
+    async with playing("azure_stream", SIZE) as d:
+        assert "status E1" in d.text()
