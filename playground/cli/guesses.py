@@ -18,6 +18,7 @@ from playground.text.shell import join, quote
 GUESSED_VERBS = {
     **dict.fromkeys(["run", "start", "show", "launch", "learn", "try", "watch"], "open"),
     **dict.fromkeys(["info", "describe", "about", "docs"], "explain"),
+    **dict.fromkeys(["validate", "lint"], "check"),
     **dict.fromkeys(["verify", "test", "prove"], "search"),
 }
 """The command that each verb stands for. Neither the help nor shell completion lists them."""

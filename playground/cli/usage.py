@@ -15,7 +15,7 @@ from playground.cli.export_names import advise_on_format
 from playground.text.errors import nearest_name
 
 FAULT_WORDS = {
-    "crash crashes kill fail failures faults": "search takes --crashes; the screen has :crash",
+    "crash crashes kill failures faults": "search takes --crashes; the screen has :crash",
     "loss losses lossy drop drops": "simulate takes --loss 0.2; the screen has :drop",
     "duplicate duplicates copy copies": "simulate takes --duplicate 0.2; the screen has :duplicate",
     "recover recovery recoveries restart": "search takes --recoveries; the screen has :recover",
@@ -98,7 +98,8 @@ def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
         return "settings follow a protocol, as in playground raft --set n=5"
     if typed == "--week" and command == "course":
         return "choose it in the course's list; only export takes --week"
-    if fault := _find_fault(typed):
+    runs_protocol = "--set" in flags or command == "play"
+    if runs_protocol and (fault := _find_fault(typed)):
         is_fuzz = command == "fuzz"
         return "fuzz injects every fault that the model allows" if is_fuzz else FAULT_WORDS[fault]
     if advice := _advise_on_format(word, flags):

@@ -30,6 +30,7 @@ GUESSED_KEYS = {
     "setup": ("config", "settings", "params", "parameters", "options"),
     "do": ("action", "actions", "command", "commands", "run", "events"),
     "expect": ("assert", "asserts", "assertions", "check", "checks", "verify"),
+    "words": ("vars", "variables"),
     "ask": ("quiz",),
     "choices": ("options", "answers"),
     "answer": ("correct", "solution"),
@@ -64,17 +65,14 @@ def describe_slip(message: str, table: Any, kind: Any) -> tuple[str, KeyPath]:
         place = "" if keys else f"; it belongs {TOP_HINT}"
         return f"the key {missing[1]!r} is missing{place}", keys
     if value := re.fullmatch(r"Invalid enum value '(.*)'", problem):
-        advice = advise_on_quotes(value[1]) or suggest_choice(value[1], _list_allowed(kind, keys))
-        return f"{value[1]!r} is not allowed here; {advice}", keys
+        choices = _list_allowed(kind, keys)
+        if keys[-1] == "impossible":  # the one key that takes a Boolean as well as a word
+            choices = ["true or false without quotes", *choices]
+            return f"{value[1]!r} is not allowed here; choose from {', '.join(choices)}", keys
+        return f"{value[1]!r} is not allowed here; {suggest_choice(value[1], choices)}", keys
     # The message does not say which entry of a table with free keys it is about.
     given = None if "[...]" in where else reduce(getitem, keys, table)
     return _describe_wrong_value(problem, given, kind, keys), keys
-
-
-def advise_on_quotes(given: object) -> str:
-    """Return what to write for a Boolean or a number that stands in quotes, or else ""."""
-    is_quoted = isinstance(given, str) and re.fullmatch(r"true|false|\d+", given.lower())
-    return f"write {str(given).lower()} without quotes" if is_quoted else ""
 
 
 def refuse_misplaced(name: str, kind: Any, keys: KeyPath) -> None:
@@ -90,11 +88,13 @@ def _advise_on_place(name: str, kind: Any, keys: KeyPath) -> str:
     """
     for length in reversed(range(len(keys))):
         outer = keys[:length]
-        if isinstance(keys[length], str) and (key := _find_key(name, kind, outer)):
-            if not outer:
-                return _describe_place(name, key, TOP_HINT)
-            place = f"under {_spell_header(outer)}, above {_spell_header(keys)}"
-            return _describe_place(name, key, place)
+        key = _find_key(name, kind, outer)
+        if key not in (name, "lesson"):  # of the guesses, only a conclusion is often written last
+            continue
+        if not outer:
+            return _describe_place(name, key, TOP_HINT)
+        place = f"under {_spell_header(outer)}, above {_spell_header(keys)}"
+        return _describe_place(name, key, place)
     return ""
 
 
@@ -104,16 +104,16 @@ def _advise_on_key(name: str, kind: Any, keys: KeyPath) -> str:
         return UNTIL_HINT
     if key := _find_key(name, kind, keys) or nearest_name(name, known, TYPO_SIMILARITY):
         return f"did you mean {key}?"
+    choices = f"choose from {', '.join(known)}"
     if advice := _advise_on_place(name, kind, keys):
-        return advice
+        return f"{advice}; otherwise, {choices}"
     for inner in _list_inner_tables(known, keys):
         if key := _find_key(name, kind, inner):
             return _describe_place(name, key, f"under {_spell_header(inner)}")
-    choices = f"choose from {', '.join(known)}"
     if "setup" not in known:
         return choices
     # Only the protocol knows its settings, so any key may be one.
-    place = "under [setup]" if "title" in known else "in setup = { ... }"
+    place = "in setup = { ... }" if keys else "under [setup]"
     if "model" in known and name in _list_allowed(kind, [*keys, "model"]):
         return f"an assumption belongs in the table model, and a setting of the protocol {place}"
     return f"a setting of the protocol belongs {place}; otherwise, {choices}"
@@ -173,9 +173,15 @@ def _advise_on_value(wanted: list[str], given: object, kind: Any, keys: KeyPath)
             return f"write {_spell_header(keys)}, and below it a line such as key = value"
         case ["str", *_], _ if choices := _list_allowed(kind, keys):
             return f"choose from {', '.join(choices)}"
+        case ["str"], _ if key == "answer":
+            return "write the right choice itself, in quotes"
         case ["str"], int() | float():
             return f'write "{str(given).lower()}", in quotes'
-    return advise_on_quotes(given)
+        case ["bool"], str() if given.lower() in ("true", "false"):
+            return f"write {given.lower()} without quotes"
+        case ["int"], str() if given.isdecimal():
+            return f"write {given} without quotes"
+    return ""
 
 
 def _split_path(where: str) -> list[str | int]:
@@ -188,13 +194,15 @@ def _list_allowed(kind: Any, keys: KeyPath) -> list[str]:
     """Return the keys of the table, or the values of the Literal, expected at a key path."""
     from playground.protocol import typed_values as types  # a valid file loads without protocols
 
+    def list_inner(outer: Any, key: str | int) -> list[Any]:
+        if arguments := types.arguments_of(outer):  # an item, or a table's value
+            return [arguments[0] if types.class_of(outer) is tuple else arguments[-1]]
+        is_field = key in getattr(outer, "__struct_fields__", ())
+        return [types.annotations_of(outer)[str(key)]] if is_field else []
+
+    kinds = [kind]  # the alternatives of a union
     for key in keys:
-        if args := types.arguments_of(kind):
-            kind = (
-                args[0] if types.class_of(kind) is tuple else args[-1]
-            )  # an item, or a table's value
-        else:
-            kind = types.annotations_of(kind)[str(key)]
-        # Of several alternatives, a Literal is the one whose values an error can suggest.
-        kind = max(types.list_members(kind), key=lambda member: len(types.choices_of(member)))
-    return [*map(str, types.choices_of(kind) or getattr(kind, "__struct_fields__", ()))]
+        inner = (each for outer in kinds for each in list_inner(outer, key))
+        kinds = [member for each in inner for member in types.list_members(each)]
+    names = (types.choices_of(each) or getattr(each, "__struct_fields__", ()) for each in kinds)
+    return [str(name) for each in names for name in each]

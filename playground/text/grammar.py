@@ -379,7 +379,7 @@ _GUESSED_VERBS = {
     "recover": "restart revive resume reboot up",
     "cut, as in cut {p1} | {p2,p3}": "partition isolate split disconnect",
     "heal": "reconnect connect repair",
-    "ask, as in ask p1 Propose value=A": "request submit propose put get read write",
+    "ask": "request submit propose put get read write",
     "fire, for a timer that starts an election, or leader, to set a leader detector": (
         "elect election campaign"
     ),

@@ -41,7 +41,7 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import Status, bugs, run_to_end
 from playground.text.errors import BadInput, describe_unknown, nearest_name, suggest_choice
-from playground.text.file_slips import KeyPath, advise_on_quotes, refuse_misplaced
+from playground.text.file_slips import KeyPath, refuse_misplaced
 from playground.text.grammar import parse
 from playground.text.property_names import find_property, full_title, name_in_sentence
 from playground.text.verdict import STUCK
@@ -110,7 +110,7 @@ def check_in_file(session: Session, what: str, expected: Any, kind: type, keys: 
     except BadInput:
         refuse_misplaced(what, kind, keys)
         if expected in ("true", "false") and _is_condition(session, what, True):
-            raise BadInput(f"{what!r} is a condition; {advise_on_quotes(expected)}") from None
+            raise BadInput(f"{what!r} is a condition; write {expected} without quotes") from None
         raise
 
 
