@@ -223,10 +223,9 @@ def _find_stored(system: System, owner: Pid) -> Entry:
 
 @picture(sees=[decisions])
 def memory(system: System) -> Table:
-    """Each process's register, including a write in progress, and its decision."""
+    """What each process's register holds, and the process's decision."""
     decided = {pid: told.value for pid, told in system.seen(decisions)}
     entries = {p.pid: _find_stored(system, p.pid) for p in system.all(Process)}
-    entries |= {p.pid: p.own for p in system.up(Process)}
     rows = [[pid, *entry, Cell(decided.get(pid), "good")] for pid, entry in entries.items()]
     return Table(["register of", "entered", "imposed", "value", "decided"], rows)
 

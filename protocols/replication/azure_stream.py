@@ -350,7 +350,7 @@ class StreamManager(_azure_stream_messages.BaseStreamManager):
 
     def __pane__(self) -> Pane:
         return Pane(
-            "sealing" if self.waiting else "manager",
+            "sealing" if self.waiting else "",
             lengths=as_list(self.lengths[pid] for pid in sorted(self.lengths)),
             sealed=as_pairs({f"E{n}": length for n, length in self.sealed.items()}, sign="="),
             last=OnDisk(f"E{self.extents[-1].number} at {self.extents[-1].nodes[0]}"),

@@ -22,6 +22,8 @@ LATE_VOTES = [2, "fire p2 Impatience", "hold Vote *>p1", "run live 12", "release
         ("raft", [*SPLIT, SPLIT[1], "deliver RequestVote p1>p2"], r"Vote \(term 1 is over\)"),
         ("consensus_commit", [*LATE_VOTES, "run live 9"], r"yes votes.3/3 \(too late\)"),
         ("ofcons_registers", ["crash p1"], r'(?s)safe so far.*"Value decided" not'),
+        ("ofcons_registers", ["drop * p1>*"], r"\n +p1 +(0|-) "),
+        ("azure_stream", [1, "drop Replicate en1>en2", 10], r"sm received Length .*sent Seal"),
         ("synod_ofcons", ["crash p1"], r'(?s)safe so far.*"All decided"'),
         ("hotstuff", ["crash r1", 14], r"votes.3/3 NewV"),
         ("hotstuff_chained", ["crash r2", 15], r"votes.3/3 NewV"),
