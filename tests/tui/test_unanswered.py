@@ -1,22 +1,53 @@
 """A card says "no answer" of a request that the lookahead leaves unanswered, and else "waits"."""
 
+from playground.session.verdicts import run_to_end
+from playground.text.styled_text import plain_text
+from playground.why.unanswered import examine_unanswered
 from tests.tui.driver import on_screen, playing
 
 SIZE = 80, 24
 
 
 @on_screen
-async def test_a_discarded_read_has_no_answer_and_yields_to_the_next():
+async def test_a_discarded_read_yields_to_later_results():
     async with playing("raft_lease", SIZE) as d:
         await d.command("run live 30")
         d.play.verdicts.finish()
-        assert "Confirm 1: no answer" in d.text()
+        assert "Confirm 1 waits" not in d.text() and d.text().count("✓ Committed #2 A") == 3
         await d.press("enter")  # the next outlook is not there yet
-        assert "Confirm 1: no answer" in d.text()
+        assert "Confirm 1 waits" not in d.text()
         await d.command("ask p1 Confirm number=2")
         await d.command("run live 30")
         d.play.verdicts.finish()
-        assert "Confirmed" in d.text() and "Confirm 1: no answer" not in d.text()
+        assert "Confirmed" in d.text()
+
+
+@on_screen
+async def test_a_lost_grant_leaves_no_answer_until_it_is_undone():
+    async with playing("central_mutex", SIZE) as d:
+        await d.command("deliver *")
+        await d.command("drop Grant s>c1")
+        d.play.verdicts.finish()
+        assert "Enter: no answer" in d.text()
+        await d.press("u")
+        assert "no answer" not in d.text()
+
+
+@on_screen
+async def test_a_request_waits_for_a_recovery():
+    async with playing("multi_paxos", SIZE) as d:
+        await d.command("crash p1")
+        d.play.verdicts.finish()
+        assert "Submit B waits" in d.text()
+
+
+@on_screen
+async def test_a_crash_is_not_blamed_for_a_request_that_was_discarded_before():
+    async with playing("raft_lease", SIZE) as d:
+        await d.command("run live 30")
+        await d.command("crash p1")
+        rows, blamed = run_to_end(examine_unanswered(d.session))
+        assert "Confirm 1" in plain_text(rows[0].text) and not blamed
 
 
 @on_screen

@@ -56,7 +56,7 @@ class IdleVerdicts:
 
     @property
     def forgotten(self) -> frozenset[RequestIdentity]:
-        """The requests that the latest outlook left unanswered; none while a script is followed.
+        """The requests left unanswered by the latest outlook without an outage; none in a script.
 
         They outlast that outlook, or a card would flicker between "waits" and "no answer".
         """
@@ -99,6 +99,8 @@ class IdleVerdicts:
         is_faulty = bool(world.down or world.cuts)
         is_same_outage = is_faulty and situation == self._situation
         is_same_state = state is self._state
+        if state.step < self._state.step:
+            self._forgotten = frozenset()
         self._state = state
         self._situation = situation
         if moving:
@@ -142,7 +144,9 @@ class IdleVerdicts:
 
     def _take(self, outlook: Outlook) -> None:
         self._outlook = outlook
-        self._forgotten = find_forgotten(outlook)
+        world = self._state.world
+        if not (world.down or world.cuts):  # else a request may only be waiting for the repair
+            self._forgotten = find_forgotten(outlook)
         self._show()
 
     def postpone(self) -> None:

@@ -25,6 +25,9 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         outcome = request_outcome(request, scene.state, forgotten=scene.look.forgotten)
         asked = event_text(request.input)
         if outcome == NO_ANSWER:
+            newest = scene.state.told.get(view.pid)
+            if newest and newest.step > request.step:  # the node has moved on
+                return _draw_last_result(view, request, violation, columns)
             name = fit_event(asked, columns - width(f": {outcome.text}"))
             text = f"{name}: {outcome.text}" if name else elide(outcome.text, columns)
             return line((text, outcome.tag))
