@@ -114,7 +114,7 @@ def queue_text(state, flight, columns=QUEUE):
 
 def text_problems(lines, unabridged):
     """Raw nested values, and words that a screen of unlimited width would not show."""
-    words = set(re.findall(r"\w+", unabridged))
+    words = {*re.findall(r"\w+", unabridged), "status"}  # which names the end of a long status
     for line in lines:
         if RAW.search(line):
             yield f"raw value: {line}"

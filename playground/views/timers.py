@@ -42,12 +42,11 @@ class TimerView(Record):
 
     @property
     def brief(self) -> str:
-        """The timer's text and deadline, with its layer only if that is needed."""
-        text = f"{self.text} {self.when}".rstrip()
-        return add_layer(text, self.layer) if self.has_namesake else text
+        """The timer's text and deadline, without its layer."""
+        return f"{self.text} {self.when}".rstrip()
 
     def __str__(self) -> str:
-        return self.brief if self.has_namesake else add_layer(self.brief, self.layer)
+        return add_layer(self.brief, self.layer)
 
 
 def timer_views(pid: Pid, before: State, now: State) -> tuple[TimerView, ...]:

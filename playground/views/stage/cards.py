@@ -464,6 +464,7 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[CardEntr
 
 
 def _draw_timer(timer: TimerView, tag: str, columns: int) -> Line:
-    text = clip(f"◷ {timer.brief}", columns)
+    names_layer = timer.has_namesake and width(f"◷ {timer}") <= columns
+    text = clip(f"◷ {timer if names_layer else timer.brief}", columns)
     has_room_for_bar = timer.bar and width(text) + 1 + len(timer.bar) <= columns
     return line((text, tag), (f" {timer.bar}" if has_room_for_bar else "", "wire"))
