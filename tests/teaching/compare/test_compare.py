@@ -229,7 +229,7 @@ BAD = [
     (SCRIPT.replace('end = { decided', "end = { decidd"), ":7:", "decided"),
     (SCRIPT.replace("consensus/paxos", "consensus/paxso"), ":9:", "consensus/paxos"),
     (SCRIPT.replace("words = { ask = \"ask c", "wrds = { ask = \"ask c"), ":6:", "words"),
-    (SCRIPT.split("[[lane]]\nname = \"Paxos\"")[0] + "[[step]]\n", "", "lane should have at least 2 items"),
+    (SCRIPT.split("[[lane]]\nname = \"Paxos\"")[0] + "[[step]]\n", "", "at least 2 items"),
 ]  # fmt: skip
 
 
