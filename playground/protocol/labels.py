@@ -384,7 +384,7 @@ def _describe(value: Any, depth: int) -> str:
         return string_label
     if _is_collection(value):
         return _describe_collection(value, depth)
-    return text(round(value, 2) if isinstance(value, Fraction) else value)
+    return format_time(value) if isinstance(value, Fraction) else text(value)
 
 
 def _describe_collection(value: Any, depth: int) -> str:

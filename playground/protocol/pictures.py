@@ -15,7 +15,7 @@ from typing import Any, Literal
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.properties import System
 from playground.protocol.role import Role
-from playground.values import Instant, Record, text
+from playground.values import Instant, Record, format_time
 
 Mark = Literal["", "good", "bad", "warn", "dim", "strong"]
 
@@ -188,7 +188,7 @@ def own_clocks(system: System, pids: Iterable[str]) -> Cell:
 
 def on_the_clock(time: Instant) -> str:
     """Format a time as a decimal, since 8.18 is easier to compare than 90/11."""
-    return text(round(time, 2))
+    return format_time(time)
 
 
 def lease_table(system: System, pids: Sequence[str], owners: Sequence[str]) -> Table:

@@ -134,6 +134,13 @@ class StepRecord(Record):
         return f"{self.mishap}: {self.detail}" if self.rejected or self.discarded else self.detail
 
     @property
+    def rounded_command(self) -> str:
+        """The command for a reader, in which a duration is a decimal."""
+        if isinstance(self.done, Elapse):
+            return f"advance {format_time(self.done.by)}"
+        return self.command
+
+    @property
     def plain_note(self) -> str:
         """The note for players, without the Python error of a handler that failed."""
         return "discarded: its handler fails" if self.discarded else self.note

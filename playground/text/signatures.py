@@ -20,12 +20,12 @@ _STRING_OR_FRACTION = re.compile(r'("(?:\\.|[^"\\])*")|\b\d+/[1-9]\d*')
 
 def format_abridged(value: object) -> str:
     """Format a value in the notation, with signed messages abbreviated and times rounded."""
-    return round_times(text(_abridge(value)))
+    return _round_times(text(_abridge(value)))
 
 
 def format_compact(value: object) -> str:
     """Format a value like `format_abridged`, without optional spaces."""
-    return round_times(format_unrounded(value))
+    return _round_times(format_unrounded(value))
 
 
 def format_unrounded(value: object) -> str:
@@ -39,7 +39,7 @@ def format_labelled(value: object) -> str:
     return "none" if value is None else make_visible(describe_in_full(value, gap=""))
 
 
-def round_times(notation: str) -> str:
+def _round_times(notation: str) -> str:
     """Write each fraction in the notation as a decimal: "{p1: 77.33}" for "{p1: 232/3}"."""
     return _STRING_OR_FRACTION.sub(lambda m: m[1] or format_time(Fraction(m[0])), notation)
 

@@ -16,7 +16,6 @@ from playground.session.causality import Order, Vector
 from playground.session.events import StepRecord
 from playground.session.verbs import INJECTING_VERBS, PARTITION_VERBS, StepVerb, inflect
 from playground.text.elision import elide_line
-from playground.text.signatures import round_times
 from playground.text.styled_text import Cell, Line, clip_line, dim, line, line_width, width
 from playground.text.verdict import note_given_up
 from playground.views.event_text import event_text, is_refusal
@@ -189,9 +188,7 @@ def _name_action(event: StepRecord, lanes: Lanes) -> str:
     is_local = verb in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CHOOSE)
     if is_local and event.what is not None and lanes.can_fit(event_text(event.what)):
         return ""
-    if verb is StepVerb.ADVANCE:
-        return round_times(event.command)
-    return verb if event.id and not lanes.ids else event.command  # which names the id
+    return verb if event.id and not lanes.ids else event.rounded_command  # which names the id
 
 
 def _describe_outputs(event: StepRecord) -> Iterator[str]:

@@ -31,7 +31,7 @@ from playground.session.state import InFlightMessage
 from playground.session.transitions import CrashInStep, EditInFlight, MessageAction, ReplayMessage
 from playground.session.verbs import StepVerb, inflect
 from playground.text.english import capitalise, format_count, join_words
-from playground.text.signatures import format_abridged, round_times
+from playground.text.signatures import format_abridged
 from playground.values import format_time, text
 from playground.views.grouping import group_by
 
@@ -39,7 +39,7 @@ from playground.views.grouping import group_by
 def narrate(step: StepRecord) -> str:
     """Describe a step's action and its effects."""
     sentences = [describe_action(step), *_describe_notes(step)]
-    sentences += [f"{c.pid}: {c.field} {round_times(_describe_change(c))}." for c in step.changes]
+    sentences += [f"{c.pid}: {c.field} {_describe_change(c)}." for c in step.changes]
     if not isinstance(step.done, _INJECTING_ACTIONS):
         sentences += _describe_sends(step.sent)
     sentences += [f"{pid} outputs {_describe_event(output)}." for pid, output in step.told]
@@ -61,7 +61,8 @@ def _describe_change(change: VariableChange) -> str:
         return change.news
     if len(change.was) > MAX_VALUE_LENGTH and change.now in _EMPTY_VALUE_WORDS:
         return f"is now {spell_out(change.now)}"
-    return f"was {spell_out(change.was)}, is now {spell_out(change.now)}"
+    was, now = (spell_out(format_abridged(value)) for value in (change.old, change.new))
+    return f"was {was}, is now {now}"
 
 
 _INJECTING_ACTIONS = (Forge, EditInFlight, ReplayMessage)

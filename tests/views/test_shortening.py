@@ -6,7 +6,8 @@ from fractions import Fraction
 import pytest
 
 from playground.protocol import Map
-from playground.protocol.display import as_list, as_log, as_pairs, as_set
+from playground.protocol.display import as_list, as_log, as_pairs, as_set, describe
+from playground.protocol.pictures import on_the_clock
 from playground.session.playback.comparisons import parse_comparison
 from playground.session.playback.shown_texts import is_among, list_row_texts
 from playground.text.delta import format_delta
@@ -85,6 +86,11 @@ def test_an_accepted_value_never_stands_beside_the_new_ballot_alone(sibling):
 )
 def test_a_time_is_a_decimal(time, shown):
     assert format_time(Fraction(time)) == shown
+
+
+@pytest.mark.parametrize(("time", "shown"), [("9.999", "9.999"), ("1/256", "0.00390625")])
+def test_labels_and_pictures_round_a_time_as_sentences_do(time, shown):
+    assert describe(Fraction(time)) == on_the_clock(Fraction(time)) == shown
 
 
 def test_times_inside_a_value_are_decimals_but_its_strings_stay():

@@ -18,7 +18,6 @@ from playground.protocol import Pid
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
-from playground.text.signatures import round_times
 from playground.text.styled_text import make_visible
 from playground.views.event_text import event_text
 from playground.views.step_log import StepLog
@@ -59,8 +58,7 @@ def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
         yield f"{src}{arrow}{dst}: {_escape(f'{event.id} {event_text(event.what)}{note}')}"
     else:
         over = names.get(event.pid or "", src or all_nodes)
-        command = round_times(event.command) if event.action is StepVerb.ADVANCE else event.command
-        yield f"Note over {over}: {_escape(command + note)}"
+        yield f"Note over {over}: {_escape(event.rounded_command + note)}"
     for pid, output in event.told:
         yield f"Note over {names[pid]}: {_escape(event_text(output))}"
     for broken in event.broken:
