@@ -47,6 +47,10 @@ class Commands(GesturePart):
 
         If it `continues` the previous command, both are undone and saved as one.
         """
+        error = self._attempt(command, continues)
+        return None if error is None else str(error)
+
+    def _attempt(self, command: c.Command | str, continues: bool = False) -> BadInput | None:
         session = self.session
         first = session.state.step
         next_key = session.state.keys  # which a message that the command makes will get
@@ -60,10 +64,10 @@ class Commands(GesturePart):
             session.do(command)
         except BadInput as error:
             # The advice in such an error names commands, so it is replaced by one that names keys.
-            idle = isinstance(error, NothingToDo)
-            wrong = self._describe_idle() if idle else str(error)
-            self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
-            return wrong
+            if isinstance(error, NothingToDo):
+                error = NothingToDo(self.opened.why_idle())
+            self.play.add_to_log(line(("✗ ", "bad"), make_visible(str(error))))
+            return error
         self.report_journal_error()
         if isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand):
             self.live_run.stop()  # or a live run would continue at once
@@ -119,12 +123,9 @@ class Commands(GesturePart):
             return "found no event that keeps two decisions possible"
         return self.opened.why_idle()
 
-    def _describe_idle(self) -> str:
-        return str(NothingToDo(self.opened.why_idle()))
-
     def explain_idle(self) -> None:
         if not self.play.explains_idle:
-            self.play.notice(self._describe_idle(), wrong=False)
+            self.play.notice(str(NothingToDo(self.opened.why_idle())), wrong=False)
 
     def report_journal_error(self) -> None:
         """Report a journal write error, once."""
@@ -135,9 +136,9 @@ class Commands(GesturePart):
 
     def act(self, command: c.Command | str) -> None:
         """Execute a command and show any error as a notification."""
-        wrong = self.do(command)
-        if wrong and not (self.play.explains_idle and wrong == self._describe_idle()):
-            self.play.notice(wrong)
+        error = self._attempt(command)
+        if error and not (isinstance(error, NothingToDo) and self.play.explains_idle):
+            self.play.notice(str(error))
 
     def act_on_all(self, lines: Sequence[str]) -> None:
         """Execute several independent commands, which `undo_command` undoes together."""
