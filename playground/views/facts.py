@@ -75,14 +75,16 @@ INFINITIVES = OUTPUT_VERBS | {
     "trusted": "trust",
 }
 
+STATUS_VERBS = {"follows": "followed", "proposed": "proposed", "trusts": "trusted"}
+"""The verbs with which a protocol may begin a status, as in "follows p1", in the past tense."""
+
 _ROLE_NAME = re.compile(r"(?!not )[a-z -]*(er|or|ary|ant|candidate|backup|replica)")
 """A status that reads well after "became", unlike "reading" or "prevote"."""
 
 _TALLY = re.compile(
     r"(?:(?P<noun>[a-z]{3,}s) )?(?P<count>\d+)(?:/(?P<needed>\d+)(?: ✓)?| ✓)(?P<rest> [^/]+)?"
 )
-"""A count such as "1/2", which may name what it counts, as in "acks 1/2"."""
-"""What `tally` writes, perhaps with more words: "1/2", "2/2 ✓ votes" or "3 ✓ for #1"."""
+"""What `tally` writes, perhaps with more words: "acks 1/2", "2/2 ✓ votes" or "3 ✓ for #1"."""
 
 
 class StepFact(NamedTuple):
@@ -232,18 +234,15 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
     for part in filter(None, (role, *others)):
         if part.lower() in was:
             continue
+        verb, _, rest = part.partition(" ")
         if re.fullmatch(r"\w+ \d+( of \d+)?", part):
             yield StepFact(ROW, "entered", _spell([part]))
         elif votes := re.fullmatch(r"(\d+)(?:/(\d+))?( for view \d+)", part):
             yield _describe_tally("votes", *votes.groups(""))
         elif part != role:
             yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
-        elif part.startswith("follows "):
-            yield StepFact(ROLE, "followed", _spell([part.removeprefix("follows ")]))
-        elif part.startswith("trusts "):
-            yield StepFact(ROLE, "trusted", _spell([part.removeprefix("trusts ")]))
-        elif part.startswith("proposed "):
-            yield StepFact(ROLE, "proposed", _spell([part.removeprefix("proposed ")]))
+        elif verb in STATUS_VERBS and rest:
+            yield StepFact(ROLE, STATUS_VERBS[verb], _spell([rest]))
         elif _ROLE_NAME.fullmatch(part):
             yield StepFact(ROLE, "became", _spell([part]))
         else:

@@ -25,6 +25,7 @@ class FigureRow(NamedTuple):
     is_cut       a text or a column did not fit into its width
     bars         the indices of the `cells` that are a timeline's bars
     name         the name of a table's row or a timeline's lane, such as "to l1"
+    content      what a table's row says besides its node's name, such as "down" and a log's entries
     """
 
     cells: Line
@@ -34,6 +35,7 @@ class FigureRow(NamedTuple):
     is_cut: bool = False
     bars: frozenset[int] = frozenset()
     name: str = ""
+    content: tuple[str, ...] = ()
 
 
 def text_of(cell: Any) -> str:

@@ -97,6 +97,7 @@ def table_lines(now: Table, then: Table, room: int) -> Iterator[FigureRow]:
             last_heading, _ = cells[-1]
             cells[-1] = f"{last_heading.rstrip()}  … {omitted} more", "label"
         shown = [row[x] for x in widths]
+        name, *values = shown
         yield FigureRow(
             line(*cells),
             # The mark "bad" would not do, because refusals have it too. Only the cross that a
@@ -105,7 +106,8 @@ def table_lines(now: Table, then: Table, room: int) -> Iterator[FigureRow]:
             is_new=any(cell.is_marked or cell.tag == "now" for cell in shown),
             has_content=sum(1 for cell in shown if cell.text.strip()) > 1,
             is_cut=omitted > 0 or any(width(row[x].text) > size for x, size in widths.items()),
-            name=row[0].text,
+            name=name.text,
+            content=(*name.text.split()[1:], *(cell.text[MARKER_WIDTH:] for cell in values)),
         )
 
 
