@@ -157,7 +157,7 @@ class Summary:
             "runs": len(self.outcomes),
             "seed": self.seed,
             "verdicts": self.verdicts(),
-            "unanswered": [{**each._asdict(), "runs": runs} for each, runs in self.unanswered()],
+            "unanswered": [{**each.to_json(), "runs": runs} for each, runs in self.unanswered()],
             "cost": self.cost(),
             "violations": [
                 {

@@ -30,7 +30,7 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
         "events": [event_json(e) for e in session.past()],
         "properties": session.verdicts(),
         "outside": session.outside(),
-        "unanswered": [each._asdict() for each in list_unanswered(session.state)],
+        "unanswered": [each.to_json() for each in list_unanswered(session.state)],
         "cost": cost(session.state),
         "state": state_json(session),
         "expectations": compared,
