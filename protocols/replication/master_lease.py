@@ -41,7 +41,7 @@ from fractions import Fraction
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, System, Timer, Verdict, always, logs, majority, upon
 from playground.protocol.demos import Demo
-from playground.protocol.display import Pane, as_pairs, describe, expiry_label, label_as
+from playground.protocol.display import Pane, as_pairs, expiry_label, label_as
 from playground.protocol.logs import Confirm, Confirmed, Slot
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, lease_table, picture
@@ -131,6 +131,11 @@ class Server(multi_paxos.Server):
         is_bound = leader != self.master and self.local_time() < self.until
         return is_bound or super()._may_refuse(leader)
 
+    def _explain_refusal(self, src: Pid, request: Message) -> str:
+        """Name rules 2 and 3 as the reason for an Abort that no higher ballot explains."""
+        is_highest = isinstance(request, Read) and request.ballot >= self.promised
+        return "awaits lease expiry" if is_highest else ""
+
     def __pane__(self) -> Pane:
         now = self.local_time()
         granted = self.master and f"{self.master} {expiry_label(self.until, now)}"
@@ -140,13 +145,6 @@ class Server(multi_paxos.Server):
         return pane.only("log", "accepted", "promised", "lease", "expiry")
 
 
-def _describe_abort(abort: Abort) -> str:
-    """Give the reason for a refusal. If it is no higher ballot, it is rule 2 or 3."""
-    why = f"seen {describe(abort.seen)}" if abort.seen > abort.ballot else "awaits lease expiry"
-    return f"{describe(abort.ballot)} · {why}"
-
-
-label_as(Abort, _describe_abort, formerly="{ballot} · seen {seen}")
 label_as(Renew, "{ballot} · asked at {asked}")
 label_as(Promise, "{ballot} · asked at {asked}")
 
