@@ -1,6 +1,5 @@
 """Every case runs either in `make check`, once, or in `make slow`."""
 
-import shutil
 import subprocess
 
 import pytest
@@ -8,7 +7,7 @@ import pytest
 from playground.catalog import catalog, comparisons, scenarios
 from tests.helpers import ROOT
 from tests.sweeps import CORE_LESSONS, CORE_PROTOCOLS, pick_core, sweep
-from tests.systems import posix_only
+from tests.systems import needs, posix_only
 
 
 def test_a_sweep_has_every_case_and_all_but_the_core_and_the_named_ones_are_slow():
@@ -39,7 +38,7 @@ def list_selections(*arguments):
 
 
 @posix_only
-@pytest.mark.skipif(not shutil.which("make"), reason="needs make")
+@needs("make")
 def test_make_check_runs_each_file_once_and_a_path_selects_only_itself(monkeypatch):
     for inherited in ("MAKEFLAGS", "ARGS"):
         monkeypatch.delenv(inherited, raising=False)

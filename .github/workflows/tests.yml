@@ -7,6 +7,8 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  schedule:
+    - cron: "17 3 * * 0" # on Sundays
 
 permissions:
   contents: read
@@ -17,6 +19,7 @@ defaults:
 
 jobs:
   make:
+    if: github.event_name != 'schedule'
     name: make ${{ matrix.run.target }}, Python ${{ matrix.run.python }}, ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
     timeout-minutes: 90
@@ -40,3 +43,26 @@ jobs:
       - if: runner.os == 'Windows'
         run: choco install make --no-progress
       - run: make ${{ matrix.run.target }} PYTHON=python VERSIONS=${{ matrix.run.python }}
+
+  slow:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    name: make slow
+    runs-on: ubuntu-latest
+    timeout-minutes: 360 # the most that a hosted runner allows
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.21"
+          cache: false
+      - name: Install the programs without which tests skip
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends pandoc librsvg2-bin poppler-utils fonts-liberation \
+            libreoffice-impress lmodern texlive-fonts-recommended texlive-latex-recommended texlive-xetex
+          make .venv/.dev PYTHON=python
+          .venv/bin/pip install --editable ".[go]"
+      - run: make slow ARGS=-rfEs

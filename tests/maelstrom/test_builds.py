@@ -12,7 +12,8 @@ from playground.maelstrom.builds import choose_binary
 from playground.testing import load
 from playground.text.errors import BadInput
 from tests.maelstrom.programs import opened, violations
-from tests.maelstrom.runtimes import GO, needs
+from tests.maelstrom.runtimes import GO
+from tests.systems import needs
 
 RUST_NODE = """
 fn main() {

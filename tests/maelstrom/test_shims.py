@@ -80,7 +80,7 @@ def observe_without_shim(file: str, name: str) -> Any:
 @pytest.mark.parametrize(("file", "name"), list(list_probes()))
 def test_a_probe_observes_the_same_with_and_without_the_shim(file: str, name: str) -> None:
     if name.startswith("Queue#") and not has_timeouts_of_queues():
-        pytest.skip("the probe needs Ruby 3.2")
+        pytest.skip("not installed: Ruby 3.2")
     shimmed = observe_with_shim(file, name, make_environment(file) | IMPOSSIBLE_PID)
     assert shimmed == observe_without_shim(file, name)
 

@@ -38,7 +38,7 @@ POWERSHELL = ["pwsh", "-NoProfile", "-NonInteractive", "-Command"]
 def read_back(start: list[str], line: str) -> list[str]:
     """Return the arguments that a program gets from a line in a real shell."""
     if not shutil.which(start[0]):
-        pytest.skip(f"{start[0]} is not installed")
+        pytest.skip(f"not installed: {start[0]}")
     done = subprocess.run([*start, line], capture_output=True, check=True, stdin=subprocess.DEVNULL)
     return json.loads(done.stdout)
 

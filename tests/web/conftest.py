@@ -15,6 +15,6 @@ from tests.web import browser
 def chromium() -> Iterator[Any]:
     pytest.importorskip("playwright")
     if browser.executable() is None:
-        pytest.skip("there is no working Chromium on the PATH")
+        pytest.skip("not installed: a working Chromium")
     with browser.chromium() as launched:
         yield launched

@@ -35,7 +35,7 @@ class Site(NamedTuple):
 @pytest.fixture(scope="module")
 def site(chromium: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     if not shutil.which("npm"):
-        pytest.skip("building a site needs npm")
+        pytest.skip("not installed: npm")
     lecturer, host = write_class(tmp_path_factory.mktemp("class")), tmp_path_factory.mktemp("host")
     task = (lecturer / "labs/task.toml").read_text(encoding="utf-8")
     without_par = task.replace("par = 2", "").replace("Put words in its mouth", "No par")
@@ -216,7 +216,7 @@ def test_a_run_in_the_browsers_storage_survives_a_second_folder_and_a_correction
     chromium: Any, home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if not shutil.which("npm"):
-        pytest.skip("building a site needs npm")
+        pytest.skip("not installed: npm")
     first, second = (write_class(home / week) / "labs/task.toml" for week in ("week1", "week2"))
     second.write_text(second.read_text().replace("Make b", "Again, make b"))
     monkeypatch.setattr(runtime, "cache_folder", lambda: CACHE)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 import subprocess
 from base64 import b64encode
 from pathlib import Path
@@ -13,6 +12,7 @@ import pytest
 
 from playground.catalog import comparisons
 from playground.teaching.slides.folder import write_slides
+from tests.systems import needs
 from tests.teaching.slides.checks import make_deck
 
 pytestmark = pytest.mark.slow
@@ -77,7 +77,7 @@ DIFFERENCE = """async ([one, other]) => {
 """The share of the ink that is only in one of two pictures. Text may drift by a few pixels."""
 
 
-@pytest.mark.skipif(not shutil.which("rsvg-convert"), reason="needs rsvg-convert")
+@needs("rsvg-convert")
 @pytest.mark.parametrize("name", ["rf_figure8", "three_generals", "chord_lookup"])
 def test_a_slide_looks_the_same_without_a_browser(chromium: Any, tmp_path: Path, name: str) -> None:
     page, _ = open_slides(chromium, name, tmp_path)

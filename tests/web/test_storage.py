@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
 from typing import Any
 
 import pytest
 
 from tests.helpers import ROOT
+from tests.systems import needs
 
-pytestmark = pytest.mark.skipif(not shutil.which("node"), reason="Node.js is not installed")
+pytestmark = needs("node")
 
 BROWSER = """
 let quota = Infinity;

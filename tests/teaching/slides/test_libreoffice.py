@@ -22,11 +22,11 @@ from playground.teaching.slides.text_page import make_text_pages
 from playground.text.errors import BadInput
 from playground.text.markdown import read_paragraphs
 from playground.text.styled_text import line, plain_text
+from tests.systems import needs
 
 pytestmark = [
     pytest.mark.slow,
-    pytest.mark.skipif(not shutil.which("soffice"), reason="needs LibreOffice (soffice)"),
-    pytest.mark.skipif(not shutil.which("pdftotext"), reason="needs pdftotext, from Poppler"),
+    needs("soffice", "pdftotext"),
 ]
 
 TOLERANCE = 6
@@ -99,10 +99,10 @@ def count_boxes(page: Page) -> int:
 @pytest.fixture(scope="module")
 def pages() -> list[Page]:
     if not shutil.which("fc-match"):
-        pytest.skip("needs fc-match, to tell which font stands in for Arial")
+        pytest.skip("not installed: fc-match, to tell which font stands in for Arial")
     font = subprocess.check_output(["fc-match", "Arial"], text=True)
     if "Arial" not in font and "Liberation Sans" not in font:
-        pytest.skip("needs Arial or Liberation Sans")
+        pytest.skip("not installed: Arial or Liberation Sans")
     deck = Deck()
     deck.add_script(open_script(scenarios.find("px_duel")))
     return deck.pages

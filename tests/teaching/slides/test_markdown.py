@@ -17,8 +17,9 @@ from playground.text import writing
 from playground.text.blocks import BULLET, make_link_tag
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
+from tests.systems import needs
 from tests.teaching.slides.checks import make_deck, write_file
-from tests.teaching.slides.pandoc import find, needs, parse, read_text, walk
+from tests.teaching.slides.pandoc import find, parse, read_text, walk
 from tests.teaching.slides.sample_pages import (
     make_hostile_pages,
     make_text_page,

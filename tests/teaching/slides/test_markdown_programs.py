@@ -13,8 +13,9 @@ from playground.teaching.slides.markdown import write_markdown
 from playground.teaching.slides.markdown.symbols import MATH_COMMANDS
 from playground.teaching.slides.page import Page, Paragraph
 from playground.text.styled_text import line
+from tests.systems import needs
 from tests.teaching.slides.checks import make_deck, write_file
-from tests.teaching.slides.pandoc import needs, run_pandoc
+from tests.teaching.slides.pandoc import run_pandoc
 from tests.teaching.slides.sample_pages import make_hostile_pages, make_text_page
 
 pytestmark = [pytest.mark.slow, needs("pandoc")]
@@ -28,7 +29,7 @@ ENGINES = [
 def print_pdf(path: Path, engine: str, form: str) -> tuple[list[str], str]:
     """Return the text of each page, and the log."""
     if subprocess.run(["kpsewhich", "beamer.cls"], capture_output=True).returncode:
-        pytest.skip("needs Beamer")
+        pytest.skip("not installed: Beamer")
     log = run_pandoc(path, "-t", form, "--pdf-engine", engine, "-o", "out.pdf", "--verbose").stderr
     command = ["pdftotext", path.with_name("out.pdf"), "-"]
     text = subprocess.run(command, capture_output=True, check=True, encoding="utf-8").stdout
