@@ -15,9 +15,41 @@ from playground.catalog.catalog import load, names
 from playground.cli.run import run
 from playground.session.playback.playback import Playback
 from playground.why import explain
+from tests.checking.search.known_bugs import ROWS
 from tests.why.claims import list_false_claims
 
 BUGS = [(name, bug) for name in names() for bug in load(name).bugs]
+
+OUT_OF_REACH = {
+    "available/causal_store": "applies_on_receipt",
+    "blockchain/tendermint": "no_validation",
+    "byzantine/hotstuff": "vote_twice no_or",
+    "byzantine/pbft": "no_certificates hasty",
+    "byzantine/pbft_tentative": "few_answers reads_at_once",
+    "commit/three_phase_commit": "skips_phase commits_on_return never_away restarts_timeout",
+    "commit/two_phase_commit": "reader_testifies",
+    "consensus/paxos": "no_log_round pick_frequent second_command",
+    "consensus/synod_ofcons": "literal",
+    "leases/fencing": "no_gate",
+    "leases/lease_service": "same_life",
+    "leases/redlock": "immediate_restart",
+    "registers/abd_atomic": "forgets_time",
+    "registers/abd_mwmr": "forgets_time no_write_back",
+    "registers/abd_regular": "takes_any_answer forgets_time",
+    "replication/master_lease": "term_from_receipt",
+    "replication/megastore": "skip_invalidation",
+    "replication/multi_paxos": "forgotten_votes",
+    "replication/raft": "forget_vote",
+    "replication/reconfiguration": "wide_window",
+    "replication/viewstamped_replication": "diskless",
+}
+"""The bugs of each protocol that neither the sweep's search nor its fuzzer finds. For the searches
+that do, see docs/bugs.md.
+"""
+
+UNREACHED = {(name, bug) for name, bugs in OUT_OF_REACH.items() for bug in bugs.split()}
+
+SWEEP_STATES = 3000
 
 
 @pytest.fixture
@@ -60,11 +92,16 @@ def squeeze(text):
     return "".join(text.split())
 
 
+def read_trace(printed):
+    """Return the rows of a printed trace by their numbers. A stuck start has none."""
+    numbered = (re.match(r"[ !✗✓]([ \d]{3}) (.*)", line) for line in printed.splitlines())
+    return {int(each[1]): each[2] for each in numbered if each and each[1].strip()}
+
+
 def assert_same_event(printed, played, record):
     """Assert that `play` and the printed trace give a step the number that it has in a session."""
     assert (played["n"], played["action"], played["id"]) == (record.n, record.action, record.id)
-    numbered = (re.match(r"[ !✗✓]([ \d]{3}) (.*)", line) for line in printed.splitlines())
-    rows = {int(each[1]): each[2] for each in numbered if each and each[1].strip()}
+    rows = read_trace(printed)
     if rows and record.n >= min(rows):  # else the search began after it
         assert {record.id, record.pid} - {None} <= {*re.findall(r"[\w']+", rows[record.n])}
 
@@ -81,6 +118,11 @@ def spell_fuzz(name, bug):
     broken = protocol.property(protocol.bugs[bug].breaks[0]).name
     budget = "--steps", "3000", "--time", "150", "--seed", "1", "--jobs", "1"
     return ["fuzz", name, *settings, "--property", broken, *budget]
+
+
+def test_the_rows_of_a_trace_are_recognised(call):
+    """Otherwise `assert_same_event` would compare nothing with the trace."""
+    assert read_trace(call(*spell_search("registers/abd_regular", "memory_only")))
 
 
 @pytest.mark.parametrize(
@@ -108,10 +150,19 @@ def test_fuzz_explains_its_counterexample_truthfully(call, tmp_path, name, bug):
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "bug"), BUGS)
 def test_each_known_bug_is_explained_truthfully_wherever_it_is_found(call, tmp_path, name, bug):
-    search = *spell_search(name, bug), "--states", "3000", "--time", "150"
+    search = *spell_search(name, bug), "--states", SWEEP_STATES, "--time", "150"
     found = [
         check_report(call, tmp_path / "search.toml", *search),
         check_report(call, tmp_path / "fuzz.toml", *spell_fuzz(name, bug)),
     ]
     if not any(found):
-        pytest.skip("neither finds the bug within this budget")
+        assert (name, bug) in UNREACHED, "neither finds and explains the bug any longer"
+        pytest.skip("the bug is known to be out of this budget's reach")
+
+
+def test_no_bug_is_excused_that_the_search_finds_within_its_budget():
+    assert UNREACHED.issubset(BUGS)
+    for row in (row for row in ROWS if (row.protocol, row.bug) in UNREACHED):
+        protocol = load(row.protocol)
+        if row.property == protocol.property(protocol.bugs[row.bug].breaks[0]).name:
+            assert row.states > SWEEP_STATES, row
