@@ -19,6 +19,19 @@ from tests.why.wait_claims import (
 
 SEEDS = range(4)
 
+NEVER_STUCK = """
+    active_replication_ca bayou causal_store crdt gossip reliable_broadcast
+    uniform_reliable_broadcast bft_vote hotstuff pbft three_phase_commit universal_construction
+    bully logical_clocks eventually_perfect fixed_timeout ping_ack two_generals abd_atomic
+    register_channel shared_registers azure_stream links reliable_transport topology bg_from_c
+    bg_from_ic c_from_bg c_from_ic early_stopping flood_set ic_from_bg ic_from_c om sm cristian
+    lockstep_rounds
+"""
+"""The protocols in which none of these runs blocks a goal, so that there is no claim to check."""
+
+WAITING = ("consensus/paxos", "replication/raft", "commit/two_phase_commit")
+"""Some protocols in which an explanation must name a node that waits."""
+
 
 def run_randomly(name, seed):
     """Return a short run with a partition, crashes, recoveries and losses, by the seed."""
@@ -39,8 +52,17 @@ def run_randomly(name, seed):
 
 @pytest.mark.parametrize("name", sweep(names(), also="anonymous_ring paxos_primary"))
 def test_each_claim_about_waiting_holds_in_a_fresh_session(name):
+    checked = []
     for seed in SEEDS:
         session = run_randomly(name, seed)
         verdicts = {} if session.state.broken else session.verdicts()
         for goal in (goal for goal, word in verdicts.items() if word in ("blocked", "livelock")):
-            assert_claims_are_true(session, explain(session, goal))
+            found = explain(session, goal)
+            assert_claims_are_true(session, found)
+            checked.append(found)
+    if name.rpartition("/")[2] in NEVER_STUCK.split():
+        assert not checked, "a run blocks a goal now; remove the protocol from NEVER_STUCK"
+    else:
+        assert checked, "no run blocks a goal any longer, so no claim was checked"
+    if name in WAITING:
+        assert any(found.waits for found in checked)
