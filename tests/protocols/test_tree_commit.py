@@ -44,8 +44,11 @@ def test_who_still_collects_votes_gives_no_answer() -> None:
 
 
 def test_a_root_that_has_forgotten_the_transaction_aborts() -> None:
-    lines = "ask p1 Begin", "drop * *>*", "crash p1", "recover p1", "finish"
-    assert played("commit/tree_commit", *lines).verdicts()["decided"] == "reached"
+    run = played(NAME, "ask p1 Begin", "drop * *>*", "crash p1", "recover p1")
+    assert vars(run.world.nodes["p1"])["outcome"] == "abort"  # at once, and not after a timeout
+    run.say("finish")
+    assert {site.outcome for site in run.world.all(tree_commit.Site)} == {"abort"}
+    assert run.verdicts()["decided"] == "reached"
 
 
 @pytest.mark.parametrize("effects", [1, 2])
