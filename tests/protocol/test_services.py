@@ -43,7 +43,9 @@ def test_an_unknown_operation_changes_nothing() -> None:
 @pytest.mark.parametrize("kind", OBJECTS)
 def test_read_only_operations_leave_every_state_unchanged(kind: Kind) -> None:
     read = "get" if kind == "store" else "read"
-    if services.understood(kind, read, None):
+    has_read = kind not in ("queue", "stack", "lock")
+    assert services.understood(kind, read, None) is has_read
+    if has_read:
         assert services.reads(kind, read, None)
     assert not services.reads("counter", "add", 1)
     assert not services.reads("bank", "transfer", ("a", "b", 1))
@@ -55,22 +57,24 @@ def judged(*told: tuple[Pid, Event]) -> bool | None:
 
 def test_an_abandoned_operation_may_or_may_not_take_effect() -> None:
     given_up = [("c1", Call("add", 1)), ("c1", Call("read", None))]
-    assert judged(*given_up, ("c1", Returned(0)))
-    assert judged(*given_up, ("c1", Returned(1)))
-    assert not judged(*given_up, ("c1", Returned(2)))
+    assert judged(*given_up, ("c1", Returned(0))) is True
+    assert judged(*given_up, ("c1", Returned(1))) is True
+    assert judged(*given_up, ("c1", Returned(2))) is False
 
 
 def test_an_old_value_after_a_newer_one_has_been_returned_is_not_linearizable() -> None:
     done = [("c1", Call("add", 1)), ("c1", Returned(1)), ("c2", Call("read", None))]
-    assert judged(*done, ("c2", Returned(1)))
-    assert not judged(*done, ("c2", Returned(0)))
+    assert judged(*done, ("c2", Returned(1))) is True
+    assert judged(*done, ("c2", Returned(0))) is False
 
 
 def explain(kind: Kind, *calls: tuple[str, Any, Any]) -> str:
     """Explain why these consecutive calls of c1, each with its result, are not linearizable."""
     events = [event for f, value, result in calls for event in (Call(f, value), Returned(result))]
     history = services.history_of([("c1", event) for event in events], kind)
-    return linearizable(history, OBJECTS[kind]).clash
+    result = linearizable(history, OBJECTS[kind])
+    assert result.holds is False
+    return result.clash
 
 
 @pytest.mark.parametrize(
