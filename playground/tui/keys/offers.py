@@ -52,49 +52,28 @@ WAVE_LABELS: dict[ActionId, str] = {"next": "finish step", "wave": "one wave", "
 
 
 class Situation(NamedTuple):
-    """What the footer depends on.
-
-    focus     the id of the focused pane
-    script    whether a script, a question, a course or a search result can be continued
-    running   whether a live run is under way
-    challenge whether the user is solving a challenge
-    demo      whether the protocol's demo would add a step
-    failed    whether `why` has an answer
-    taught    the only actions to offer, in a tutorial, most relevant first
-    edited    whether the protocol or the scenario has changed on disk
-    forbidden the verbs that a challenge's rules exclude; each is also the id of its action
-    is_foul   whether those rules exclude what `enter` would do
-    midway    whether the run is where the script has opened, after its first steps
-    upcoming  what the script shows next
-    skippable whether this is a challenge with a lesson after it, which only `app.following` opens
-    diverged  whether the run has left the script, so that its narration no longer applies
-    has_rules whether there are rules to show
-    ran       whether the last command has taken several events
-    covered   whether the details or a maximised pane have replaced the usual view
-    is_lane   whether the session is a copy of a comparison's lane, to which `menu` returns
-    has_tried whether the user has moved in an experiment that has an answer
-    """
+    """What the footer depends on. `screens/play_situation.py` collects it."""
 
     selection: Selection
-    focus: str = ""
-    script: bool = False
-    challenge: bool = False
-    running: bool = False
-    demo: bool = False
-    failed: bool = False
-    taught: tuple[ActionId, ...] | None = None
-    edited: bool = False
-    forbidden: frozenset[StepVerb] = frozenset()
-    is_foul: bool = False
-    midway: bool = False
+    focus: str = ""  # the id of the focused pane
+    script: bool = False  # a script, a question, a course or a search result can be continued
+    challenge: bool = False  # the user is solving a challenge
+    running: bool = False  # a live run is under way
+    demo: bool = False  # the protocol's demo would add a step
+    failed: bool = False  # `why` has an answer
+    taught: tuple[ActionId, ...] | None = None  # a tutorial offers only these, most relevant first
+    edited: bool = False  # the protocol or the scenario has changed on disk
+    forbidden: frozenset[StepVerb] = frozenset()  # by a challenge's rules; each is an action's id
+    is_foul: bool = False  # those rules exclude what `enter` would do
+    midway: bool = False  # the run is where the script has opened, after its first steps
     upcoming: Upcoming = ""
-    skippable: bool = False
-    diverged: bool = False
-    has_rules: bool = False
-    ran: bool = False
-    covered: bool = False
-    is_lane: bool = False
-    has_tried: bool = False
+    skippable: bool = False  # a lesson follows this challenge, and only `app.following` opens it
+    diverged: bool = False  # the run has left the script, so its narration no longer applies
+    has_rules: bool = False  # there are rules to show
+    ran: bool = False  # the last command has taken several events
+    covered: bool = False  # the details or a maximised pane have replaced the usual view
+    is_lane: bool = False  # the session is a copy of a comparison's lane, to which `menu` returns
+    has_tried: bool = False  # the user has moved in an experiment that has an answer
 
     @property
     def has_message(self) -> bool:
