@@ -1,6 +1,9 @@
 """Reads rows without bars, in which textbooks show the guarantees that ignore real time.
 
-    P1: W(x)a  R(x)b        p2: w(x,1), r(y) = 0; r(x) -> 1
+Each line has one client. In this input, P1 writes a to x, and P2 reads 0 from y and then a from x:
+
+    P1: W(x)a
+    P2: r(y) = 0; r(x) -> a
 
 Nothing marks where an operation ends, so a row is cut by these rules, and refused wherever they
 leave a doubt. An operation is one word, or a verb with arguments in parentheses. That may be
