@@ -342,7 +342,7 @@ def format_time(time: Instant) -> str:
     """Format a time or a duration for a reader: 77.33 for 232/3. A command needs `text` instead."""
     if time == round(time, 3):  # a typed 9.999 must not look like a deadline of 10
         return text(time)
-    return text(round(time, 2) or round(time, 9))  # a short time is not zero
+    return text(round(time, 2) or round(time, 4) or round(time, 9))  # a short time is not zero
 
 
 def naturally(values: Iterable[V]) -> list[V]:
