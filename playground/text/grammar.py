@@ -121,6 +121,8 @@ def _parse_links(rest: str) -> Links | None:
     link = _LINK.fullmatch(rest)
     if link is None or "*" in link.groups():
         return None
+    if link[1].endswith("<"):  # as the screen writes a link that is cut in both directions
+        raise BadInput("name one direction at a time: p1>a2, and then a2>p1")
     return _parse_names(link[1]), _parse_names(link[2])
 
 

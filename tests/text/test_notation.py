@@ -299,6 +299,8 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("forge Accept p1>a1 n=1 n=2", "the field n is given twice"),
         ("crash a1 after=-1", "crash a1 after=1"),
         ("cut {p1}", "a partition needs two groups"),
+        ("cut p1<>a1", "one direction at a time"),
+        ("heal p1<>a1,a2", "one direction at a time"),
         ("cut p1", "expected groups or a link"),
         ("run backwards 3", "run fifo 20"),
         ("undo 0", "'0' is not a number of events"),
