@@ -13,6 +13,7 @@ from statistics import median
 from time import process_time
 
 from benchmarks.baseline import measure_event_rate
+from benchmarks.installed import as_installed
 from benchmarks.measure import Figure, cpu_of
 from docs.generate.bugs import report_of
 
@@ -80,7 +81,10 @@ def start_up(times: int) -> Figure:
     """Measure start-up with a trivially small search."""
     small = ["search", "consensus/paxos", "--set", "acceptors=1", "--timers", "0"]
     command = [sys.executable, "-m", "playground"]
-    pairs = [(cpu_of([*command, *small]), cpu_of([*command, "list"])) for _ in range(times)]
+    with as_installed():
+        cpu_of([*command, *small])
+        cpu_of([*command, "list"])
+        pairs = [(cpu_of([*command, *small]), cpu_of([*command, "list"])) for _ in range(times)]
     return Figure(
         "playground search, and list",
         f"{median(a for a, _ in pairs):.2f} s",
