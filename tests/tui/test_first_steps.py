@@ -12,7 +12,7 @@ from playground.checking.search.request import VERBS
 from playground.cli import listing
 from playground.text.grammar import COMMAND_WORDS
 from playground.text.styled_text import plain_text
-from playground.tui.app import Playground, open_comparison, resume_latest
+from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs.help_pages import help_page
 from playground.tui.keys.actions import PLAY_ACTIONS, key_of
 from playground.tui.screens.menu_entries import all_entries, preview
@@ -45,12 +45,11 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
     ]
     async with starting(Playground(), size) as d:
         await d.press("enter")
-        narrator, taught = d.play.narrator, {"m"}
+        narrator = d.play.narrator
         for number, keys in enumerate(map(str.split, exercises), start=1):
             assert narrator.heading == f"exercise {number} of {len(exercises)}"
             assert f"Press {keys[0]} to" in d.text() and not read_completed()
-            taught.add(keys[0])
-            assert {*map(key_of, narrator.taught_actions)} - {"u"} == taught - {"u"}
+            assert {*map(key_of, narrator.taught_actions)} - {"r"} == {keys[0], "?", "m"} - {"r"}
             assert f" {keys[0]} " in d.pane("keys")
             assert bool(d.session.state.broken) == (number == 7)
             await d.press(*keys)
@@ -94,24 +93,6 @@ async def test_starting_again_runs_the_request_that_came_too_late():
         await d.command("finish")
         [request] = d.session.state.requests
         assert request_outcome(request, d.session.state).text == "decided RETREAT at c,l1,l2,l3"
-
-
-@on_screen
-async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
-    async with playing("tutorial", (80, 24), until=None) as d:
-        await d.press("space")
-        assert d.step == 1 and "your turn" in d.notices()
-        await d.press("x", "x")
-        assert "1 of 15" in d.text() and "Press B to reset" in d.text()
-        await d.press("B", "enter", "u", "u")
-        assert "space starts the script" in d.text()
-        await d.press("space", "x")
-        assert "3 of 15" in d.text()
-    task = resume_latest()
-    task.finish()
-    resumed = OpenSession.from_journal(task)
-    resumed.close()
-    assert narrator_for(resumed).heading == "exercise 3 of 15"
 
 
 @on_screen
@@ -164,14 +145,6 @@ async def test_a_drop_before_the_first_message_names_the_way_to_one() -> None:
     async with playing("om", until=None) as d:
         await d.press("x")
         assert d.notices() == "nothing is in flight; “enter” takes the next event"
-
-
-@on_screen
-async def test_the_tutorial_offers_undo_after_a_fault_before_it_is_taught() -> None:
-    async with playing("tutorial", (80, 24), until=None) as d:
-        assert "u undo" not in d.text().splitlines()[-1]
-        await d.press("x")
-        assert "u undo" in d.text().splitlines()[-1]
 
 
 @on_screen

@@ -60,6 +60,8 @@ class Dialogs(GesturePart):
         """Open the sheet that forges a message similar to `like`, or that edits `flight`. The
         attacks begin with one on `like` if that `is_chosen` by the user.
         """
+        if self.play.narrator.is_guided:  # its text relies on the order of the attacks
+            is_chosen = False
         ready_made = self.opened.solvers_allowed
         find_objection = self.opened.find_objection
         try:
