@@ -35,6 +35,7 @@ Aliases  Byzantine generals, BG, BGP, Byzantine agreement, Byzantine broadcast, 
          oral messages, Lamport-Shostak-Pease, OM(1), attacking armies
 """
 
+from collections.abc import Iterable
 from itertools import permutations
 from typing import get_args
 
@@ -45,6 +46,7 @@ from playground.protocol.demos import Demo
 from playground.protocol.display import Listing, Pane, as_list, label_as
 from playground.protocol.pictures import Cell as Cell
 from playground.protocol.pictures import Table, picture
+from playground.protocol.steps import NodeStep, Observation, seen_if_listed
 from protocols.synchronous._checks import require_decision, require_given_order
 
 Path = tuple[Pid, ...]  # the route of an order, from the commander to its sender
@@ -232,24 +234,42 @@ round_bound = require_decision(
 decided = byzantine.decided
 
 
-@picture()
+class _MissingOrders(Observation[Path]):
+    """The paths for which a lieutenant has taken the default at the end of a round."""
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Path]]:
+        before, after = node_step.before, node_step.after
+        ends_round = isinstance(node_step.event, Tick)
+        if ends_round and isinstance(before, Lieutenant) and isinstance(after, Lieutenant):
+            return [(node_step.pid, path) for path in after.heard if path not in before.heard]
+        return ()
+
+
+_missing_orders = _MissingOrders(Lieutenant)
+
+
+@picture(sees=[_missing_orders])
 def who_told_whom(system: System) -> Table:
     """Who told whom: the orders that each loyal lieutenant has received, directly or relayed.
-    A missing one counts as RETREAT. ☠ marks a traitor, unknown to the others.
+    A missing one counts as RETREAT, in brackets. ☠ marks a traitor, unknown to the others.
     """
+    missing = seen_if_listed(system, _missing_orders)
     generals = system.all(Lieutenant)[0].generals
     traitors = {*generals} - {general.pid for general in system.correct(Role)}
     cells: dict[tuple[Pid, Pid], str] = {}
     for l in system.correct(Lieutenant):
         for path, value in l.heard.items():
+            shown = value if len(generals) < 5 else value[0]
+            is_default = value == RETREAT and (l.pid, path) in missing
             if len(path) < 3:  # deeper levels would be unreadable
-                cells[l.pid, path[-1]] = value if len(generals) < 5 else value[0]
+                cells[l.pid, path[-1]] = f"({shown})" if is_default else shown
         cells[l.pid, "decides"] = l.decision or ""
     columns = [*generals, "decides"]
     head = ["from", *(f"{g} ☠" if g in traitors else g for g in columns)]
     loyal = [pid for pid in generals[1:] if pid not in traitors]
     rows = [[f"to {pid}", *(cells.get((pid, g), "") for g in columns)] for pid in loyal]
-    return Table(head, rows)
+    default = next((cell for cell in cells.values() if cell.startswith("(")), None)
+    return Table(head, rows, f"{default} is the default: no order came in time" if default else "")
 
 
 @showpiece(first=["corrupt c two_faced"])
