@@ -39,6 +39,10 @@ class Host:
         home = Path(os.path.expanduser("~"))  # noqa: PTH111 - `Path.home` raises without a home
         return f"see {'~' / path.relative_to(home) if path.is_relative_to(home) else path}"
 
+    def announce_copy(self, what: str) -> str:
+        """Return the notice for a text that was sent to the clipboard, which nothing confirms."""
+        return f"asked the terminal to copy {what}; some terminals ignore that"
+
     def search_worker(self) -> SearchWorker:
         from playground.tui.worker import ChildWorker  # the menu starts faster without it
 

@@ -27,7 +27,8 @@ class Selection:
     A message is known by its *key*, a number that grows with each message that is sent.
 
     One message is current whenever any is listed, and message actions apply to it. While a node or
-    a timer is selected, `enter` and the node actions apply to that instead.
+    a timer is selected, `enter` and the node actions apply to that, and message actions return to
+    the message.
 
     passable  the keys of the messages that no crash or partition blocks, oldest first
     blocked   the other keys, oldest first

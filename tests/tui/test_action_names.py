@@ -9,7 +9,7 @@ from playground.catalog.catalog import load
 from playground.config import Config
 from playground.session.session import Session
 from playground.tui.keys import actions
-from playground.tui.keys.keymap import keymap
+from playground.tui.keys.keymap import FALLBACKS, keymap
 from playground.tui.keys.offers import Situation, offer_actions
 from playground.views.selection import Selection
 
@@ -18,9 +18,18 @@ RELEASED = tomllib.loads(Path(__file__).with_name("released_keys.toml").read_tex
 
 @pytest.mark.parametrize("screen", RELEASED)
 def test_released_actions_keep_their_names_and_keys_and_later_ones_yield(screen):
-    assert {
-        a.name: a.keys for a in getattr(actions, f"{screen}_ACTIONS") if not a.yields
-    } == RELEASED[screen]
+    keys = {a.name: a.keys for a in getattr(actions, f"{screen}_ACTIONS") if not a.yields}
+    assert keys.keys() == RELEASED[screen].keys()
+    for name, released in RELEASED[screen].items():
+        has_further_key = keys[name].endswith(f",{released}") and FALLBACKS.get(name) == released
+        assert keys[name] == released or has_further_key
+
+
+@pytest.mark.parametrize("name", ["menu.read_on", "menu.read_back", "menu.help", "menu.quit"])
+@pytest.mark.parametrize("rival", ["menu.open", "menu.fold"])
+def test_a_further_key_of_the_menu_gives_way_to_a_config(name, rival):
+    further, released = next(a.keys for a in actions.MENU_ACTIONS if a.name == name).split(",")
+    assert keymap(Config(keys={rival: further})) == {rival: further, name: released}
 
 
 def test_a_relabelled_action_keeps_the_users_key(monkeypatch):

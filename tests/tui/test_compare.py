@@ -55,7 +55,7 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
         assert sides.count("✗ inconsistent") == sides.count("read → B ✗ stale: C is newer") == 2
         assert sides.count("write C → ok") == 4 and "…" not in sides
         await d.press("3")
-        assert "▶ 3 Read one" in d.pane("table")
+        assert "▶ 3 Write all available" in d.pane("table")
         assert bool(d.pane("lane-3")) == (size[1] > 24)  # the stage takes spare rows
         await d.press("M")
         assert "ABD (CP): w1, r1 wait" in d.text() and not d.pane("table")

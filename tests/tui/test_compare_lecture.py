@@ -76,7 +76,7 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         assert "So far: Four stores hold A" in d.text()
         await d.press("space", "down", "tab")
         seen = d.text().partition("\n")[2]  # only the lecturer's heading offers to leave
-        assert "▶ 3 Read one" in d.pane("table")
+        assert "▶ 3 Write all available" in d.pane("table")
     async with starting(Playground(first=Audience), (80, 24)) as d:
         await d.until(lambda: d.where == "WatchedComparison")
         assert "✓  on side 2" in seen
@@ -151,6 +151,8 @@ async def test_a_lane_names_its_bug_only_if_that_breaks_a_promise(name, is_named
 
 @pytest.mark.parametrize(("columns", "name"), [(80, "all (CA)"), (100, "all available (CA)")])
 @on_screen
-async def test_a_lane_has_its_title_where_that_fits(columns, name) -> None:
-    async with starting(open_after("cap_tour", 2), (columns, 30)) as d:
+async def test_a_lane_has_its_title_where_that_fits(tmp_path, columns, name) -> None:
+    source = find("cap_tour").read_text().replace('"Write all', '"Read one, write all')
+    (tmp_path / "long.toml").write_text(source)
+    async with starting(open_after(str(tmp_path / "long.toml"), 2), (columns, 30)) as d:
         assert f"3 Read one, write {name}" in d.pane("table")

@@ -125,7 +125,7 @@ def test_frames_are_drawn_and_texts_copied_in_tmux_after_a_login_without_utf_8(
     child.expect_exact("──")
     child.expect_exact(" help")
     child.send(" Y")
-    child.expect_exact("copied")
+    child.expect_exact("asked the terminal")
     child.send("q")
     assert ended(child)[1] == 0
     assert (tmp_path / "copied").read_text() == "Accept p1>a1 n=(1,p1) value=A"
@@ -223,3 +223,19 @@ XTermParser.parse_mouse_code = lambda *_: 1 / 0
     assert status == 3 and "playground --resume" in printed and "Traceback" not in printed
     [report] = take_reports(home)
     assert "ZeroDivisionError" in report
+
+
+@pytest.mark.parametrize(("term", "is_marked"), [("xterm", True), ("xterm-256color", False)])
+def test_with_16_colours_the_selected_message_has_signs(term: str, is_marked: bool) -> None:
+    colours = f"import os; os.environ.update(TERM={term!r}, COLORTERM='')"
+    child = start("paxos", before=colours)
+    child.expect_exact("deliver")
+    child.send("q")
+    assert ("◀" in child.before + ended(child)[0]) == is_marked
+
+
+def test_ctrl_c_quits_the_menu() -> None:
+    child = start(None)
+    child.expect_exact("quit")
+    child.sendcontrol("c")
+    assert ended(child)[1] == 0

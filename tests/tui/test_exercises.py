@@ -74,7 +74,7 @@ async def test_enter_on_another_message_a_node_or_a_timer_selects_the_right_mess
         assert d.step == 2 and d.session.last().pid == "p1"
 
 
-@pytest.mark.parametrize("typed", ["deliver *", "finish", "until Ack in flight", "search", "goto 0"])
+@pytest.mark.parametrize("typed", ["deliver *", "until Vote in flight", "search", "goto 0"])
 @on_screen
 async def test_a_typed_command_is_refused_too(typed):
     async with playing("tutorial", SMALL, until=None) as d:

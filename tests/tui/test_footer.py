@@ -31,7 +31,7 @@ FAULTS = [
 RIVALS = [
     {"next", "wave", "step"},
     {"run", "until", "finish", "random"},
-    {"undo", "undo_all", "again", "return"},
+    {"undo", "undo_all", "again"},
     {"details", "whole_queue"},
 ]
 """Keys that do the same thing in a newcomer's eyes."""
@@ -52,7 +52,7 @@ def list_shown(offers, columns):
     """Return the ids in a footer of this width, after checking the rules for every footer."""
     shown = select_footer_actions(offers, columns + 1)
     ids = {action.id for action in shown}
-    assert len(shown) <= 12
+    assert len(ids - {"details"}) <= 12
     assert width("  ".join(f"{action.key} {action.label}" for action in shown)) <= columns
     assert all(len(ids & rivals) <= 1 for rivals in RIVALS), ids
     assert not ids & {ENTER_RIVALS.get(action.label) for action in shown if action.id == "deliver"}
@@ -60,10 +60,10 @@ def list_shown(offers, columns):
 
 
 def check_help(actions, offers):
-    """The help begins with at most twelve keys and partition, and so with all of the footer."""
+    """The help begins with at most twelve keys, partition and details: all of the footer."""
     dozen = select_dozen(offers)
-    heading, *rows = (plain_text(item.text).split() for item in help_page(actions, offers)[:14])
-    wanted = {a.key for a in offers if a in dozen or a.id == "cut"}
+    heading, *rows = (plain_text(item.text).split() for item in help_page(actions, offers)[:15])
+    wanted = {a.key for a in offers if a in dozen or (a.id in ("cut", "details") and a.footer)}
     first_keys = {row[0] for row in rows[: len(wanted)]}
     assert heading[0] == "Main" and len(dozen) <= 12
     assert first_keys == wanted
@@ -89,11 +89,13 @@ def test_after_a_fault_every_footer_offers_undo_why_and_the_way_out_of_the_detai
 def test_80_columns_hold_the_main_keys_and_every_remedy(fault, diverged):
     session = played("paxos", "ask p1 Propose value=A", *fault)
     selection = Selection(session.state)
-    situation = Situation(selection, failed=True, script=diverged, diverged=diverged)
+    situation = Situation(selection, failed=True, off_script=diverged, diverged=diverged)
     remedies = {"heal": session.world.cuts, "recover": session.world.down}
-    wanted = {*MESSAGE_KEYS, "run", "why", "undo", *filter(remedies.get, remedies)}
-    missing = wanted - list_shown(offer_actions(situation), 80)
-    assert missing == ({"run"} if all(remedies.values()) else set())
+    shown = list_shown(offer_actions(situation), 80)
+    # There is room for two of these: the way back to the script, the remedies, and then `run`.
+    others = ["return"] if diverged else []
+    others += [*filter(remedies.get, remedies), "run"]
+    assert shown >= {*MESSAGE_KEYS, "why", "undo", *others[:2]}
 
 
 @pytest.mark.parametrize("faults", [(), ("crash r3",), ("crash r3", "cut r1>r2")])
@@ -125,8 +127,8 @@ def test_the_help_begins_with_the_main_keys_even_while_they_can_do_nothing():
 def test_the_other_screens_keep_the_same_rules():
     _, menu, _, comparison, course = keymap.SCREENS
     screens = [(menu, menu), (course, course)]
-    for continues, midway in product([False, True], repeat=2):
-        screens.append((comparison, offer_lane_actions(continues, midway, "", True)))
+    for continues, midway, diverged in product([False, True], repeat=3):
+        screens.append((comparison, offer_lane_actions(continues, midway, diverged, "", True)))
     for actions, offers in screens:
         check_help(actions, offers)
         assert all(list_shown(offers, columns) for columns in WIDTHS)
@@ -134,17 +136,24 @@ def test_the_other_screens_keep_the_same_rules():
 
 
 @on_screen
-async def test_off_the_script_the_footer_offers_undo_and_the_story_the_way_back() -> None:
+async def test_off_the_script_the_footer_offers_undo_and_the_way_back() -> None:
     async with playing(DUEL, (80, 24), until=None) as d:
         assert "J from start" in d.pane("keys") and "undo" not in d.pane("keys")
         await d.press("x")
         assert "B returns to it" in d.pane("story")
-        assert all(key in d.pane("keys") for key in ("x drop", "r run", "u undo"))
+        assert all(key in d.pane("keys") for key in ("B back", "x drop", "r run", "u undo"))
         await d.press("L")
-        assert "r run" in d.pane("keys") and "u undo" in d.pane("keys")
+        assert all(key in d.pane("keys") for key in ("B ", "r run", "u undo"))
         await d.press("escape", "B", "space")
         assert "space next  enter deliver  x drop  d dup  f forge" in d.pane("keys")
         assert "= rules" in d.pane("keys")
+
+
+@pytest.mark.parametrize("name", [DUEL, "om1_n4_commander", "paxos"])
+@on_screen
+async def test_a_footer_with_room_offers_the_details(name) -> None:
+    async with playing(name, until=None) as d:
+        assert "  tab " in d.pane("keys")
 
 
 @on_screen

@@ -91,7 +91,7 @@ async def test_a_comparison_leaves_its_script_in_all_lanes():
     async with starting(Playground(lanes=lanes), SIZE) as d:
         await d.press("L")
         before = d.text()
-        type_at_once(d, "cp1\n")
+        type_at_once(d, ":crash p1\n")
         await d.until(lambda: DIVERGED in d.text())
         assert all("p1" in each.world.down for each in lanes.sessions.values())
         assert "p1 ✖ crashed" in d.text()

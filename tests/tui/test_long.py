@@ -204,7 +204,7 @@ async def test_of_a_long_log_the_last_thousand_lines_are_copied() -> None:
         d.play.query_one(Log).focus()
         await d.press("Y")
         assert d.app.clipboard.count("\n") == 999
-        assert "copied: 1000 lines" in d.notices()
+        assert "to copy 1000 lines" in d.notices()
 
 
 @pytest.mark.slow

@@ -191,6 +191,6 @@ async def test_a_page_is_copied_whole() -> None:
         assert "y copy" in d.text()
         await d.press("y")
         copied = d.app.clipboard
-        assert "phase" in copied and "accept" in copied and "copied: " in d.notices()
+        assert "phase" in copied and "accept" in copied and "to copy " in d.notices()
         await d.press("escape", "o", "y")
         assert "At most one value is ever chosen" in d.app.clipboard

@@ -207,11 +207,15 @@ async def test_a_question_is_answered_before_the_script_goes_on() -> None:
 
 
 @on_screen
-async def test_a_script_step_that_fails_names_its_location() -> None:
-    async with playing() as d:
-        await d.command("crash p1")
+async def test_a_script_step_that_fails_names_its_location(tmp_path) -> None:
+    path = tmp_path / "mine.toml"
+    path.write_text(
+        'title = "Mine"\nprotocol = "paxos"\n'
+        '[[step]]\nsay = "It fails."\ndo = ["crash p1", "ask p1 Propose value=A"]\n'
+    )
+    async with playing(str(path)) as d:
         await d.press("space")
-        assert "px_duel.toml:" in d.notices() and "p1 is down" in d.notices()
+        assert "mine.toml:5:" in d.notices() and "p1 is down" in d.notices()
 
 
 @on_screen

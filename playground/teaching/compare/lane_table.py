@@ -131,8 +131,9 @@ def _join_columns(table: Sequence[Column], columns: int) -> list[Line]:
 
 
 def fit_title(lane: Lane, columns: int) -> str:
-    """Return a lane's title if a screen of this width has room for it, or else its name."""
-    return lane.heading if width(lane.heading) <= columns * MAX_TITLE_SHARE else lane.name
+    """Return a lane's title if a screen of this width has room for it, or else a shorter name."""
+    fits = width(lane.heading) <= max(columns * MAX_TITLE_SHARE, width(lane.name))
+    return lane.heading if fits else lane.name
 
 
 def name_lane(index: int, name: str, mark: str) -> Line:

@@ -182,8 +182,8 @@ def help_page(
     other actions by group, commands, symbols and terms.
     """
     dozen = {action.name for action in select_dozen(offers)}
-    # A partition is a main move, but in the dozen it would displace a key that the footer needs.
-    dozen |= {action.name for action in offers if action.id == "cut" and action.footer}
+    # These are main keys, but in the dozen they would displace one that the footer needs.
+    dozen |= {each.name for each in offers if each.id in ("cut", "details") and each.footer}
     actions = available_actions(actions)
     shared = _find_shared_key(actions)
     first_rows = [*_action_rows((each for each in actions if each.name in dozen), shared)]

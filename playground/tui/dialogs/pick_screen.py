@@ -14,8 +14,10 @@ from textual.binding import Binding, BindingType
 from textual.containers import Vertical
 from textual.content import Content
 
+from playground.text.english import format_count
 from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, wrap
 from playground.text.terms import term_of
+from playground.tui import host
 from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Hint, KeyHints
 from playground.tui.widgets.lines import FRAME_COLUMNS, CursorLines, Lines
@@ -46,7 +48,7 @@ class PickScreen(Modal[str]):
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("enter", "choose", "choose", show=False),
         Binding("y,Y", "copy", "copy", show=False),
-        Binding("escape,q,question_mark,f1", "dismiss('')", "close", show=False),
+        Binding("escape,q,question_mark,f1,f2", "dismiss('')", "close", show=False),
     ]
 
     def __init__(
@@ -123,7 +125,7 @@ class PickScreen(Modal[str]):
     def action_copy(self) -> None:
         lines = [plain_text(item.text).rstrip() for item in self._items]
         self.app.copy_to_clipboard("\n".join(lines))
-        self.notify(f"copied: {len(lines)} lines", markup=False)
+        self.notify(host.current.announce_copy(format_count(len(lines), "line")), markup=False)
 
     def action_choose(self) -> None:
         value = self.query_one(PickList).value

@@ -2,7 +2,8 @@
 
 The help begins with the *dozen*, and the footer shows those of them that would do something now.
 A main action keeps its place in the dozen even while it can do nothing, so that a newcomer always
-finds it in the help. The other places go to the actions with the highest priority.
+finds it in the help. The other places go to the actions with the highest priority. The key for
+the details needs no place: the footer adds it if there is room.
 """
 
 from __future__ import annotations
@@ -16,7 +17,12 @@ from playground.values import replace
 
 MAX_KEYS = 12
 
-SHORT_LABELS: dict[ActionId, str] = {"duplicate": "dup"}
+SHORT_LABELS: dict[ActionId, str] = {
+    "duplicate": "dup",
+    "details": "list",
+    "return": "back",
+    "whole_queue": "close",  # longer, but its own label would be the same as that
+}
 """The labels for a footer that is too narrow for all its keys."""
 
 
@@ -29,7 +35,8 @@ def select_dozen(actions: Sequence[UserAction]) -> list[UserAction]:
 
 def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
     """Return the most important of the dozen that fit, in their original order."""
-    offered = [a for a in select_dozen(actions) if a.footer]
+    dozen = select_dozen(actions)
+    offered = [a for a in actions if a.footer and (a in dozen or (a.id == "details" and a.pressed))]
     fitting = _fit(offered, columns)
     if len(fitting) == len(offered):
         return fitting

@@ -48,8 +48,12 @@ FALLBACKS = {
     "view.letters": "t",
     "view.notes": "n",
     "script.votes": "v",
+    "menu.read_on": "ctrl+down",
+    "menu.read_back": "ctrl+up",
+    "menu.help": "f1",
+    "menu.quit": "ctrl+q",
 }
-"""Replacement keys ("" for none) for actions that were added in later versions.
+"""Replacement keys ("" for none) for actions that were added, or got a key, in later versions.
 
 They apply if a config file assigns the action's default key to another action.
 """

@@ -202,7 +202,7 @@ def _describe_comparison(entry: Entry) -> list[Line]:
     lines = [line((make_visible(found.title), "strong")), line((entry.name, "dim"))]
     lines += [(), *_conclude(entry, found.lesson), line(("Side by side:", "dim"))]
     for lane in found.lane:
-        name = make_visible(lane.name)
+        name = make_visible(lane.heading)
         lines.append(line(("  ", ""), (name, "strong"), (f"  {lane.protocol}", "dim")))
     lines.append(line((f"{_count_steps(found.step)} steps", "dim")))
     return lines + narration_text.format_sources(found.seeds)

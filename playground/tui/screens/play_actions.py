@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, cast
 
 from playground.protocol import Pid
+from playground.tui import host
 from playground.tui.lazy import lazy_import
 from playground.views.event_text import spell_envelope
 from playground.views.node_view import node_view
@@ -65,8 +66,8 @@ class ViewActions:
             text = "\n".join(spell_envelope(flight.envelope) for flight in flights)
         self.play.app.copy_to_clipboard(text)
         lines = text.count("\n") + 1
-        summary = text if lines == 1 else f"{lines} lines"
-        self.play.notice(f"copied: {summary}", wrong=False)
+        summary = f"“{text}”" if lines == 1 else f"{lines} lines"
+        self.play.notice(host.current.announce_copy(summary), wrong=False)
 
     def action_details(self) -> None:
         self._choose_view(details=not self.play.panes.details)

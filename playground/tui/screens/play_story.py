@@ -40,10 +40,7 @@ def split_story(
         if count_rows([*text, *prompt]) <= rows:
             text += prompt
             prompt = []
-    if count_rows([*recap, *text]) <= rows:
-        text = [*map(dim, recap), *text]
-    else:
-        prompt = [*map(dim, recap), *prompt]
+    text = [*map(dim, recap), *text]
     # As many whole paragraphs as fit stay above, and the others lead the prompt.
     fit = max(n for n in range(len(text) + 1) if count_rows(text[:n]) <= rows)
     hint = [line((make_visible(narrator.hint), "dim"))] if narrator.hint else []

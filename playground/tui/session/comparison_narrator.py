@@ -64,7 +64,7 @@ class ComparisonNarrator(RulesNarrator):
 
     def _introduce_lanes(self) -> Line:
         """List the lanes. Their names are quoted, since they need not be nouns."""
-        names = [f'"{make_visible(name)}"' for name in self._lanes.sessions]
+        names = [f'"{make_visible(name)}"' for name in self._lanes.titled]
         return line(f"One script runs in {format_count(len(names), 'lane')}: {join_words(names)}.")
 
     def current_text(self) -> list[Line]:

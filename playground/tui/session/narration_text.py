@@ -60,6 +60,13 @@ def given_line(given: GivenState) -> Line:
     return line(("Given state; ", "dim"), key, ("lists it. Filled in: ", "dim"), f"{filled}.")
 
 
+def lane_line(pending_key: str) -> Line:
+    """Introduce the copy of a comparison's lane, and say how to return."""
+    again = f"Press `{pending_key}` again to act on this copy."
+    use = again if pending_key else "Your moves change only this copy."
+    return style_prose(f"{use} `{key_of('menu')}` returns to the comparison.")
+
+
 def conclusion_lines(lesson: str) -> list[Line]:
     paragraphs = parse_paragraphs(lesson)
     return [line(("Conclusion: ", "kind"), *paragraphs[0]), *paragraphs[1:]] if paragraphs else []
@@ -74,7 +81,7 @@ def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list
     beside = line(*chain.from_iterable(choices))
     together = [beside] if line_width(beside) <= columns else choices
     asking = line(("? ", "now"), *brighten(style_prose(question.question)))
-    return [*narrator.feedback, asking, *together]
+    return [asking, *together, *narrator.feedback]
 
 
 def _choice_line(narrator: Questions, question: Question, number: int) -> Line:

@@ -19,6 +19,11 @@ def rounds_colours(app: App[Any]) -> bool:
     return app.console.color_system == "256" and not app.is_headless
 
 
+def has_few_colours(app: App[Any]) -> bool:
+    """Check for a terminal with 16 colours, to which all dark backgrounds round as black."""
+    return app.console.color_system in ("standard", "windows") and not app.is_headless
+
+
 def raise_contrast(look: Style, app: App[Any]) -> Style:
     """Move the text's colour towards white or black until it stands out after rounding."""
     if not rounds_colours(app) or not look.color or not look.bgcolor or not look.bgcolor.triplet:

@@ -23,6 +23,7 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width, make_visible, style_prose, wrap
 from playground.tui.timers import TimerSlot
 from playground.tui.widgets.ascii_filter import AsciiFilter
+from playground.tui.widgets.contrast import has_few_colours
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.values import replace
@@ -143,7 +144,8 @@ class Stage(Lines):
         if not self.is_attached:
             return False
         in_ascii = any(isinstance(each, AsciiFilter) for each in self.get_line_filters())
-        return in_ascii or self.app.no_color or self.app.native_ansi_color
+        app = self.app
+        return in_ascii or app.no_color or app.native_ansi_color or has_few_colours(app)
 
     def choose_layout(self, columns: int) -> StageLayout:
         """Return the layout for this width, building it unless the cached one still applies."""

@@ -103,7 +103,7 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
     """Draw "p1 ★ LEADER · term 2" for a card. Its `deck` is the nodes that share it."""
     view = deck[0]
     pids = [each.pid for each in deck]
-    name = clip(_name_deck(pids), columns)
+    name = clip(_name_deck(pids, columns), columns)
     sign, _, fill, tag = _find_standing(view)
     is_crowded_out = view.bug in _list_overflowing_bugs(scene, columns)
     text, rest = _split_status(view, name, columns, with_bug=view.corrupt or not is_crowded_out)
@@ -150,11 +150,10 @@ def _list_overflowing_bugs(scene: Scene, columns: int) -> frozenset[str]:
     return frozenset(rest.bug for rest in rests if rest.bug)
 
 
-def _name_deck(pids: Sequence[str]) -> str:
-    """List the nodes of a card, or count them if that is shorter."""
-    if len(pids) == 1:
-        return pids[0]
-    return min(node_list(pids), f"{len(pids)} nodes", key=len)
+def _name_deck(pids: Sequence[str], columns: int) -> str:
+    """List the nodes of a card if that takes at most half of it, or else count them."""
+    names = node_list(pids)
+    return names if len(pids) == 1 or width(names) <= columns // 2 else f"{len(pids)} ×"
 
 
 def _find_standing(view: NodeView) -> _Standing:

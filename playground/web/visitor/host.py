@@ -57,6 +57,9 @@ class VisitorHost(Host):
     def announce_report(self, path: Path) -> str:
         return "a report was saved on the server"
 
+    def announce_copy(self, what: str) -> str:
+        return f"asked the browser to copy {what}"
+
     def upload(self, name: str, content: bytes) -> str:
         """Keep an uploaded file and return its name, which replaces no other.  Raises BadInput."""
         given = Path(Path(name).name)
