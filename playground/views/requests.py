@@ -160,6 +160,8 @@ def _find_obstacle(request: ClientRequest, state: State) -> RequestOutcome | Non
     elif request.crashed:
         return RequestOutcome("unknown", f"no reply: {pid} crashed")
     if why := _unreachable_nodes(state).get(pid):
+        if why == CUT_OFF_LABEL and _has_traffic(pid, state):  # its own side may suffice
+            return _describe_wait(request, state)._replace(obstructed=True)
         return _report_obstruction(f"{pid} is {why}")
     if not field and (peers := _unreachable_receivers(pid, state)):
         if _has_other_activity(pid, state):  # the blocked messages may not be needed
@@ -349,6 +351,13 @@ def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
     receivers = {envelope.dst for envelope in envelopes if envelope.src == pid}
     blocked = all(dst in world.down or (pid, dst) in world.cuts for dst in receivers)
     return naturally(receivers) if blocked else []
+
+
+def _has_traffic(pid: Pid, state: State) -> bool:
+    """Check whether a message from or to a node can arrive."""
+    flights = islice(state.flights.values(), MAX_SCANNED_MESSAGES)
+    own = (each for each in flights if pid in (each.envelope.src, each.envelope.dst))
+    return any(why_not_deliverable(state, each) is None for each in own)
 
 
 def _has_other_activity(pid: Pid, state: State) -> bool:

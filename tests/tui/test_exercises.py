@@ -57,6 +57,7 @@ async def test_a_wrong_key_changes_nothing_and_names_the_right_one(seed):
                 assert re.search(f"press {right} to|your turn|{right} heals", d.notices()), key
             await complete(d, slice(index, index + 1))
             assert d.play.narrator.heading == f"exercise {index + 2} of 15" and not d.notices()
+        assert "Nothing is in flight." in d.text()  # and no key that would be refused
         await complete(d, slice(-1, None))
         closing = d.prose("story")
         assert all(key in closing for key in ("protocol. In", " space ", " 1-9 ", " B "))
@@ -74,7 +75,7 @@ async def test_enter_on_another_message_a_node_or_a_timer_selects_the_right_mess
         assert d.step == 2 and d.session.last().pid == "p1"
 
 
-@pytest.mark.parametrize("typed", ["deliver *", "until Vote in flight", "search", "goto 0"])
+@pytest.mark.parametrize("typed", ["deliver *", "until Vote in flight", "search", "setup n=3"])
 @on_screen
 async def test_a_typed_command_is_refused_too(typed):
     async with playing("tutorial", SMALL, until=None) as d:
@@ -122,6 +123,26 @@ async def test_an_exercise_whose_command_is_impossible_takes_any_move(tmp_path):
     async with playing(name, SMALL, until=None) as d:
         await d.press("enter")
         assert "exercise 2 of" in d.text()
+
+
+@on_screen
+async def test_a_command_for_several_messages_is_spelled_out(tmp_path):
+    name = write_tutorial(tmp_path, "deliver Prepare c>p1", "deliver Prepare c>*")
+    async with playing(name, SMALL, until=None) as d:
+        await d.press("enter")
+        assert d.notices() == "this exercise needs “:deliver Prepare c>*”"
+        await d.command("deliver Prepare c>*")
+        assert "exercise 2 of" in d.text()
+
+
+@on_screen
+async def test_a_live_run_goes_on_during_the_next_exercise(tmp_path):
+    name = write_tutorial(tmp_path, 'action = "why"', 'action = "crash"\ndo = "crash c"')
+    async with playing(name, SMALL, until=None) as d:
+        await complete(d, slice(14))
+        assert not d.notices()
+        await d.command("crash c")
+        assert "tutorial complete" in d.text()
 
 
 @pytest.mark.parametrize(

@@ -240,3 +240,13 @@ async def test_a_protocol_is_found_by_its_id_and_listed_by_its_title() -> None:
         await d.type("synod_ofcons")
         await d.until(lambda: "consensus/synod_ofcons" in d.pane("preview"))
         assert "▸ Synod " in d.pane("entries")
+
+
+@on_screen
+async def test_a_preview_offers_more_only_until_its_end() -> None:
+    async with starting(Playground(), (80, 24)) as d:
+        await d.until(lambda: "↓ more" in d.text())
+        await d.press(*["ctrl+r"] * 20)
+        assert "↓ more" not in d.text()
+        await d.press("ctrl+b")
+        assert "↓ more" in d.text()

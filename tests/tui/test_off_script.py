@@ -2,8 +2,12 @@
 
 import pytest
 
+from playground.catalog import scenarios
 from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs import long_run_screen
+from playground.tui.session.answers import list_questions
+from playground.tui.session.open_session import OpenSession
+from playground.tui.session.review import Review
 from tests.tui.driver import DUEL, on_screen, playing, starting
 
 SMALL = (80, 24)
@@ -89,5 +93,33 @@ async def test_a_key_for_a_message_only_selects_one_while_a_timer_is_selected():
         assert "p1 ◷ Retry" in d.text()
         await d.press("x")
         assert d.step == 2 and "p1 → a1  Prepare" in d.text()
+        await d.press("x", "x")
+        assert d.step == 4 and d.session.last().command == "drop m2"
+
+
+@on_screen
+async def test_in_the_details_a_key_acts_on_the_marked_row_at_once():
+    async with playing("paxos", details=True) as d:
+        await d.command("cut {p1} | {p2,a1,a2,a3}")
         await d.press("x")
         assert d.session.last().command == "drop m1"
+
+
+@on_screen
+async def test_a_review_does_not_offer_to_continue_a_diverged_lesson():
+    question = list_questions(scenarios.find("om1_n4_commander"))[0]
+    async with starting(Playground(opened=OpenSession.open_review(Review([question])))) as d:
+        await d.press("1")
+        assert "space continues" in d.text()
+        await d.press("F")
+        assert "N ends the review" in d.text() and "space" not in d.text()
+
+
+@on_screen
+async def test_a_partition_is_not_blamed_while_a_request_is_on_its_way():
+    async with comparing("4a") as d:
+        await d.press("3", "enter")
+        await d.command("ask c2 Read")
+        assert "c2 Read  pending" in d.text() and "c2 is cut off" not in d.text()
+        await d.press("x")
+        assert "pending: c2 is cut off" in d.text()

@@ -199,8 +199,8 @@ def test_a_late_order_does_not_mark_a_general_as_a_traitor() -> None:
     playback = Playback(scenario.load(scenarios.find("om_async")))
     for _ in playback.play():
         pass
-    head, to_l1, _ = rows(playback.session)
-    assert to_l1.split()[2:5] == ["ATTACK", "RETREAT", "RETREAT"]  # one from the loyal l2
+    head, to_l1, *_ = rows(playback.session)
+    assert to_l1.split()[2:5] == ["ATTACK", "(RETREAT)", "RETREAT"]  # the loyal l2's is late
     assert "l2 ☠" not in head
 
 

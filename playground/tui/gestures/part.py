@@ -40,6 +40,10 @@ class PlayView(Protocol):
         """Whether the user sees the session, and is neither typing nor in a dialog."""
 
     @property
+    def lists_messages(self) -> bool:
+        """Whether the messages are shown as a table, which always marks the current one."""
+
+    @property
     def explains_idle(self) -> bool:
         """Whether the screen says that nothing is in flight, and why. No notice repeats that."""
 

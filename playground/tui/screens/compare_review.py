@@ -34,6 +34,6 @@ class CompareReview(Compare):
         narrator = self.narrator
         if narrator.open or narrator.wave:
             return page
-        has_more = narrator.has_more or not lanes.over
+        has_more = (narrator.has_more or not lanes.over) and not narrator.withheld
         keys = self.review.describe_keys(key_of("next", COMPARE_ACTIONS), has_more)
         return page._replace(prompt=[*page.prompt, line((keys, "dim"))])

@@ -32,4 +32,5 @@ class ReviewNarrator(ScriptNarrator):
     def hint(self) -> str:
         if self.open or self.wave:
             return super().hint
-        return self._review.describe_keys(key_of("next"), self._opened.scripted or self.has_more)
+        has_more = (self._opened.scripted or self.has_more) and not self.withheld
+        return self._review.describe_keys(key_of("next"), has_more)

@@ -48,9 +48,13 @@ class Prose(Lines):
 
     @property
     def more(self) -> str:
-        """The remark in the lower edge, with a hint if the text overflows."""
-        more = "↓ more" if self.count() > self.rows else ""
+        """The remark in the lower edge, with a hint if further text follows."""
+        more = "↓ more" if self.scroll_offset.y + self.rows < self.count() else ""
         return " · ".join(filter(None, (self._about, more)))
+
+    def handle_scroll(self) -> None:
+        self.set_title(self._title, self.more)
+        super().handle_scroll()
 
     def count_lines(self, paragraphs: Sequence[Line], columns: int) -> int:
         """Return the number of lines that the paragraphs take at a given width."""

@@ -114,7 +114,9 @@ def test_of_fifty_nodes_equal_ones_share_a_card_but_not_the_selected_messages_en
     session = play("raft", "run live 130", n=50)
     envelope = Selection(session.state).flight.envelope
     header = text(draw(session))[1]
-    assert " nodes" in header and f"{envelope.src} " in header and f"{envelope.dst} " in header
+    assert "p10-p38 follower" in header
+    assert f"{envelope.src} " in header and f"{envelope.dst} " in header
+    assert " × follower" in text(draw(session, 80))[1]
 
 
 @pytest.mark.parametrize(("nodes", "columns"), [(3, 120), (9, 120), (5, 80)])
