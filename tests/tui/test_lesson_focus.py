@@ -7,6 +7,7 @@ import pytest
 from playground.catalog import comparisons, scenario, scenarios
 from playground.session.playback.playback import Playback
 from playground.session.playback.waivers import list_expected_violations
+from playground.teaching.compare.lane_table import fit_title
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.screens.compare import Compare
@@ -38,7 +39,9 @@ async def test_each_step_shows_its_main_lane(name: str, keys: tuple[str, ...]) -
             if lanes.done > seen:
                 seen = lanes.done
                 for main in lanes.comparison.step[seen - 1].list_subjects(names)[:1]:
-                    assert f"▶ {names.index(main) + 1} {main}" in d.text(), seen
+                    index = names.index(main)
+                    title = fit_title(lanes.lanes[index], SMALL[0])
+                    assert f"▶ {index + 1} {title}" in d.text(), seen
 
 
 @on_screen
