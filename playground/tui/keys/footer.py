@@ -17,12 +17,7 @@ from playground.values import replace
 
 MAX_KEYS = 12
 
-SHORT_LABELS: dict[ActionId, str] = {
-    "duplicate": "dup",
-    "details": "list",
-    "return": "back",
-    "whole_queue": "close",  # longer, but its own label would be the same as that
-}
+SHORT_LABELS: dict[ActionId, str] = {"duplicate": "dup", "details": "list", "return": "back"}
 """The labels for a footer that is too narrow for all its keys."""
 
 
