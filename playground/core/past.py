@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from playground.core.actions import Action, Ask, Crash, Drop
+from playground.core.actions import Action, Ask, Crash, Drop, StartCrash
 from playground.core.assumptions import find_breaches, find_excess_faults
 from playground.core.crash_bounds import note_reboot
 from playground.core.requests import Requests, record_step
@@ -63,7 +63,7 @@ def list_excuses(
     """
     kinds = {type(action.input if isinstance(action, Ask) else action) for action in actions}
     happened: dict[Excuse, object] = {
-        "crash": Crash in kinds or began_down,
+        "crash": Crash in kinds or StartCrash in kinds or began_down,
         "permanent crash": down,
         "loss": Drop in kinds,
         "suspicion": Accuse in kinds,

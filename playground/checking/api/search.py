@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
@@ -39,6 +39,7 @@ from playground.checking.model_checker.result import (
     add_remarks,
     collect_forged,
 )
+from playground.checking.model_checker.start_faults import add_start_faults
 from playground.checking.model_checker.timekeeping import keep_deadline, read_clock
 from playground.checking.portfolio.check import check_protocol
 from playground.checking.search.change_verdict import ChangeCheck
@@ -55,6 +56,7 @@ from playground.checking.search.verdicts import (
     format_failure,
     judge_clean_search,
     judge_violation,
+    name_searches,
 )
 from playground.core import Ask, World, begin
 from playground.core.client_programs import start_client
@@ -340,7 +342,11 @@ def _drive(
     homes    the protocol's modules, which a cluster's workers must import
     forging  supplies the forgeries of a second pass
     """
-    local = request.options.make_driver(lambda: [first], request.progress)
+
+    def list_starts() -> Iterable[Start]:
+        return [first] if request.options.walks else add_start_faults(first.world, lambda: [first])
+
+    local = request.options.make_driver(list_starts, request.progress)
     with _use_cluster(request.options.cluster, local, [*homes]) as driver:
         if forging is None:
             found = driver.retry_past_failures(verify)
@@ -350,7 +356,9 @@ def _drive(
     if result.stopped == "cluster":
         covered = f"no violation in the {format_total(result.states, 'state')} until then"
         raise SearchError("; ".join((*result.cluster_problems, covered)))
-    return result
+    if broken := result.violation:
+        result = replace(result, violation=replace(broken, trace=(*found.prefix, *broken.trace)))
+    return replace(result, start=first.world)
 
 
 def _run_auto(protocol: ProtocolFile, request: _Request) -> Result:
@@ -371,6 +379,9 @@ def _run_auto(protocol: ProtocolFile, request: _Request) -> Result:
             raise KeyboardInterrupt
         unvaried = found.search.never_varied
         result = replace(found.result, checked=tuple(found.checked), never_varied=unvaried)
+        if unsearched := found.search.unsearched:
+            verdict = Verdict("not found", detail=f"a limit stopped {name_searches(unsearched)}")
+            result = replace(result, headline=verdict.format_sentence())
         return _add_doubt(result, found.change)
     # The session's actions include the choice of traitors, so the run starts at its world.
     violation = replace(found.result.violation, trace=found.actions)

@@ -34,6 +34,16 @@ TIMEOUTS = (*COUNTS, 12, 16, 24, 32)
 HORIZONS = (Instant(1), Instant(10), TIME_HORIZON, Instant(100))
 """The values of the limit on time, in a model with clocks. A plain search has TIME_HORIZON."""
 
+FAULT_NOUNS = {
+    "crashes": "crashes",
+    "drops": "losses",
+    "duplicates": "duplicates",
+    "drifts": "clock drift",
+    "corrupt": "traitors",
+    "forgeries": "forgeries",
+}
+"""The ladders that add faults, with the names of these."""
+
 
 class Ladder(NamedTuple):
     """A field of `SearchOptions`, and its values from the cheapest to the most general.

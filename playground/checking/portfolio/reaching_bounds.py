@@ -28,7 +28,6 @@ from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import is_large
 from playground.core import (
     Action,
-    Crash,
     World,
 )
 from playground.protocol import Instant
@@ -116,7 +115,7 @@ class ReachingBounds(HintedSearches):
         for run in probe.shrink(target):  # noqa: B007 - the last one is the simplest
             if not self._watch.remaining:
                 return
-        self.needs_restarts |= Crash in map(type, run) and probe.limits.model.recovery
+        self.needs_restarts |= bool(list_crashed(run)) and probe.limits.model.recovery
         asks, has_reports = probe.split_inputs(run)
         bounds = _choose_bounds(self._session.world, run)
         if has_reports:

@@ -29,7 +29,7 @@ def count_used(start: World, run: Sequence[Action], is_goal: bool = False) -> di
     duration = sum(action.by for action in run if isinstance(action, Elapse))
     timing = {"timers": used[Fire]} if start.time is None else {"horizon": duration}
     return timing | {
-        "crashes": used[Crash],
+        "crashes": len(list_crashed(run)),
         "recoveries": used[Recover],
         "drops": used[Drop] if do_losses_matter(start, liveness=is_goal) else 0,
         "duplicates": used[Duplicate],

@@ -5,6 +5,7 @@ A *change* is a user's variant of a protocol, which overrides some of its method
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Literal
 
@@ -115,6 +116,10 @@ def judge_clean_search(result: Result, bounds: str, stop: str) -> Verdict:
         return Verdict("not found", scope="in an incomplete search", detail=stop)
     scope = "under an assumption" if result.assumed else ""
     return Verdict("complete", scope=scope, detail=f"no violation {bounds}")
+
+
+def name_searches(faults: Sequence[str]) -> str:
+    return f"the searches with {join_words(faults, 'or')}"
 
 
 def answer_path(result: Result) -> Answer:

@@ -62,8 +62,8 @@ def test_an_input_behind_an_undeclared_reply_is_not_counted(tmp_path):
 
 
 def test_an_input_that_follows_only_a_crash_is_not_counted(tmp_path):
+    path = write_store(tmp_path, model="crashes=1")
     with pytest.warns(UserWarning, match="@no_reply"):
-        path = write_store(tmp_path, model="crashes=1")
         result = search(path, faults=Faults(crashes=1, recoveries=1))
     assert "Get" not in result.headline
 
@@ -94,4 +94,4 @@ def test_the_inputs_of_a_node_that_stays_down_are_not_counted(tmp_path):
     session = Session(load(write_store(tmp_path, on_put="@no_reply")))
     session.say("crash a")
     result = search(session.world, session.properties, asks=session.protocol.workload(()))
-    assert result.headline == "Complete: no violation with no inputs."
+    assert result.headline == "Complete: no violation with no inputs and no recoveries."
