@@ -2,16 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import partial
 from types import ModuleType
 
-from playground.protocol import Property, System
+from playground.protocol import Output, Property, Role, System
+from playground.protocol.non_verdicts import find_function
 from playground.protocol.pictures import Drawing, Picture, Timeline
 from playground.values import replace
 
 LINEARIZABILITY = "Linearizability"
 """The label of the property whose violations a problem's timeline marks."""
+
+
+def may_adopt(
+    pictures: Iterable[Picture],
+    problem: ModuleType,
+    top: Sequence[type[Role]],
+    chosen: Iterable[Property],
+) -> bool:
+    """Check whether a module's pictures are about nodes with the roles `top`.
+
+    A picture without observations reads the fields of its module's roles. And one that is about a
+    layer would miss what passes within a node, and merge the layer's instances.
+    """
+    name = problem.__name__
+    if any(each and each.__module__ == name for each in (find_function(p.check) for p in chosen)):
+        return True
+    if top and not any(picture.sees for picture in pictures):
+        return any(base.__module__ == name for role in top for base in role.__mro__)
+    handled = (event for role in top for event in role.handlers if not issubclass(event, Output))
+    return not any(role.layers for role in top) or any(each.__module__ == name for each in handled)
 
 
 def adopt_pictures(

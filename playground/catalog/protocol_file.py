@@ -27,7 +27,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, TypeVar
 
-from playground.catalog.adopted_pictures import adopt_pictures
+from playground.catalog.adopted_pictures import adopt_pictures, may_adopt
 from playground.catalog.arguments import convert_argument
 from playground.catalog.bugs import Bug
 from playground.catalog.changes import (
@@ -107,6 +107,7 @@ class ProtocolFile:
     below: tuple[type[Role], ...] = ()  # the roles of layers from other protocols
     is_changed: bool = False  # the nodes run a change, which has other promises
     names: Map[Pid, Pid] = Map()  # the new name of each node, if the setting `names` gives one
+    top: tuple[type[Role], ...] = ()  # the roles of the nodes themselves, once they are known
 
     @property
     def place(self) -> str:
@@ -237,9 +238,11 @@ class ProtocolFile:
         module_names = dict.fromkeys(event.__module__ for event in self.events.values())
         problems = (sys.modules[name] for name in module_names if name in sys.modules)
         for module in (self.module, *problems):
-            if found := [x for x in vars(module).values() if isinstance(x, Picture)]:
-                is_own = module is self.module
-                return tuple(found) if is_own else adopt_pictures(found, module, self.properties)
+            found = tuple(x for x in vars(module).values() if isinstance(x, Picture))
+            if found and module is self.module:
+                return found
+            if found and may_adopt(found, module, self.top, self.properties):
+                return adopt_pictures(found, module, self.properties)
         return ()
 
     @cached_property
@@ -492,7 +495,8 @@ class ProtocolFile:
         below = tuple(role for role in parts if role not in own)
         former = self._create_nodes(setup) if has_names(self, setup) else ()
         names = Map((old.pid, new.pid) for old, new in zip(former, nodes, strict=False))
-        return replace(self, below=below, is_changed=runs_change(nodes), names=names)
+        top = tuple(dict.fromkeys(map(type, nodes)))
+        return replace(self, below=below, is_changed=runs_change(nodes), names=names, top=top)
 
     def _with_bug(self, nodes: Nodes, arguments: Mapping[str, Any]) -> Nodes:
         """Return the nodes with the bug or changes that `bug` selects. Raises BadInput."""
@@ -573,11 +577,20 @@ def load_python_protocol(name: str, folder: Path | None, again: bool) -> Protoco
     return protocol
 
 
+def _point_to_protocol(name: str) -> str:
+    """Return the remedy if `name` is a protocol's file of known bugs or traitors, or else ""."""
+    remedies = {"_wrong.py": "--set bug=NAME", "_traitor.py": "the command corrupt NODE NAME"}
+    for ending, remedy in remedies.items():
+        if name.endswith(ending):
+            return f"; use {name.removesuffix(ending)}.py, and choose a class with {remedy}"
+    return ""
+
+
 def _validate_module(name: str, module: ModuleType) -> ProtocolFile:
     missing = [f for f in ("setup", "model", "workload") if not callable(getattr(module, f, None))]
     if missing:
         line = locate_global(module, missing[0])
-        hint = f"; write a function at {Place(name, line)}" if line else ""
+        hint = f"; write a function at {Place(name, line)}" if line else _point_to_protocol(name)
         raise BadInput(f"{name} is not a protocol file: it defines no {missing[0]}(){hint}")
     protocol = ProtocolFile(name, module)
     for setting, parameter in inspect.signature(module.setup).parameters.items():

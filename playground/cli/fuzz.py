@@ -182,7 +182,8 @@ def _report(ctx: typer.Context, result: FuzzResult, target: str, save: Path | No
         print_json(result.report())
     else:
         _print_result(ctx, result, None if saving_failed else save)
-        shared.print_mask(result.session, target)
+        if has_violation:
+            shared.print_mask(result.session, target)
     return _choose_status(result, saving_failed)
 
 

@@ -139,7 +139,8 @@ def _report(ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None) ->
             print_text()
             print_text("To repeat this search:")
             print(f"  {repeating_command}")  # unwrapped, so that it can be pasted
-        shared.print_mask(session, ctx.params["target"])
+        if has_violation:
+            shared.print_mask(session, ctx.params["target"])
     return _choose_status(outcome, saving_failed)
 
 

@@ -275,7 +275,10 @@ def print_answer(
     ctx: typer.Context, session: Session, report: Sequence[Sentence], next_command: str
 ) -> None:
     """Print a report that has no run to show."""
-    print_sentences(each for each in report if not each.is_detail)
+    verdict, *grounds = (each for each in report if not each.is_detail)
+    print_sentences([verdict])
+    print_mask(session, ctx.params["target"])
+    print_sentences(grounds)
     print(f"Next: {escape_controls(next_command)}")  # unwrapped, so that it can be pasted
     if shows_details(ctx):
         print_text()
@@ -286,7 +289,7 @@ def print_answer(
 def print_mask(session: Session, target: str) -> None:
     """Warn if the set-up keeps the selected bug from showing, or leaves a change unused.
 
-    This ends a report, where a long list cannot scroll it away.
+    This follows a clean verdict, and ends a report with a run, which would scroll it away.
     """
     if session.mask.why:
         print_text(session.mask.describe("file" if scenarios.exists(target) else "shell"), "warn")

@@ -59,7 +59,8 @@ def answer(ctx: typer.Context, session: Session, options: SearchOptions, save: P
         _print_answer(ctx, way)
         if is_possible and not saving_failed:
             shared.print_saved(save)
-        shared.print_mask(session, target)
+        if way.found.result.violation:
+            shared.print_mask(session, target)
     if way.stopped == "interrupt":
         return EXIT_INTERRUPTED
     return EXIT_BAD_INPUT if saving_failed else STATUS[way.answer]

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence, Set
-from typing import Any, TypeVar
+from typing import Any, NoReturn, TypeVar
 
 from playground.core.network import Envelope
 from playground.protocol import Pid, Role
+from playground.protocol.containment import NODE_LOOKUP_HINT
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
 
 R = TypeVar("R", bound=Role)
@@ -45,6 +46,9 @@ class SystemView:
         kind = messages.kind
         envelopes = self.envelopes(messages)
         return [(e.src, e.dst, e.message) for e in envelopes if isinstance(e.message, kind)]
+
+    def __getitem__(self, key: object) -> NoReturn:
+        raise TypeError(f"the system has no items; {NODE_LOOKUP_HINT}")
 
     def members(self, role: type[R]) -> list[R]:
         """Return the nodes and layers of a role, in setup order."""

@@ -17,7 +17,7 @@ from traceback import walk_tb
 from types import FrameType
 from typing import Any, Self, TypeVar
 
-from playground.values import FixedSet, text
+from playground.values import FixedSet, Record, text
 
 T = TypeVar("T")
 E = TypeVar("E", bound=BaseException)
@@ -174,10 +174,26 @@ def location(error: BaseException) -> str:
     return f"{file}:{line}" if file else ""
 
 
+NODE_LOOKUP_HINT = "list the nodes of a role, as in system.all(Server), and choose by their pid"
+
+
 def name_exception(error: BaseException) -> str:
     """Return an exception's type and message, with types named as a protocol's author does."""
     message = str(error).replace(FixedSet.__name__, "frozenset")
+    if isinstance(error, AttributeError):
+        message = _explain_missing(error.obj, error.name or "") or message
     return f"{type(error).__name__}: {message}" if message else type(error).__name__
+
+
+def _explain_missing(owner: object, name: str) -> str:
+    """Name the remedy for an attribute that was sought in the system or its answers, if it was."""
+    match owner:
+        case tuple((str(), str(), Record() as event)) if hasattr(event, name):
+            return f"a tuple has no field {name}; unpack it as (sender, receiver, message)"
+        case tuple((str(), Record() as event)) if hasattr(event, name):
+            return f"a tuple has no field {name}; unpack it as (pid, event)"
+    is_system = hasattr(type(owner), "told") and hasattr(type(owner), "correct")
+    return f"the system has no {name}; {NODE_LOOKUP_HINT}" if is_system else ""
 
 
 def describe_exception(error: BaseException, circumstances: str = "") -> str:
