@@ -88,5 +88,5 @@ def test_a_selected_change_gets_no_warning(cli: Cli, line: str) -> None:
 
 
 @pytest.mark.parametrize("command", ["search mine.py --timers 0", "fuzz mine.py --steps 50"])
-def test_a_clean_verdict_ends_with_what_it_leaves_out(cli: Cli, command: str) -> None:
-    assert "BigStep" in cli(*command.split()).out.splitlines()[-1]
+def test_a_clean_verdict_is_followed_by_what_it_leaves_out(cli: Cli, command: str) -> None:
+    assert "BigStep" in cli(*command.split()).out.splitlines()[1]

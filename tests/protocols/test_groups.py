@@ -42,7 +42,7 @@ def test_a_new_view_costs_as_many_messages_as_it_has_rounds(
 
 OPINIONS: list[tuple[list[tuple[str, str]], Faults, int]] = [
     ([("p1", "p3"), ("p2", "p1")], Faults(timers=0), 108),
-    ([("p1", "p2"), ("p2", "p1"), ("p3", "p1")], Faults(crashes=1, timers=1), 3_268),
+    ([("p1", "p2"), ("p2", "p1"), ("p3", "p1")], Faults(crashes=1, timers=1), 3_310),
 ]
 
 

@@ -14,7 +14,7 @@ from playground.core.world import ClientProgram
 from playground.protocol import Input, Pid
 
 
-class Wait(NamedTuple):
+class InputWait(NamedTuple):
     """A sequence has waited for the answer to an input, or has got it."""
 
     pid: Pid
@@ -24,14 +24,14 @@ class Wait(NamedTuple):
 
 def list_waits(
     pid: Pid, action: Action, before: ClientProgram | None, after: ClientProgram, has_output: bool
-) -> Iterator[Wait]:
+) -> Iterator[InputWait]:
     """Yield what a step of a node, which it has survived, shows about its sequence."""
     if after.awaited is not None:
-        yield Wait(pid, after.awaited, is_answered=False)
+        yield InputWait(pid, after.awaited, is_answered=False)
     elif has_output and before and before.awaited is not None:
-        yield Wait(pid, before.awaited, is_answered=True)
+        yield InputWait(pid, before.awaited, is_answered=True)
     elif has_output and isinstance(action, Ask):
-        yield Wait(pid, action.input, is_answered=True)
+        yield InputWait(pid, action.input, is_answered=True)
 
 
 def list_given(asks: Iterable[Ask], found: Collection[object]) -> Iterator[Input]:
@@ -39,5 +39,6 @@ def list_given(asks: Iterable[Ask], found: Collection[object]) -> Iterator[Input
     for ask in asks:
         for each in (ask.input, *ask.then):
             yield each
-            if Wait(ask.pid, each, False) in found and Wait(ask.pid, each, True) not in found:
+            wait = InputWait(ask.pid, each, is_answered=False)
+            if wait in found and wait._replace(is_answered=True) not in found:
                 break
