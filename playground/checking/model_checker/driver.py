@@ -62,6 +62,7 @@ from playground.checking.model_checker.severity import (
     list_rivals,
     rate_violation,
 )
+from playground.checking.model_checker.symmetry.detection import AUTO_SYMMETRY
 from playground.checking.model_checker.timekeeping import limit_fixed_work, read_clock
 from playground.core import Action, Forge, HandlerFailed, World
 from playground.protocol import Instant, Property
@@ -96,12 +97,14 @@ class Start(NamedTuple):
 
     prefix      the actions that led to `world`
     node_steps  their handler calls, which count for coverage
+    is_variant  it adds faults within `start()` to an earlier start (`start_faults`)
     """
 
     world: World
     faults: Faults
     prefix: tuple[Action, ...] = ()
     node_steps: tuple[NodeStep, ...] = ()
+    is_variant: bool = False
 
 
 class DriverResult(NamedTuple):
@@ -326,6 +329,8 @@ class Driver:
             if self.distribute:
                 searches = list(searches)  # launch them all before waiting for the first
             for start, search in searches:
+                if _is_in_excess(start, result):
+                    break
                 with _prefix_traces(start):
                     part = _note_coverage(search(), start)
                 result = merge_results(result, part)
@@ -350,7 +355,7 @@ class Driver:
             broken = result.violation
             if broken is None or required(broken.property):
                 return DriverResult(replace(result, not_promised=tuple(given_up)), prefix)
-            given_up.append(broken)
+            given_up.append(_add_start_crashes(broken, prefix))
             properties = tuple(p for p in properties if p != broken.property)
 
     def _check_safety_with_time_steps(self, properties: tuple[Property, ...]) -> DriverResult:
@@ -379,10 +384,12 @@ class Driver:
         """Search from every start for a dead end or a livelock of each goal, and merge the results
         into `result`, which is that of the safety pass.
         """
-        # Each search concerns one goal, so these are united here. The dicts are ordered sets.
-        never_reached = dict[str, None]()
+        # Each search concerns one goal, so these are collected here. The dicts are ordered sets.
+        never_reached = dict.fromkeys(goal.name for goal in plan.goals)
         untried = dict[str, None]()
         for start in self._prepare_starts():
+            if _is_in_excess(start, result):
+                break
             faults = replace(start.faults, timers=None)  # a spent budget would look like a dead end
             for goal in plan.goals:
                 with _prefix_traces(start):
@@ -391,12 +398,15 @@ class Driver:
                         progress=self.progress, only_owed=not plan.are_goals_named,
                         by_time=self.by_time,
                     )  # fmt: skip
-                never_reached |= dict.fromkeys(part.never_reached)
+                if goal.name not in part.never_reached:
+                    never_reached.pop(goal.name, None)
+                excused = (_add_start_crashes(each, start.prefix) for each in part.not_promised)
+                part = replace(part, not_promised=tuple(excused))
                 untried |= dict.fromkeys(part.untried)
                 result = merge_results(result, _note_coverage(part, start))
                 result = replace(
                     result,
-                    never_reached=tuple(never_reached),
+                    never_reached=() if is_final(part) else tuple(never_reached),
                     untried=tuple(untried),
                     not_promised=_keep_first_per_property(result.not_promised),
                 )
@@ -447,7 +457,9 @@ class Driver:
             return partial(launched.result)
         if self.walks:
             return partial(walk, *arguments, walks=self.walks, seed=self.seed, **options)
-        options |= {"symmetry": self.symmetry, "proof_work": self.proof_work}
+        # A fault sets its node apart, so a declared symmetry would be refused.
+        symmetry = AUTO_SYMMETRY if self.symmetry and start.is_variant else self.symmetry
+        options |= {"symmetry": symmetry, "proof_work": self.proof_work}
         return partial(run, *arguments, prove=True, **options)
 
     def _prepare_starts(self) -> Iterator[Start]:
@@ -467,6 +479,21 @@ class Driver:
 def _fix_size(bounds: Bounds, states: int) -> Bounds:
     """Return the bounds of a further check that explores at most this many states."""
     return replace(cap_states(bounds, states), seconds=limit_fixed_work(bounds.seconds))
+
+
+def _is_in_excess(start: Start, result: Result | None) -> bool:
+    """Check for a start with several crashes, in a search that can no longer be complete.
+
+    Those starts come last, and may be thousands, each with its own limit on states.
+    """
+    return len(start.world.rules.cut_starts) > 1 and result is not None and not result.complete
+
+
+def _add_start_crashes(broken: Violation, prefix: tuple[Action, ...]) -> Violation:
+    """Return a violation with its whole run, if that begins with a crash in `start()`."""
+    if not broken.world.rules.cut_starts:
+        return broken
+    return replace(broken, trace=(*prefix, *broken.trace))
 
 
 def _without_forgeries(start: Start) -> Start:

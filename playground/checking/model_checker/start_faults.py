@@ -55,7 +55,7 @@ def _silence_traitors(world: World, starts: Iterable[Start]) -> Iterator[Start]:
 
 
 def _begin(world: World, prefix: tuple[Action, ...], faults: Faults) -> Start:
-    return Start(reduce(step, prefix, world), faults, prefix)
+    return Start(reduce(step, prefix, world), faults, prefix, is_variant=True)
 
 
 def _choose_crashes(world: World, crashes: Crashes) -> Iterator[tuple[StartCrash, ...]]:

@@ -1,10 +1,12 @@
 """Crashes and traitors within `start()`: in searches, sessions, saved runs and explanations."""
 
+from pathlib import Path
+
 import pytest
 
 from playground.core import StartCrash
 from playground.session.session import Session
-from playground.testing import Faults, fuzz, load, search
+from playground.testing import Bounds, Faults, fuzz, load, search
 from playground.text.errors import BadInput
 
 ROLL_CALL = """
@@ -93,6 +95,32 @@ def test_they_use_up_the_budget(cli, tmp_path, bound, status):
 def test_a_node_that_never_fails_is_spared(cli, tmp_path):
     path = write(tmp_path, "groups={'a': 0, ('b', 'c'): 1}", "'a' in dict(system.seen(beginnings))")
     assert cli("search", path, "--crashes", "1", "--property", "announced").status == 0
+
+
+def test_a_declared_symmetry_survives_them(tmp_path):
+    assert search(write(tmp_path), faults=Faults(crashes=1), symmetry="member").complete
+
+
+def test_a_violation_that_is_not_promised_has_its_crash(tmp_path):
+    path = write(tmp_path, f"{CRASH_STOP}, gives_up=('announced',)", ALL_BEGAN)
+    [excused] = search(path, faults=Faults(crashes=1)).not_promised
+    assert excused.trace == (StartCrash("a", effects=0),)
+
+
+def test_a_goal_that_they_prevent_is_still_checked_for_being_lost(cli, tmp_path):
+    path = Path(write(tmp_path))
+    source = path.read_text().replace("system.up", "system.all")
+    path.write_text(f"{source}\nall_heard = all_heard.unless('crash')")
+    ran = cli("search", str(path), "--crashes", "1", "--property", "all_heard")
+    assert "it was reached and then became false again" in ran.out
+
+
+def test_an_incomplete_search_stops_after_those_with_one_crash(tmp_path):
+    def count(crashes):
+        faults = Faults(crashes=crashes)
+        return search(write(tmp_path, "crashes=3"), "announced", faults, Bounds(states=2)).states
+
+    assert count(3) < 2 * count(1)
 
 
 def test_the_fuzzer_says_that_it_has_none(cli, tmp_path):
