@@ -29,6 +29,7 @@ from playground.core import (
     Heal,
     Recover,
     SetClock,
+    StartCrash,
     Tick,
 )
 from playground.protocol import Input, Pid
@@ -90,6 +91,8 @@ class _Recorder:
         if isinstance(action, CrashInStep):
             self._withdraw_unsent(previous, result)
             self._interrupt_events(previous, result)
+        elif isinstance(action, StartCrash):
+            self._withdraw_unsent(previous, result)
         else:
             self._move_messages(record, result.step.lost)
             self._note_heal()
