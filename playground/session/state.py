@@ -153,6 +153,7 @@ class State(Record):
     faults: frozenset[Excuse] = frozenset()  # the crashes, losses and suspicions so far, by kind
     redone: int = 0  # the last step that repeated its predecessor, to interrupt it with a crash
     has_faults: bool = False  # a step was a fault, or broke an assumption of the model
+    injected: int = 0  # the faults that the user or a schedule has injected
 
     def list_alarms(self) -> list[BrokenProperty]:
         """Return the violations that are shown as failures."""

@@ -1,7 +1,7 @@
 """Checks what `why` says became of each fault, against the run played again in a fresh session.
 
 Only the classes of the findings come from `playground.why`. Each check scans the whole run.
-`test_comparison` checks what is said of replays.
+`replay_claims` checks what is said of replays.
 """
 
 from __future__ import annotations
@@ -286,6 +286,7 @@ class _Check:
         return len(arrivals) == len(subject.result.step.sent) and all(
             self.find_sender(_read_flight(each)) is subject
             and each.before.world.nodes == each.after.world.nodes
+            and each.before.world.timers == each.after.world.timers
             and not each.result.step.sent
             and not _list_outputs(each.result.step)
             for each in arrivals

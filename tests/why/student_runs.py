@@ -29,7 +29,7 @@ def play_moves(name: str, moves: Iterable[str]) -> Session:
     """Open a protocol as the screen does, and make those moves that are possible."""
     session = start_free_play(load(name), {})
     for move in (*workload(session), *moves):
-        _press(session, move)
+        press(session, move)
     return session
 
 
@@ -51,7 +51,7 @@ def draw_moves(name: str, seed: int) -> list[str]:
     return student.moves
 
 
-def _press(session: Session, move: str) -> None:
+def press(session: Session, move: str) -> None:
     with suppress(BadInput):
         for command in run_to_end(spell_settling(session)) if move == "F" else [move]:
             session.say(command)
@@ -68,7 +68,7 @@ class _Student:
         before = self.session.state
         if before.list_alarms() or before.step > MAX_STEPS:
             return
-        _press(self.session, move)
+        press(self.session, move)
         steps = self.session.state.step - before.step
         if steps and move.startswith(("drop", "duplicate")):
             # The script names the message by its link, which is easier to read than its number.

@@ -69,8 +69,37 @@ def test_a_stuck_goal_precedes_a_violation_that_is_not_promised():
     assert read(lesson("seq_dup_sequencer")).startswith("Blocked: agreement not reached.")
 
 
-def test_a_request_that_was_lost_in_its_node_s_crash_is_blamed_on_that_crash():
-    assert "because of 1 of its 2 faults:\n   10  p1 crashes" in read(lesson("pb_failover"))
+def test_a_crash_is_the_reason_for_a_missing_answer_if_there_is_no_other_fault():
+    assert "Submit A at p1 has no answer: p1 crashed." in read(lesson("pb_epochs"))
+
+
+def test_a_later_crash_is_not_blamed_for_a_request_that_was_lost_before():
+    moves = "run live 30; crash p1; ask p2 Submit command=C; recover p1; crash p2; run live 60"
+    answer = read(play("raft", f"ask p1 Submit command=A; {moves}"))
+    assert "Submit C at p2 has no answer." in answer and "because of" not in answer
+
+
+def test_each_of_several_lost_requests_has_its_fault_blamed():
+    moves = (
+        "ask p2 Submit command=B; drop Forward p2>p1; ask p3 Submit command=C; drop Forward p3>p1"
+    )
+    answer = read(play("raft", f"ask p1 Submit command=A; run live 30; {moves}; run live 30"))
+    assert "unanswered because of both of its faults" in answer
+
+
+def test_a_request_that_comes_after_the_decision_is_not_given_up():
+    answer = read(play("paxos", "ask p1 Propose value=A; finish; ask p2 Propose value=B"))
+    assert "p2 has yet to learn the decision" in answer
+
+
+def test_an_answer_that_needs_a_held_message_is_promised_only_on_its_release():
+    answer = read(play("abd_atomic", "ask w1 Write value=A; hold W w1>*"))
+    assert "will be answered if you release what is held" in answer
+
+
+def test_an_answer_that_needs_a_user_s_input_is_not_promised():
+    answer = read(play("central_mutex", "ask c1 Enter; run live 9; ask c2 Enter"))
+    assert "Enter at c2 has no answer yet." in answer and "will be answered" not in answer
 
 
 def test_servers_that_are_in_sync_are_not_said_to_ignore_each_other():
@@ -85,11 +114,10 @@ def test_a_majority_that_commits_is_named_before_the_block():
 
 
 @pytest.mark.parametrize("fault", ["cut {p1} | {p2,p3}", "drop RB p1>p2"])
-def test_a_replay_that_hurries_messages_ahead_of_a_request_says_so(fault):
+def test_a_replay_hurries_no_message_ahead_of_a_request(fault):
     moves = f"ask p1 Broadcast m=a; {fault}; ask p2 Broadcast m=b; finish"
     answer = read(play("reliable_broadcast", moves))
-    assert answer.startswith("No promised property has failed.")
-    assert "in which the missed messages arrive at once: p2 delivers b" in answer
+    assert answer.startswith("No promised property has failed.") and "differs" not in answer
 
 
 def test_a_forgery_is_not_acquitted_by_a_replay_that_keeps_the_timeouts():
@@ -124,7 +152,8 @@ def test_two_chosen_values_under_a_change_are_not_played_down(tmp_path):
 
 def test_each_crash_that_has_cost_a_request_is_blamed():
     moves = "ask r1 Read; crash r1; recover r1; ask w1 Write value=B; crash w1; finish"
-    assert "unanswered because of both of its faults" in read(play("weighted_voting", moves))
+    answer = read(play("weighted_voting", moves))
+    assert "no answer: r1 crashed" in answer and "no answer: w1 crashed" in answer
 
 
 def test_a_sender_s_crash_is_not_blamed_for_a_message_that_is_already_on_its_way():

@@ -14,7 +14,9 @@ from playground.why import Answer, answer_why, explain
 from tests.sweeps import is_core, sweep
 from tests.why.claims import list_false_answers, list_false_claims
 from tests.why.explanations import lesson
+from tests.why.first_faults import list_fates
 from tests.why.random_runs import list_runs, make_duel
+from tests.why.replay_claims import Keyboard, check_comparison, check_comparisons
 from tests.why.student_runs import draw_moves, play_moves, play_twin
 
 
@@ -83,6 +85,33 @@ def test_the_answers_to_many_students_are_true(name):
 )
 def test_the_answer_is_true_after_a_repair_or_an_idle_fault(name, moves):
     assert_answered_truthfully(name, moves.split("; "))
+
+
+def assert_replays_are_real(protocols, seeds, least):
+    """The keys are inferred, and `enter` need not take the oldest message, so a few differ."""
+    runs = ((name, draw_moves(name, seed)) for name in protocols for seed in seeds)
+    claims = [claim for run in runs for claim in check_comparisons(*run)]
+    false = [claim for claim in claims if not claim.is_true]
+    assert {claim.kind for claim in claims} == {"same results", "other results"}
+    assert len(claims) >= least and len(false) <= len(claims) // 50, false
+
+
+def test_a_few_replays_have_the_results_of_real_play():
+    assert_replays_are_real(["paxos", "raft", "two_phase_commit", "pbft", "bully"], range(16), 50)
+
+
+@pytest.mark.slow
+def test_many_replays_have_the_results_of_real_play():
+    assert_replays_are_real(names(), range(6), 400)
+
+
+def test_the_checker_notices_a_false_comparison():
+    played = Keyboard("two_phase_commit", ["drop Prepare c>p1", "F"])
+    twin = Keyboard("two_phase_commit", ["F"])
+    [fate] = list_fates(played.session)
+    assert check_comparison(fate.comparison, played, twin).is_true
+    assert not check_comparison(fate.comparison, played, played).is_true
+    assert not check_comparison(fate.comparison._replace(differences={}), played, twin).is_true
 
 
 def shift_first_fact(found):

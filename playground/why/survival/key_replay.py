@@ -1,0 +1,204 @@
+"""Plays a run again without some faults, as a user would who presses the same keys.
+
+A run records steps, not keys: `enter` is the delivery of a message or the firing of a timer, and
+`F` is a number of steps. To repeat those would repeat the very timeout that a fault has caused.
+So the key behind each move is inferred, and the replay takes whatever step that key then takes:
+
+    own     no key would have made the move, so the user chose it. It is repeated if possible
+    enter   a single step: the oldest message, or else the step of the live schedule
+    live    one of several steps that one command took under the live schedule
+    finish  likewise, but they end where `F` does. The replay goes on until it settles
+
+Two things cannot be inferred. After a single step that leaves nothing to do, the user may have gone
+on pressing keys in vain. And a script, or a user who picks messages and timers, may pick just what
+`enter` would take. So such a run has two *readings*. In the first, that single step is `finish`. In
+the second it is not, and all moves up to the last picked one are the user's own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import groupby
+from typing import Literal
+
+from playground.core import CannotStep, Deliver, Elapse, Fire, NotEnabled, Tick
+from playground.core.monitor import Monitor
+from playground.session.live import LiveSchedule, SettlingSchedule
+from playground.session.long_run import Slices
+from playground.session.schedule import find_oldest_deliverable
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.transitions import EditInFlight, MessageAction, SessionAction, advance
+from playground.text.commands import Command, MessageCommand
+from playground.values import replace
+from playground.why.change import combine
+from playground.why.faults import Fault, find_hidden_fault
+from playground.why.run import Move, RecordedRun, ReplayedStep, route_of
+
+FINISHING_STEPS = 400
+"""How many steps `F` may take in a replay."""
+
+Key = Literal["own", "enter", "live", "finish"]
+
+
+def list_readings(session: Session, run: RecordedRun) -> Slices[list[list[Key]]]:
+    """Return the key behind each move, in each reading."""
+    keys = yield from _infer_keys(session, run)
+    live = LiveSchedule(session.properties, session.seed)
+    named = {entry.end.step for entry in session.transcript if _names_delivery(entry.command)}
+    first = [*keys]
+    picked = 0  # the number of moves up to the last picked one
+    for index, move in enumerate(run.moves):
+        yield 0
+        if keys[index] == "enter" and live.next(move.after) is None:
+            first[index] = "finish"
+        is_scheduling = isinstance(move.result.action, Deliver | Fire | Tick | Elapse)
+        if is_scheduling and (keys[index] == "own" or move.step in named):
+            picked = index + 1
+    second: list[Key] = ["own" if index < picked else key for index, key in enumerate(keys)]
+    return [first] if first == second else [first, second]
+
+
+def _names_delivery(command: Command) -> bool:
+    """Check for a delivery by kind and link, as in a script. `enter` gives the message's id."""
+    return (
+        isinstance(command, MessageCommand) and command.verb == "deliver" and not command.which.id
+    )
+
+
+def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
+    live = LiveSchedule(session.properties, session.seed)
+    ends = {*session.ends(), session.state.step}
+    keys: list[Key] = []
+    batch: list[Move] = []  # the last moves of the current command, as far as they are live
+    for move in run.moves:
+        yield 0
+        if live.next(move.before) == move.action:
+            keys.append("enter")
+            batch.append(move)
+        else:
+            keys.append("enter" if move.action == _deliver_oldest(move.before) else "own")
+            batch = []
+        if move.step in ends:
+            if len(batch) > 1:
+                key: Key = "finish" if _is_finish(session, batch) else "live"
+                keys[-len(batch) :] = [key] * len(batch)
+            batch = []
+    return keys
+
+
+def _is_finish(session: Session, moves: list[Move]) -> bool:
+    settling = SettlingSchedule(session.properties, session.reached, session.seed)
+    return all(settling.next(move.before) for move in moves) and not settling.next(moves[-1].after)
+
+
+def _deliver_oldest(state: State) -> MessageAction | None:
+    key = find_oldest_deliverable(state)
+    return None if key is None else MessageAction("deliver", key)
+
+
+class KeyReplay:
+    """One replay of a run, which lacks the `undone` ones of its `faults`."""
+
+    def __init__(
+        self,
+        session: Session,
+        run: RecordedRun,
+        monitor: Monitor,
+        faults: Sequence[Fault],
+        undone: Sequence[Fault],
+    ) -> None:
+        self._session = session
+        self._moves = run.moves
+        self._monitor = monitor
+        self._undone = undone
+        undo = combine(fault.undo for fault in undone)
+        self._steppers = undo.steppers
+        self._omitted = undo.omitted | ({f.position for f in undone} - undo.steppers.keys())
+        self._kept = {fault.position for fault in faults} - self._omitted
+        self.state = undone[0].move.before
+        self.steps: list[ReplayedStep] = []
+
+    def play(self, keys: Sequence[Key]) -> Slices[bool]:
+        """Play from the first undone fault to the user's last own move.
+
+        Return False if that is not the same run without those faults: one of them was no move of
+        the user's, another fault is impossible, a move turns into a fault, or the code raises.
+        """
+        if any(keys[fault.position] != "own" for fault in self._undone):
+            return False
+        last = max(index for index, key in enumerate(keys) if key == "own")
+        try:
+            for key, group in groupby(range(self._undone[0].position, last + 1), keys.__getitem__):
+                if key != "own":
+                    yield from self._press(key, [*group])
+                    continue
+                for index in group:
+                    yield 0
+                    if index not in self._omitted and not self._repeat(index):
+                        return False
+        except CannotStep:
+            return False
+        return True
+
+    def _press(self, key: Key, indices: list[int]) -> Slices[None]:
+        """Take the steps of a key, in place of these moves."""
+        session = self._session
+        live = LiveSchedule(session.properties, session.seed)
+        if key == "finish":
+            live = SettlingSchedule(session.properties, session.reached, session.seed)
+            indices = indices[:1] * FINISHING_STEPS
+        for index in indices:
+            yield 0
+            oldest = _deliver_oldest(self.state) if key == "enter" else None
+            step = self._try(index, oldest or live.next(self.state))
+            if step is None:
+                return
+            self._take(step)
+
+    def _repeat(self, index: int) -> bool:
+        """Repeat a move of the user's, or skip it. Return whether the replay can go on."""
+        action = _adapt(self._moves[index], self.state)
+        if any(_overtakes(action, self.state, fault) for fault in self._undone):
+            return False
+        step = self._try(index, action)
+        if step is None:
+            return index not in self._kept
+        self._take(step)
+        return index in self._kept or not find_hidden_fault(step)
+
+    def _try(self, index: int, action: SessionAction | None) -> ReplayedStep | None:
+        if action is None:
+            return None
+        try:
+            result = self._steppers.get(index, advance)(self.state, action, self._monitor)
+        except NotEnabled:
+            return None
+        return ReplayedStep(index, self.state, action, result)
+
+    def _take(self, step: ReplayedStep) -> None:
+        self.steps.append(step)
+        self.state = step.result.state
+
+
+def _adapt(move: Move, state: State) -> SessionAction | None:
+    """Return a move's action for this state. Of the messages of its kind and link, it takes an
+    equal one, or else the oldest.
+    """
+    if not isinstance(move.action, MessageAction | EditInFlight):
+        return move.action
+    meant = move.before.flights[move.action.key].envelope
+    alike = [each for each in state.in_flight() if route_of(each.envelope) == route_of(meant)]
+    found = min(alike, key=lambda each: each.envelope.message != meant.message, default=None)
+    return replace(move.action, key=found.key) if found else None
+
+
+def _overtakes(action: SessionAction | None, state: State, fault: Fault) -> bool:
+    """Check whether a message that was sent after an undone drop arrives ahead of the restored one,
+    which would then be as good as lost.
+    """
+    lost = fault.move.flight
+    if not (fault.kind == "drop" and lost and isinstance(action, MessageAction)):
+        return False
+    is_newer = action.key >= fault.move.before.keys
+    return action.verb == "deliver" and is_newer and lost.key in state.flights

@@ -1,0 +1,94 @@
+"""Checks what `why` says of a replay without a fault, by really playing the moves without it.
+
+`run live N` in a student's moves stands for N presses of `enter`, which act on the selected message
+as on the screen. Nothing of the replay in `playground.why` takes part.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from contextlib import suppress
+
+from playground.core import Elapse
+from playground.protocol.detector import Leader, Recovered, Suspect, Trust
+from playground.session.live import LiveSchedule, SettlingSchedule
+from playground.session.spelling import spell
+from playground.text.errors import BadInput
+from playground.text.grammar import parse
+from playground.views.selection import Selection
+from tests.why.checker import Claim
+from tests.why.first_faults import list_fates
+from tests.why.student_runs import FAULT_PATTERN, play_moves, press
+
+SETTLING_STEPS = 500
+
+
+class Keyboard:
+    """A session after these moves. `faults` has the index of the move behind each fault's step."""
+
+    def __init__(self, name, moves):
+        self.session = play_moves(name, ())
+        self.selection = Selection(self.session.state)
+        self.faults = {}
+        for index, move in enumerate(moves):
+            before = self.session.state.step
+            presses = re.fullmatch(r"run live (\d+)", move)
+            for key in ["enter"] * int(presses[1]) if presses else [move]:
+                with suppress(BadInput):
+                    self._press(key)
+            if re.match(FAULT_PATTERN, move) and self.session.state.step == before + 1:
+                self.faults[before + 1] = index
+
+    def _press(self, key):
+        session, selection = self.session, self.selection
+        selection.find_due(session.properties, session.seed)
+        if key.startswith(("drop", "duplicate")):
+            selection.select(session.resolver.flights(session.state, parse(key))[0].key)
+        if key != "enter":
+            press(session, key)
+        elif selection.action:
+            session.say(spell(session.state, selection.action))
+        elif selection.flight:
+            session.say(f"deliver {selection.flight.name}")
+        selection.follow(session.state)
+
+    def count_results(self, until):
+        """Let a copy settle, with clocks up to a time, and count each node's results."""
+        later = self.session.fork()
+        live = LiveSchedule(later.properties, later.seed)
+
+        def is_over(state):
+            action = None if until is None else live.next(state)
+            return isinstance(action, Elapse) and state.world.time.now + action.by > until
+
+        with suppress(BadInput):
+            later.run(SettlingSchedule(later.properties, is_over, later.seed), SETTLING_STEPS)
+        reports = (Suspect, Trust, Recovered, Leader) if later.state.requests else ()
+        told = (each for event in later.past() for each in event.told)
+        return Counter(each for each in told if not isinstance(each[1], reports))
+
+
+def check_comparisons(name, moves):
+    """Yield a claim for each fault of which `why` compares a replay."""
+    played = Keyboard(name, moves)
+    if played.session.state.list_alarms():
+        return
+    for fate in list_fates(played.session):
+        index = played.faults.get(fate.fault.move.step)
+        if fate.comparison and index is not None:
+            twin = Keyboard(name, [*moves[:index], *moves[index + 1 :]])
+            yield check_comparison(fate.comparison, played, twin)._replace(detail=(name, moves))
+
+
+def check_comparison(found, played, twin):
+    ours, real = (each.count_results(found.until) for each in (played, twin))
+    if not found.differences:
+        absent = found.world.down | found.world.corrupt
+        compared = (each for each in ours + real if each[0] not in absent)
+        return Claim("same results", all(ours[each] == real[each] for each in compared))
+    named = found.differences.items()
+    only_ours = [(pid, each.here) for pid, each in named if each.here is not None]
+    only_real = [(pid, each.there) for pid, each in named if each.there is not None]
+    is_true = all(ours[each] and not real[each] for each in only_ours)
+    return Claim("other results", is_true and all(real[e] and not ours[e] for e in only_real))
