@@ -86,7 +86,14 @@ class Verdict(NamedTuple):
 
     def format_word(self) -> str:
         """Return "blocked until c recovers", for a table whose row already names the subject."""
+        if self.is_local:
+            return f"{self.word} only where {self.cut_off}{self._append_scope()}"
         return f"{self.word} {self.scope}".rstrip()
+
+    def _append_scope(self) -> str:
+        """Return the scope as it follows the place of a local block."""
+        separator = " " if self.scope.startswith("(") else ", "
+        return separator + self.scope if self.scope else ""
 
     def format_list(self, miss: str = "") -> str:
         """Return "Violated: Agreement and Validity", for a summary that goes word by word."""
@@ -104,7 +111,7 @@ class Verdict(NamedTuple):
         subject = join_words(self.subjects)
         verb = "are" if len(self.subjects) > 1 else "is"
         if self.is_local:
-            scope = f", {self.scope}" if self.scope else ""
+            scope = self._append_scope()
             return f"{self.cut_off}: {subject} {verb} blocked only there{scope}{self.aside}"
         if self.word == "violated":
             return f"{subject} {verb} {self.format_word()}{self.aside}"

@@ -19,16 +19,19 @@ def describe_cause(stall: Stall) -> str:
     """Return a scope such as "until the network heals and c recovers", or "" if none is known."""
     if stall.until:
         return _describe_release(stall.until)
-    if stall.despite:  # the outstanding faults need not be the cause, which only replays can tell
-        return "(no repair helps)"
     if stall.is_race:
         return "if a timeout fires too early"
     return _describe_attempts(stall.attempts)
 
 
 def _describe_release(release: Release) -> str:
-    """Say "until" only of repairs that the model allows, since the word promises them."""
+    """Say "until" only of repairs that the model allows, since the word promises them.
+
+    A repeated request is only an example: a new one or a pending timeout often does as well.
+    """
     clauses = join_words(list_clauses(release))
+    if release.repeats:
+        return f"(one way out: {clauses})"
     if release.is_allowed:
         return f"until {clauses}"
     if len(release.recovers) == len(release.repairs):
@@ -59,7 +62,7 @@ def _describe_recoveries(release: Release) -> str:
 
 
 def _describe_repeats(release: Release) -> str:
-    """Return "c1 repeats its request", or "p2 repeats the crashed p1's request"."""
+    """Return "c1 repeats its request", or "p2 repeats p1's request" if p1 has crashed."""
     owners = [each.owner for each in release.repeats]
     noun = "requests" if sum(len(each.inputs) for each in release.repeats) > 1 else "request"
     repeaters = [*dict.fromkeys(release.find_repeater(owner) or owner for owner in owners)]
@@ -68,7 +71,7 @@ def _describe_repeats(release: Release) -> str:
     if repeaters == owners and not may_stay_down:
         return f"{repeat} {'their' if len(owners) > 1 else 'its'} {noun}"
     if len(release.repairs) == 1:
-        return f"{repeat} the crashed {owners[0]}'s {noun}"
+        return f"{repeat} {owners[0]}'s {noun}"
     return "clients retry"  # beside other repairs, who takes over from whom would not fit
 
 

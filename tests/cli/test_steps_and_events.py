@@ -53,7 +53,7 @@ def test_a_comparison_numbers_only_its_own_steps_and_separates_titles_from_verdi
         ("px_duel", 'Livelock while p1 and p2 keep sending Prepare: "Value chosen" (chosen) not'),
         ("omega_stabilises", "No property is violated"),
         ("px_amnesia", "agreement is violated at event 18:"),
-        ("partial_broadcast", "Blocked (no repair helps): agreement not reached (not promised)."),
+        ("partial_broadcast", "Blocked: agreement not reached (not promised)."),
     ],
 )
 def test_a_verdict_is_a_sentence_for_any_title(cli, name: str, sentence: str) -> None:

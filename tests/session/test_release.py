@@ -50,14 +50,14 @@ def play_lesson(name, until=None):
             "paxos",
             (*PROPOSED, "crash p1"),
             "chosen",
-            "blocked until p2 repeats the crashed p1's request",
+            "blocked (one way out: p2 repeats p1's request)",
         ),
         ("paxos", (*PROPOSED, "crash a2", "crash a3"), "chosen", "blocked until a2 or a3 recovers"),
         (
             "raft",
             (*ELECTED, "cut {p1} | {p2,p3}", "ask p1 Submit command=Y"),
             "committed",
-            "blocked until the network heals",
+            "blocked only where p1 is cut off, until the network heals",
         ),
     ],
 )
@@ -70,7 +70,7 @@ def test_a_stuck_goal_names_the_repairs_that_it_needs(protocol, lines, goal, wor
     [
         ("px_duel", "chosen", "livelock while p1 and p2 keep sending Prepare"),
         ("rf_no_check_quorum", "committed", "blocked until the network heals"),
-        ("partial_broadcast", "agreement", "blocked (no repair helps)"),
+        ("partial_broadcast", "agreement", "blocked"),
         ("urb_no_majority", "validity", "blocked while p2 and p3 are down"),
         ("ring_deadlock", "delivered", "blocked"),
     ],

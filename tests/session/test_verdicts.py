@@ -174,6 +174,14 @@ def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path
     assert row.blame.clause() == "not a bug: the model excludes a drop on a reliable link"
 
 
+def test_a_broken_assumption_comes_before_one_that_the_model_lacks() -> None:
+    forged = session("eventually_perfect")
+    forged.say("forge Heartbeat p1>p2 incarnation=1 seq=1")
+    forged.say("deliver Heartbeat p1>p2 incarnation=1")
+    [row] = (each for each in property_rows(forged, forged.verdicts()) if each.word == "violated")
+    assert row.blame.clause().endswith("excludes forged Heartbeat messages, and lacks synchrony")
+
+
 def test_a_run_that_leaves_only_what_is_not_needed_shows_a_bug() -> None:
     """More crashes than Synod tolerates may block it, but excuse no wrong decision."""
     wrong = played(

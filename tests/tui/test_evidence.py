@@ -117,7 +117,7 @@ async def test_a_lesson_shows_a_wait_for_an_input_only_if_it_expects_one(lesson,
             await d.press("space")
         await d.pass_time(1)
         assert script.done == steps
-        assert ("Blocked until" in d.pane("verdicts")) == is_shown
+        assert ("Blocked" in d.pane("verdicts")) == is_shown
         assert any(row.word == "blocked" for row in d.play.verdicts.list_rows())  # for `o` and `!`
 
 
@@ -126,7 +126,7 @@ async def test_a_run_that_leaves_the_script_has_its_verdict():
     async with playing("px_usurp_minority_free", until=1) as d:
         await d.command("crash a5")
         await d.pass_time(1)
-        assert "Blocked until" in d.pane("verdicts")
+        assert "Blocked" in d.pane("verdicts")
 
 
 @pytest.mark.parametrize("key", ["enter", "space", "s", "x", "r"])

@@ -167,3 +167,5 @@ def test_a_side_that_can_no_longer_answer_is_not_said_to_answer():
     outlook = run_to_end(foresee_from(state, properties))
     notes = [text for text, _ in list_notes(state, outlook)]
     assert notes == ["r3 and c3 are cut off; the majority answers requests"]
+    lease_is_over = lesson.session.history.at(state.step - 3)
+    assert describe_service(lease_is_over) == "both sides answered requests"

@@ -14,7 +14,9 @@ from playground.why import explain
 def race_lines(session, name=None):
     found = explain(session, name)
     assert_race_is_true(session, found)
-    heading = found.lines.index("A race that this schedule needs:")
+    is_lost = found.race.late[0].is_lost
+    title = "What the lost message would change:" if is_lost else "A race that this schedule needs:"
+    heading = found.lines.index(title)
     return [" ".join(line.split()) for line in found.lines[heading + 1 : heading + 4]]
 
 

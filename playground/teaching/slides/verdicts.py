@@ -110,7 +110,7 @@ def _name_broken_assumptions(rows: Sequence[PropertyRow], run: Snapshot) -> Iter
     """
     at_issue = [*filter(_is_at_issue, rows)]
     is_stuck = any(row.word in STUCK and not row.given_up for row in at_issue)
-    blamed = {what for row in at_issue if row.blame.promised for what in row.blame.left}
+    blamed = {what for row in at_issue if row.blame.names_breach for what in row.blame.left}
     breaches = [each.breach for each in run.state.outside] if run.outside else []
     relevant = (breach for breach in breaches if is_stuck or breach.what in blamed)
     if broken := name_assumptions(breach.assumption for breach in relevant):

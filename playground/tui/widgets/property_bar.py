@@ -230,7 +230,7 @@ def _draw_goals(group: Sequence[PropertyRow], verdict: Verdict) -> Line:
 
 def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:
     """State a verdict in one line, without the detail or further goals if need be, or wrap it."""
-    verdict = group[0].add_partition(merge_verdicts(group))
+    verdict = merge_verdicts(group)
     first_goal = verdict._replace(subjects=verdict.subjects[:1])
     texts = [verdict.format_line(), verdict.format_claim(), first_goal.format_claim()]
     if verdict.is_local:  # its opening already gives the cause

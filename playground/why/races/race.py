@@ -33,6 +33,11 @@ class LateMessage(NamedTuple):
     lost: int | None
     is_duplicate: bool
 
+    @property
+    def is_lost(self) -> bool:
+        """Whether it is dropped, and no copy of it arrives. Then it is not late, and in no race."""
+        return self.lost is not None and self.arrives is None
+
 
 class Race(NamedTuple):
     """The failure is avoided if the `late` messages arrive just before the `rival`.

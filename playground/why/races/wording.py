@@ -33,8 +33,12 @@ def describe_race(race: Race, blocked: bool, last: int) -> Iterator[Row]:
     `last` is the last step of the run.
     """
     first = race.late[0]
-    yield make_heading("A race that this schedule needs:")
-    fate = f" {_describe_fate(first, last)}{_describe_context(race)}"
+    fate = f" {_describe_fate(first, last)}"
+    if first.is_lost:
+        yield make_heading("What the lost message would change:")
+    else:
+        yield make_heading("A race that this schedule needs:")
+        fate += _describe_context(race)
     row = cite(first.sent, (_name_messages([first.envelope]), "warn"), fate)
     yield row._replace(also=tuple(sorted(race.steps - {first.sent})))
     outcome = "the goal is reached" if blocked else "the violation is avoided"

@@ -41,7 +41,7 @@ def describe_excuse(found: Explanation) -> Point:
     blame = found.blame
     if blame is None or blame.bug:
         return Point(())
-    if blame.left and blame.promised:
+    if blame.names_breach:
         breaches = (each.breach for each in found.run.last.outside)
         broken = [breach.assumption for breach in breaches if breach.what in blame.left]
         # Groups of nodes have bounds of their own, so no single number can be given.

@@ -224,6 +224,6 @@ def _describe_race(race: Race, found: Explanation) -> Point:
     outcome = "the run succeeds" if found.stalled else "no violation"
     clauses = [f"{outcome} if {order}", f"{message} has not reached {envelope.dst} when {event}"]
     steps = [late.sent, late.arrives, late.lost, race.rival.step]
-    if late.lost is not None:
+    if late.is_lost:
         return make_point("A lost message", clauses, steps)
     return make_point("A race", clauses, steps)._replace(is_late=True)

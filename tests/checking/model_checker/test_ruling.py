@@ -77,7 +77,8 @@ def test_asking_twice_is_no_excuse_without_a_failure(tmp_path):
     session = play(protocol, "ask p2 Join; deliver Report p2>hub; ask p1 Join")
     assert judge(session, protocol.property("released")).is_bug
     stall = run_to_end(session.foresee()).stalls["released"]
-    assert describe_cause(stall) == "unless p2 repeats its request"
+    assert describe_cause(stall) == "(one way out: p2 repeats its request)"
+    assert not stall.until.is_allowed
 
 
 COUNTING = '''"""A restarted client reuses a number, so the server confirms what it has not done."""
@@ -127,7 +128,8 @@ def test_play_promises_no_repetition_of_a_request_that_will_be_answered(tmp_path
     session = play(protocol, f"{first_tap}; crash c; recover c; ask c Tap")
     assert judge(session, protocol.property("counted")).is_bug
     stall = run_to_end(session.foresee()).stalls["counted"]
-    assert describe_cause(stall) == "unless c repeats its request"
+    assert describe_cause(stall) == "(one way out: c repeats its request)"
+    assert not stall.until.is_allowed
 
 
 def test_a_repair_that_the_trials_miss_is_found_by_the_search(tmp_path, monkeypatch):

@@ -53,6 +53,11 @@ def test_a_goal_that_waits_for_the_failure_detector_is_no_failure() -> None:
     )
 
 
+def test_a_slide_says_whom_a_partition_blocks() -> None:
+    blocked = [each for each in list_alarms("cap_paxos_trick") if "locked" in each]
+    assert blocked and all("p1 and p2 are cut off" in each for each in blocked)
+
+
 def test_broken_assumptions_are_named_where_the_failure_is_new(tmp_path: Path) -> None:
     steps = [{"say": "The run is blocked.", "do": [PROPOSE, "crash a1", "crash a2"]}]
     _, new, later, *_ = make_pages(tmp_path, step=[*steps, {"say": "It stays so."}])
