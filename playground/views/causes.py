@@ -31,7 +31,8 @@ def _describe_release(release: Release) -> str:
     """
     clauses = join_words(list_clauses(release))
     if release.repeats:
-        return f"(one way out: {clauses})"
+        is_outside = release.recovers and not release.world.rules.model.recovery
+        return f"(one way out{', outside the model' if is_outside else ''}: {clauses})"
     if release.is_allowed:
         return f"until {clauses}"
     if len(release.recovers) == len(release.repairs):

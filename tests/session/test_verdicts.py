@@ -13,6 +13,7 @@ from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.protocol import Model
 from playground.protocol.model import TRUST, Assumption
+from playground.session.blame import Blame
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import bugs
@@ -180,6 +181,11 @@ def test_a_broken_assumption_comes_before_one_that_the_model_lacks() -> None:
     forged.say("deliver Heartbeat p1>p2 incarnation=1")
     [row] = (each for each in property_rows(forged, forged.verdicts()) if each.word == "violated")
     assert row.blame.clause().endswith("excludes forged Heartbeat messages, and lacks synchrony")
+
+
+def test_the_model_lacks_nothing_for_a_goal_that_it_promises() -> None:
+    excuse = Blame(False, ("recovery",), missing=("fifo",), nouns=("a recovery",), promised=True)
+    assert excuse.clause() == "not a bug: the model excludes a recovery"
 
 
 def test_a_run_that_leaves_only_what_is_not_needed_shows_a_bug() -> None:

@@ -97,6 +97,16 @@ def test_an_answer_that_needs_a_held_message_is_promised_only_on_its_release():
     assert "will be answered if you release what is held" in answer
 
 
+def test_no_promise_stands_below_a_request_that_gets_no_answer():
+    answer = read(play("abd_atomic", "ask w1 Write value=A; ask r1 Read; crash w1; recover w1"))
+    assert "Read at r1 has no answer yet." in answer and "will be answered" not in answer
+
+
+def test_a_way_out_says_if_the_model_lacks_its_recovery():
+    answer = read(play("central_mutex", "ask c1 Enter; ask c2 Enter; run live 1; crash c1"))
+    assert answer.startswith("Blocked (one way out, outside the model: c1 recovers and")
+
+
 def test_an_answer_that_needs_a_user_s_input_is_not_promised():
     answer = read(play("central_mutex", "ask c1 Enter; run live 9; ask c2 Enter"))
     assert "Enter at c2 has no answer yet." in answer and "will be answered" not in answer

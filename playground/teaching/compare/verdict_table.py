@@ -37,4 +37,5 @@ def _judge_phases(lanes: SideBySide, lane: str) -> dict[str, str]:
 def _judge_properties(session: Session) -> dict[str, str]:
     """Return the verdicts on agreement, on the goals, and on any violated property."""
     rows = (r for r in judge_rows(session) if r.name == "agreement" or r.goal or r.has_failed)
-    return {row.caption: f"{row.verdict.sign} {row.word}{row.aside}" for row in rows}
+    verdicts = {row.caption: row.verdict._replace(scope="") for row in rows}
+    return {name: f"{v.sign} {v.format_word()}{v.aside}" for name, v in verdicts.items()}

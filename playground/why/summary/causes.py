@@ -49,7 +49,7 @@ def state_failure(found: Explanation, headline: str = "") -> Point:
     verdict = make_verdict(found, quote_title(caption(found.failed.name, found.failed.label)))
     steps = {fact.step for fact in found.facts}
     if found.ended:
-        verdict = verdict._replace(scope=f"earlier {verdict.scope}")
+        verdict = verdict._replace(scope=f"earlier {verdict.scope}", cut_off="", is_local=False)
     elif verdict.word == "violated":
         verdict = verdict._replace(scope="")  # a slide does not number its events
         steps.add(found.step)
