@@ -33,7 +33,7 @@ def test_a_harmless_fault_has_its_fate_in_the_text_and_in_json(cli, tmp_path):
     path.write_text(f'title = "A loss"\nprotocol = "paxos"\n{steps}')
     ran = cli("why", str(path))
     assert ran.status == 0 and ran.out.startswith("No property is violated")
-    assert "A majority answered without it" in ran.out
+    assert "Others answered without a1" in ran.out
     report = cli("why", str(path), "--json").json
     [fate] = report["fates"]
     assert report["why"] is None

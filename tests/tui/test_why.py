@@ -45,11 +45,11 @@ async def test_the_fate_of_a_harmless_fault_leads_to_its_event_and_opens_again_t
         assert "! why" in d.text()
         await d.command("finish")
         await d.press(WHY)
-        await d.until(lambda: "A majority answered without it" in d.text())
-        await d.press("end", "up", "enter")  # the last row is the experiment's answer
+        await d.until(lambda: "Others answered without a1" in d.text())
+        await d.press("end", "up", "up", "enter")  # past the experiment's answer and the limit
         assert "p1 received Promise" in d.text()
         await d.press(WHY)
-        await d.until(lambda: "A majority answered without it" in d.text())
+        await d.until(lambda: "Others answered without a1" in d.text())
 
 
 @on_screen
@@ -133,7 +133,7 @@ async def test_a_fault_precedes_an_unpromised_property_that_fails_anyway():
         await d.press(WHY)
         await d.until(lambda: "What became of the fault" in d.text())
         assert "Failed even without faults: Total Order (not promised)" in d.text()
-        await d.press("end", "up", "enter")  # the last row is the experiment's answer
+        await d.press("end", "up", "up", "enter")  # past the experiment's answer and the limit
         await d.until(lambda: "The facts that clash" in d.text())
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from playground.core import Ask, Crash, Cut, Deliver, Heal, Recover
 from playground.protocol.detector import Clear
-from playground.protocol.events import Emit, Send
+from playground.protocol.events import Emit
 from playground.session.transitions import EditInFlight, MessageAction
 from playground.values import replace
 from playground.why.survival import findings as f
@@ -165,12 +165,9 @@ class _Check:
         asker = _read_delivery(answers[0]).dst
         if broadcast < 0:
             batch = [*self.run.first.flights.values()]
-            asked = set(self.run.first.world.nodes)
         else:
             event = self.events[broadcast]
             batch = [each for each in event.after.in_flight() if each.key >= event.before.keys]
-            effects = (e for s in event.result.step.node_steps if s.pid == asker for e in s.effects)
-            asked = {e.to for e in effects if isinstance(e, Send) and type(e.message) is kind}
         absent = self.lost.envelope.dst if self.lost else self.fault.action.pid
         missed = [
             each for each in batch if (each.envelope.src, each.envelope.dst) == (asker, absent)
@@ -183,7 +180,7 @@ class _Check:
             self.has_gone_on(answers)
             and finding.heard[-1].step == answers[-1].step
             and self.is_all_heard([*map(self.look_up, finding.heard)], broadcast, absent)
-            and (finding.absent, finding.asked) == (absent, len(asked))
+            and finding.absent == absent
             and all(each.envelope.src == asker and each.envelope.dst != absent for each in requests)
             and any(type(each.envelope.message) is kind for each in unheard)
             and (self.lost is None or self.lost.number in {each.number for each in unheard})
@@ -214,13 +211,7 @@ class _Check:
         arrivals = filter(None, map(_read_delivery, handled))
         kind = lost.dst, type(lost.message), lost.path
         alike = [each for each in arrivals if (each.dst, type(each.message), each.path) == kind]
-        senders = {each.src for each in alike}
-        return (
-            finding.envelope == lost
-            and _strip(lost) not in map(_strip, alike)
-            and finding.others in (set(), senders - {lost.src})
-            and not (finding.others and lost.src in senders)
-        )
+        return finding.envelope == lost and _strip(lost) not in map(_strip, alike)
 
     # ---- messages that arrive
 
