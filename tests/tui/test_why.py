@@ -133,7 +133,7 @@ async def test_a_fault_precedes_an_unpromised_property_that_fails_anyway():
         await d.press(WHY)
         await d.until(lambda: "What became of the fault" in d.text())
         assert "Failed even without faults: Total Order (not promised)" in d.text()
-        await d.press("end", "up", "up", "enter")  # past the experiment's answer and the limit
+        await d.press("end", "up", "enter")  # the last row is the experiment's answer
         await d.until(lambda: "The facts that clash" in d.text())
 
 

@@ -88,8 +88,16 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
 
 
 def _is_finish(session: Session, moves: list[Move]) -> bool:
-    settling = SettlingSchedule(session.properties, session.reached, session.seed)
+    def is_reached(state: State) -> bool:
+        return session.reached(_restore_goals(session, state))
+
+    settling = SettlingSchedule(session.properties, is_reached, session.seed)
     return all(settling.next(move.before) for move in moves) and not settling.next(moves[-1].after)
+
+
+def _restore_goals(session: Session, state: State) -> State:
+    """A recorded run checks no property, but `F` stops once the goals are reached."""
+    return replace(state, goals=session.history.at(state.step).goals)
 
 
 def _deliver_oldest(state: State) -> MessageAction | None:
@@ -116,7 +124,7 @@ class KeyReplay:
         self._steppers = undo.steppers
         self._omitted = undo.omitted | ({f.position for f in undone} - undo.steppers.keys())
         self._kept = {fault.position for fault in faults} - self._omitted
-        self.state = undone[0].move.before
+        self.state = _restore_goals(session, undone[0].move.before)
         self.steps: list[ReplayedStep] = []
 
     def play(self, keys: Sequence[Key]) -> Slices[bool]:
