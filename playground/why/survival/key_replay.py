@@ -33,6 +33,7 @@ from playground.text.commands import Command, MessageCommand
 from playground.values import replace
 from playground.why.change import combine
 from playground.why.faults import Fault, find_hidden_fault
+from playground.why.races.ranking import is_timeout
 from playground.why.run import Move, RecordedRun, ReplayedStep, route_of
 
 FINISHING_STEPS = 400
@@ -57,6 +58,11 @@ def list_readings(session: Session, run: RecordedRun) -> Slices[list[list[Key]]]
             picked = index + 1
     second: list[Key] = ["own" if index < picked else key for index, key in enumerate(keys)]
     return [first] if first == second else [first, second]
+
+
+def has_picked_timeout(run: RecordedRun, keys: Sequence[Key], since: int) -> bool:
+    """Check whether the user has fired a timer by hand, from the move `since` on."""
+    return any(keys[i] == "own" and is_timeout(run.moves[i]) for i in range(since, len(keys)))
 
 
 def _names_delivery(command: Command) -> bool:
