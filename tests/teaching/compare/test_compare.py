@@ -10,6 +10,7 @@ from playground.catalog import catalog, comparisons
 from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import partition_status, phases
+from playground.teaching.compare.verdict_table import format_verdicts
 from playground.text.errors import BadInput
 from tests import lessons
 from tests.session.samples import FAILING
@@ -362,3 +363,15 @@ def test_only_the_stale_read_is_marked_and_not_its_clients_later_reads() -> None
         for row in tour
     ]
     assert marked == [*[[]] * 8, *[["p2", "c2"]] * 5, [], []]
+
+
+def test_the_table_of_verdicts_says_whom_a_partition_blocks(tmp_path: Path) -> None:
+    script = {
+        "title": "A cut-off acceptor",
+        "lane": [{"name": name, "protocol": "paxos"} for name in ("one", "two")],
+        "step": [{"do": ["cut {a3} | {p1,p2,a1,a2}", "ask p1 Propose value=A", "run live 30"]}],
+    }
+    lanes = SideBySide(write_file(tmp_path / "script.toml", script))
+    for _ in lanes.play():
+        pass
+    assert "blocked only where a3 is cut off" in format_verdicts(lanes)
