@@ -151,7 +151,7 @@ def _python_command(path: Path, shebang: Shebang, shimmed: bool) -> list[str]:
     # Maelstrom runs the #! line, so a program with -u there need not flush.
     is_unbuffered = any(re.match(r"-[A-Za-z]*u$", option) for option in shebang.options)
     flags = ["-u"] if is_unbuffered else []
-    shim = [str(SHIMS / "python_shim.py")] if shimmed else []
+    shim = ["-S", str(SHIMS / "python_shim.py")] if shimmed else []
     return shebang.start(python, *flags, *shim, str(path))
 
 

@@ -136,3 +136,16 @@ def test_python_with_u_need_not_flush_bytes() -> None:
     write = "def print(text, flush): sys.stdout.buffer.write(text.encode() + b'\\n')"
     program.write_text(f"#!/usr/bin/python3 -u\n{write}\n{program.read_text()}")
     assert violations(opened(program, "echo", "ask c0 echo echo=1", "finish", nodes=1)) == {}
+
+
+def test_modules_that_python_imports_at_its_start_keep_to_virtual_time(tmp_path, monkeypatch):
+    (tmp_path / "sitecustomize.py").write_text("import queue, sched, subprocess\n")
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path))
+    check = """
+        import queue, sched, subprocess, sys, time
+        assert "sitecustomize" in sys.modules
+        assert queue.time is sched.scheduler().timefunc is subprocess._time is time.monotonic
+        assert queue.SimpleQueue is queue._PySimpleQueue
+    """
+    session = opened(echo_program(check), "echo", "ask c0 echo echo=1", "finish", nodes=1)
+    assert violations(session) == {}

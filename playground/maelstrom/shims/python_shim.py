@@ -1,7 +1,9 @@
 """Runs a Python program with virtual time, seeded randomness and one thread at a time.
 
-Usage: python python_shim.py PROGRAM.  It imports only the standard library, and its protocol is
-described in playground/maelstrom/process.py.
+Usage: python -S python_shim.py PROGRAM.  It imports only the standard library, and its protocol is
+described in playground/maelstrom/process.py.  `-S` puts off `site` until the library is patched: a
+.pth file or a sitecustomize may import modules that keep the clock they find, as `queue`, `sched`
+and `subprocess` do.
 
 Whatever would block (a sleep, a lock, a read of stdin) is replaced by a wait in the `Scheduler`.
 Exactly one thread runs at any time.  When it waits, the turn goes to the thread that has waited
@@ -15,6 +17,7 @@ import functools
 import io
 import os
 import select
+import site
 import sys
 import time
 
@@ -495,6 +498,7 @@ if __name__ == "__main__":
     patch_io()
     patch_randomness()
     patch_threads()
+    site.main()
     report_unseen_waits()
     status = run_program(sys.argv[1])
     flush_stdout()  # `os._exit` flushes nothing
