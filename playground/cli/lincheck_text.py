@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from playground.cli.lincheck_json import edn_to_json
 from playground.cli.lincheck_recording import CheckedRecording
 from playground.cli.out import escape_controls, print_text
 from playground.formats.jepsen.loading import Recording
 from playground.protocol.consistency.guarantees import GUARANTEES, describe_definition
-from playground.protocol.consistency.history import CheckResult
+from playground.protocol.consistency.history import CheckResult, name_key
 from playground.protocol.consistency.linear import LinearizabilityResult
 from playground.text.english import capitalise, format_count
 from playground.text.verdict import Verdict
@@ -37,6 +36,7 @@ def print_result(checked: CheckedRecording) -> None:
             _print_prefix(recording, result)
     if definition := describe_definition(checked.guarantee, recording.operations):
         print_text(definition, "dim")
+    _print_counts(recording)
     for hint in checked.hints:
         print_text(hint, "warn")
     if result.holds is False:
@@ -69,6 +69,13 @@ def _print_header(name: str, recording: Recording) -> None:
         print_text(f"The lines are not in time order, so :{recording.order} is used.")
 
 
+def _print_counts(recording: Recording) -> None:
+    keys = recording.count_keys()
+    objects = format_count(keys, "key") if keys else "one object without keys"
+    outcomes = ", ".join(f"{count} {word}" for word, count in recording.count_outcomes().items())
+    print_text(f"Read as {objects}; operations: {outcomes}.")
+
+
 def _draw(recording: Recording, result: CheckResult) -> None:
     operations = result.prefix if isinstance(result, LinearizabilityResult) else result.operations
     if not operations:
@@ -86,7 +93,7 @@ def _print_prefix(recording: Recording, result: LinearizabilityResult) -> None:
     """Print up to where the history must be read to see that it is not linearizable."""
     clash = result.prefix[-1]
     line = recording.lines[clash.responded or 0]
-    about = f" on {edn_to_json(clash.key)}" if clash.key is not None else ""
+    about = f" on {name_key(clash.key)}" if clash.key is not None else ""
     number = len(result.prefix)
     first = "first operation" if number == 1 else f"first {number} operations"
     known = (

@@ -42,7 +42,7 @@ def fine(tmp_path: Path) -> Path:
 def test_a_linearizable_history_gives_0_and_says_so_in_words(cli: Cli, fine: Path) -> None:
     ran = cli("lincheck", fine)
     assert (ran.status, ran.err) == (0, "")
-    first, second = ran.out.splitlines()
+    first, second, _ = ran.out.splitlines()
     assert first == (
         f"{fine}: 5 operations of 4 processes; the model is register, inferred from its operations."
     )
@@ -245,3 +245,35 @@ def test_keyed_counters_and_sets_are_distinguished(cli, tmp_path, result, model)
     path = sequential(tmp_path, ("add", "[0 1]", "[0 1]"), ("read", "[0 nil]", result))
     ran = cli("lincheck", path, "--json")
     assert (ran.status, ran.json["model"]) == (0, model)
+
+
+def test_a_history_without_a_success_is_passed_with_a_warning(cli, tmp_path):
+    path = tmp_path / "down.txt"
+    path.write_text("0 :invoke :write 6\n1 :invoke :read nil\n1 :fail :read nil\n")
+    ran = cli("lincheck", path)
+    assert ran.status == 0 and "No operation succeeded" in ran.out
+    assert "without keys; operations: 0 succeeded, 1 failed, 1 unknown" in ran.out
+    outcomes = cli("lincheck", path, "--json").json["outcomes"]
+    assert outcomes == {"succeeded": 0, "failed": 1, "unknown": 1}
+
+
+@pytest.mark.parametrize(
+    ("operations", "keys"),
+    [
+        ([("write", "[7 6]"), ("cas", "[7 [6 8]]"), ("write", "[8 1]")], 2),
+        ([("write", "[7 6]"), ("cas", "[[7 6] [6 8]]")], 0),
+        ([("cas", "[nil [6 8]]")], 0),
+        ([("write", "7"), ("cas", "[7 [6 8]]")], 0),
+        ([("txn", "[[:w :x 1] [:w :y 1]]"), ("txn", "[[:w :x 2]]")], 2),
+    ],
+)
+def test_keys_are_told_from_pairs_without_a_read(cli, tmp_path, operations, keys):
+    path = sequential(tmp_path, *((f, value, value) for f, value in operations))
+    ran = cli("lincheck", path, "--json")
+    assert (ran.status, ran.json["keys"]) == (0, keys)
+
+
+def test_a_numbered_key_is_called_a_key(cli, tmp_path):
+    path = sequential(tmp_path, ("write", "[0 1]", "[0 1]"), ("cas", "[0 [4 0]]", "[0 [4 0]]"))
+    out = cli("lincheck", path).out
+    assert "changed 4 of key 0 to 0" in out and "operations on key 0" in out

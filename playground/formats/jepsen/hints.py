@@ -28,6 +28,8 @@ def find_hints(recording: Recording, judged: CheckResult, seconds: float) -> lis
 
 
 def _hint_at_unchecked(recording: Recording) -> Iterator[str]:
+    if not recording.count_outcomes()["succeeded"]:
+        yield "No operation succeeded, so there was no result to check."
     if lines := recording.unchecked:
         where = f"line {lines[0]}" if len(lines) == 1 else f"the first in line {lines[0]}"
         yield (

@@ -18,7 +18,7 @@ def split_keys(found: list[HistoryEntry]) -> list[HistoryEntry]:
     """Return the entries with values of the form `[key value]` split into `key` and `value`.
 
     The form is recognised from operations that have no argument of their own, such as `:read`, or
-    from a `cas` with three parts. Other histories are returned unchanged.
+    from the shape of a `cas`. Other histories are returned unchanged.
     """
     if any(e.key is not None for e in found):
         return found
@@ -34,7 +34,17 @@ def _shows_keys(entries: list[HistoryEntry]) -> bool:
     argumentless = [e for e in entries if e.f in ARGUMENTLESS_CALLS and e.type == "invoke"]
     if argumentless:
         return all(isinstance(e.value, tuple) and e.value[1:] == (None,) for e in argumentless)
-    return any(e.f == "cas" and _count_parts(e) == 3 for e in entries)
+    swaps = [e for e in entries if e.f == "cas" and e.value is not None]
+    has_three_parts = any(_count_parts(e) == 3 for e in swaps)
+    return has_three_parts or (bool(swaps) and all(map(_has_key_and_pair, swaps)))
+
+
+def _has_key_and_pair(entry: HistoryEntry) -> bool:
+    """Check for `[key [old new]]`. In a register of pairs, the first part is a pair or nil."""
+    match entry.value:
+        case (key, (_, _)):
+            return key is not None and not isinstance(key, tuple)
+    return False
 
 
 def _count_parts(entry: HistoryEntry) -> int:

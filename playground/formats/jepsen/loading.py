@@ -23,6 +23,7 @@ from playground.formats.jepsen.models import MODELS, guess_model
 from playground.formats.jepsen.notations import Notation, parse_history
 from playground.formats.jepsen.own_model import load_model
 from playground.formats.jepsen.places import SourceText
+from playground.formats.jepsen.register_models import MultiRegisterModel
 from playground.formats.jepsen.timing import Order, find_time_reversal, order_entries
 from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.history import (
@@ -59,6 +60,20 @@ class Recording:
     order: Order
     untimely: int | None
     unchecked: tuple[int, ...] = ()
+
+    def count_keys(self) -> int:
+        """Count the keys, or return 0 for a history of one object without a key."""
+        if self.model == MultiRegisterModel.name:
+            transactions = (op.value for op in self.operations if isinstance(op.value, tuple))
+            return len({key for parts in transactions for _, key, _ in parts})
+        return len({op.key for op in self.operations} - {None})
+
+    def count_outcomes(self) -> dict[str, int]:
+        """Count the operations that have succeeded, have failed, or have an unknown outcome."""
+        succeeded = sum(1 for op in self.operations if op.outcome == "ok")
+        failed = sum(1 for op in self.operations if op.outcome == "fail")
+        unknown = len(self.operations) - succeeded - failed
+        return {"succeeded": succeeded, "failed": failed, "unknown": unknown}
 
 
 def load(

@@ -4,8 +4,9 @@ A row is an optional name, followed by bars in one of three styles:
 
     C1: |--Wx1--|--Rx1--|    C2 [-Wx1-]---[-Rx1-]    C3: <--Wx1-->
 
-Neighbours may share a `|`. A last bar without an end, as in `|--Wx1-->`, never returns. The text is
-often copied from an exam, with titles and time axes, so those lines are recognised and skipped.
+Neighbours may share a `|`. A last bar without an end, as in `|--Wx1-->`, never returns. Bars may
+sit on a dashed line, as in `---|Wx1|--->`. The text is often copied from an exam, with titles and
+time axes, so those lines are recognised and skipped.
 """
 
 from __future__ import annotations
@@ -34,7 +35,9 @@ _BEFORE_COMMENT = re.compile(rf"(?:{_QUOTED}|[^#/]|/(?!/))*")
 """The text up to a `#` or `//` that is outside quotes."""
 
 _MARGIN = r"[ >]*+"  # Markdown quotes with >
-_NAME = re.compile(rf"{_MARGIN}(?:(\w[\w.' ()#-]*?) *:|(\w+(?: \w+)?(?: ?# ?\w+)?) +(?=[|\[<]))?")
+_NAME = re.compile(
+    rf"{_MARGIN}(?:(\w[\w.' ()#-]*?) *:|(\w+(?: \w+)?(?: ?# ?\w+)?) +(?=-*[|\[]|<))?"
+)
 """The margin and the client, as in "C1:" or, before a bar, "C1 ". It may match nothing.
 
 Group 1 is a name with a colon, and group 2 one without.
@@ -53,6 +56,9 @@ _BARS = {
 A `>` ends a bar only after a dash and before another bar or the line's end, since a label such as
 `get(x) -> 1` has one too.
 """
+
+_GAP = re.compile(r"[-> ]*+(?=[|\[]|$)|[- ]*+> *+(?:time|t)$| *")
+"""What lies between bars, and around them: a piece of the client's line of time, or spaces."""
 
 _AXIS = re.compile(r"(?i)[-=+*_~<> ]*|[-+|<>:\d ]*\b(?:real )?time\b[-+|<>:\d ]*|[-+> ]*t[-+>: ]*")
 """A blank line, a rule, or an axis such as "---- time ---->"."""
@@ -107,7 +113,9 @@ def split_name(text: str) -> tuple[str | None, int]:
 def is_decoration(text: str) -> bool:
     """Return whether a line is blank, a rule, a time axis, a fence or a client without bars."""
     name = _match_always(_NAME, text)
-    is_idle = name.end() == len(text) and bool(_USUAL_NAME.fullmatch(name[1] or ""))
+    rest = text[name.end() :]
+    is_bare_line = name[1] is not None and "--" in rest and not rest.strip("-> ")
+    is_idle = is_bare_line or (not rest and bool(_USUAL_NAME.fullmatch(name[1] or "")))
     return is_idle or bool(_AXIS.fullmatch(text) or _FENCE.fullmatch(text))
 
 
@@ -152,20 +160,19 @@ def parse_row(line: SourceLine) -> ProcessRow:
     name = _match_always(_NAME, text)
     _reject_operation_in_name(line, name)
     spans: list[Span] = []
-    # Between brackets, dashes can only be the client's time axis.
-    filler = " ->" if text[name.end() :].lstrip(" -").startswith("[") else " "
-    at = _skip(text, name.end(), filler)
+    at = _skip_gap(text, name.end())
     while at < len(text):
         found = _BARS[text[at]].match(text, at) if text[at] in _BARS else None
         if found is None:
             raise line.error_at(_describe_stray_text(text[at:]), at)
         spans.append(_parse_span(line, found))
-        # In `|--Wx1--|--Rx1--|`, the middle `|` is read again, as the start of the next bar.
-        is_shared = found["end"] == "|" and re.match(r"[-<\w]", text[found.end() :])
-        at = found.end() - 1 if is_shared else found.end()
+        at = found.end()
         if found["end"] is None and at < len(text):
             raise line.error_at(_UNFINISHED, found.start())
-        at = _skip(text, at, filler)
+        after_gap = _skip_gap(text, at)
+        # In `|--Wx1--|--Rx1--|`, the middle `|` is read again, as the start of the next bar.
+        is_shared = found["end"] == "|" and after_gap == at and re.match(r"[-<\w]", text[at:])
+        at = at - 1 if is_shared else after_gap
     return ProcessRow(line, name[1] or name[2], spans)
 
 
@@ -176,9 +183,8 @@ def _reject_operation_in_name(line: SourceLine, name: re.Match[str]) -> None:
         raise line.error_at(_describe_stray_text(word), name.end(2) - len(word))
 
 
-def _skip(text: str, at: int, characters: str) -> int:
-    """Return the first offset from `at` on that has none of these characters."""
-    return len(text) - len(text[at:].lstrip(characters))
+def _skip_gap(text: str, at: int) -> int:
+    return _match_always(_GAP, text, at).end()
 
 
 def _describe_stray_text(text: str) -> str:

@@ -241,6 +241,12 @@ def format_value(value: Any, show: Callable[[Any], str] = describe_in_full) -> s
     return f"{words[:_KEPT_START]} ... {words[-_KEPT_END:]}"
 
 
+def name_key(key: Hashable) -> str:
+    """Format a key for a sentence: "x", but "key 7", since a bare number reads as a value."""
+    words = format_value(key)
+    return words if any(char.isalpha() for char in words) else f"key {words}"
+
+
 def format_operation(op: Operation) -> str:
     """Describe an operation and its result, if known, as in "process 3 read 2"."""
     return f"{format_process(op.process)} {_describe(op)}"
@@ -279,14 +285,14 @@ def _describe(op: Operation) -> str:
 
 def _format_key(op: Operation, preposition: str) -> str:
     """Format the key for the middle of a sentence, as in " from x", or "" if there is none."""
-    key = "" if op.key is None else format_value(op.key)
+    key = "" if op.key is None else name_key(op.key)
     return f" {preposition} {key}" if key else ""
 
 
 def _describe_read(op: Operation) -> str:
     if op.result is not UNKNOWN:
         return f"read {format_value(op.result)}{_format_key(op, 'from')}"
-    key = "" if op.key is None else format_value(op.key)
+    key = "" if op.key is None else name_key(op.key)
     return f"tried to read {key}".rstrip()
 
 
@@ -314,11 +320,11 @@ def _describe_transaction(op: Operation) -> str:
     parts = []
     for (f, key, value), result in zip(asked, results, strict=False):
         if f in WRITES:
-            parts.append(f"{write} {format_value(value)} to {format_value(key)}")
+            parts.append(f"{write} {format_value(value)} to {name_key(key)}")
         elif result is UNKNOWN:
-            parts.append(f"read {format_value(key)}")
+            parts.append(f"read {name_key(key)}")
         else:
-            parts.append(f"read {format_value(result)} from {format_value(key)}")
+            parts.append(f"read {format_value(result)} from {name_key(key)}")
     return _join_words(parts) if op.outcome == "ok" else f"tried to {_join_words(parts)}"
 
 

@@ -22,6 +22,7 @@ from playground.protocol.consistency.history import (
     Operation,
     format_process,
     format_value,
+    name_key,
 )
 from playground.protocol.consistency.lookahead import (
     Lookahead,
@@ -229,7 +230,7 @@ class MultiRegister(Sequential[Map[Hashable, Hashable]]):
         return call.f == "txn" and all(f in READS for f, _, _ in _parse_transaction(call))
 
     def words(self, state: Map[Hashable, Hashable]) -> str:
-        registers = (f"{format_value(key)} = {format_value(value)}" for key, value in state.items())
+        registers = (f"{name_key(key)} = {format_value(value)}" for key, value in state.items())
         return " and ".join(registers) or "nothing"
 
 

@@ -231,3 +231,24 @@ def test_the_option_overrides_the_initial_values_of_the_file() -> None:
 )
 def test_a_recorded_history_is_no_timeline_whatever_its_remarks(text: str) -> None:
     assert not is_timeline(text)
+
+
+@pytest.mark.parametrize(
+    ("dashed", "plain"),
+    [
+        ("A: ---|Wx1|---->", "A:    |Wx1|"),
+        ("A --|Wx1|--|Wx2|--> time", "A   |Wx1|  |Wx2|"),
+        ("A: |Wx1|----|--Wx2--|--Rx2--|---", "A: |Wx1|    |--Wx2--|--Rx2--|"),
+        ("A: - - |Wx1| - |Wx2-->", "A:     |Wx1|   |Wx2-->"),
+        ("A: ──┤Wx1├──▶\nIdle: ------>", "A:   |Wx1|"),
+    ],
+)
+def test_bars_on_a_dashed_line_are_read_like_bars_with_gaps(dashed, plain):
+    other = "\nB:       |-Rx1-|"
+    assert summarise(read(dashed + other)) == summarise(read(plain + other))
+
+
+@pytest.mark.parametrize("row", ["A: ---Wx1|--->", "A: --|-----|-->", "A: --|Wx1|---|Wx2", "C1: t"])
+def test_a_mistyped_bar_on_a_dashed_line_is_refused(row):
+    with pytest.raises(BadInput, match="bar"):
+        read(f"B: |-Rx1-|\n{row}")
