@@ -91,7 +91,8 @@ def command(
     if skipped:
         others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
-    return _print_report(rows, warnings, as_json, as_csv)
+    chosen = [each.name for each in grader.find_chosen(challenges)]
+    return _print_report(rows, chosen, warnings, as_json, as_csv)
 
 
 def _check_options(as_json: bool, as_csv: bool, time: float) -> None:
@@ -109,13 +110,17 @@ def _is_one_unreadable_file(rows: list[GradeRow], submissions: Sequence[Submissi
 
 
 def _print_report(
-    all_rows: list[GradeRow], warnings: list[str], as_json: bool, as_csv: bool
+    all_rows: list[GradeRow],
+    challenges: list[str],
+    warnings: list[str],
+    as_json: bool,
+    as_csv: bool,
 ) -> int:
     """Print the gradebook and return the exit status. Raises PartialResult after Ctrl-C."""
     from playground.teaching.grading import rows as row_formats
     from playground.teaching.grading.gradebook import choose_rows
 
-    rows, omissions = choose_rows(all_rows)
+    rows, omissions = choose_rows(all_rows, challenges)
     warnings = [*omissions, *warnings]
     if as_csv:
         sys.stdout.buffer.write(row_formats.as_csv(rows))

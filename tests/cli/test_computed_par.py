@@ -92,3 +92,16 @@ def test_check_refuses_a_challenge_whose_par_cannot_be_computed(cli):
     write({"task.toml": remove_par(TASK).replace("forgeries=1", IMPOSSIBLE)})
     [result] = cli("check", "--json", "task.toml").json["results"]
     assert "the search finds no solution" in result["why"]
+
+
+@pytest.mark.parametrize(
+    ("bounds", "why"),
+    [
+        ("forgeries=1 states=1", "the search reached its limit on states; allow fewer"),
+        ("forgeries=0 traitors=0", "the search finds no solution; allow more"),
+    ],
+)
+def test_a_search_that_does_not_confirm_a_written_par_says_how_it_ended(cli, bounds, why):
+    write({"task.toml": TASK.replace("forgeries=1", bounds)})
+    [result] = cli("grade", "--json", "--challenge", "task.toml").json["results"]
+    assert result["why"].startswith(why)

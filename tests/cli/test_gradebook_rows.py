@@ -1,4 +1,4 @@
-"""The gradebook has one row for each student and challenge, and names the files left out."""
+"""The gradebook has at most one row per student and challenge, and names the files left out."""
 
 from pathlib import Path
 
@@ -160,3 +160,14 @@ def test_files_rank_by_verdict_and_then_by_moves():
 def test_an_interrupt_gives_no_zero_for_an_attachment():
     waiting = make_row("s.toml", kind="ungraded", judged_by="")
     assert choose_rows([make_row("report.pdf", kind="unreadable"), waiting])[0] == [waiting]
+
+
+def test_the_warning_names_the_challenge_that_a_student_lacks(cli):
+    write({"other.toml": TASK})
+    empty = {"A_1_assignsubmission_file/t.toml": ""}
+    counted = {
+        "A_1_assignsubmission_file/s.toml": GOOD.replace("challenges/one_forged_yes", "task.toml")
+    }
+    ran = grade_class(cli, counted, empty, "--challenge", "other.toml")
+    assert ran.json["warnings"][0].endswith(", but none for the challenge other.toml")
+    assert "none for" not in grade_class(cli, counted, empty).err

@@ -1,4 +1,4 @@
-"""Chooses the rows of a gradebook: one for each student and challenge.
+"""Chooses the rows of a gradebook: at most one for each student and challenge.
 
 Of a student's files for one challenge, the best counts. A file that counts for no challenge, such
 as an attachment, has a row only if the student has no other, so that nobody is missing. A file
@@ -14,21 +14,26 @@ from pathlib import Path
 
 from playground.teaching.grading.rows import GradeRow
 from playground.teaching.grading.students import Student, is_toml
+from playground.text.english import join_words
 
 
-def choose_rows(rows: Sequence[GradeRow]) -> tuple[list[GradeRow], list[str]]:
-    """Return the rows that count, in their order, and a warning for each of the others."""
+def choose_rows(
+    rows: Sequence[GradeRow], challenges: Sequence[str] = ()
+) -> tuple[list[GradeRow], list[str]]:
+    """Return the rows that count, in their order, and a warning for each of the others. It names
+    those of the `challenges` for which the student has no row.
+    """
     by_student: dict[Student, list[GradeRow]] = defaultdict(list)
     for row in rows:
         if row.student:
             by_student[row.student].append(row)
     warnings: dict[GradeRow, str] = {}
     for own_rows in by_student.values():
-        warnings |= _find_omissions(own_rows)
+        warnings |= _find_omissions(own_rows, challenges)
     return [row for row in rows if row not in warnings], list(warnings.values())
 
 
-def _find_omissions(rows: Sequence[GradeRow]) -> dict[GradeRow, str]:
+def _find_omissions(rows: Sequence[GradeRow], challenges: Sequence[str]) -> dict[GradeRow, str]:
     """Return those of one student's rows that do not count, each with its warning."""
     # The sort is stable, so the last of equals counts: platforms number uploads in ascending order.
     ranked = sorted(rows, key=_rank)
@@ -38,7 +43,10 @@ def _find_omissions(rows: Sequence[GradeRow]) -> dict[GradeRow, str]:
         counted = best_attempts[row.judged_by] if _is_attempt(row) else ranked[-1]
         if row != counted and not _always_has_row(row):
             omissions[row] = _explain_omission(row, counted)
-    return omissions
+    covered = {row.judged_by for row in rows if row not in omissions}
+    lacking = [name for name in challenges if name not in covered]
+    remark = f", but none for the challenge {join_words(lacking, 'or')}" if lacking else ""
+    return {row: warning + remark for row, warning in omissions.items()}
 
 
 def _always_has_row(row: GradeRow) -> bool:

@@ -53,7 +53,7 @@ def grade(
     are "ungraded", as are claims that no search has decided. Raises BadInput only for a mistake
     in a named challenge. `warn` gets the reason for each par that can't be computed.
     """
-    chosen = _find_chosen(names)
+    chosen = find_chosen(names)
     files = [each.file for each in submissions] or [each.name for each in chosen]
     rows = {file: GradeRow(file, why="grading was interrupted", kind="ungraded") for file in files}
     with suppress(KeyboardInterrupt), closing(Worker()) as worker:
@@ -71,7 +71,7 @@ def grade(
     return list(rows.values())
 
 
-def _find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
+def find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
     """Return the named challenges, each file once. Raises BadInput."""
     found: dict[Path, ChallengeRef] = {}
     for name in names:

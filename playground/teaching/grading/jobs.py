@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.shell import quote
+from playground.values import Map
 
 if TYPE_CHECKING:
     from playground.catalog.scenario import Answer, ScenarioFile
@@ -167,11 +168,14 @@ def prove(challenge: ChallengeRef) -> JobResult:
 
 
 def _check_par(task: Task) -> JobResult:
-    grade = task.prove()
+    from playground.teaching.grading.par import explain_lack_of_solution
+
+    result, grade = task.search(Map())
     par = task.challenge.par
     if grade is None:
-        return JobResult(None, par, "the search finds no solution")
-    differs = "" if grade.moves == par else f"a shortest solution takes {grade.moves} moves"
+        return JobResult(None, par, explain_lack_of_solution(task, result))
+    found = "a shortest solution" if task.is_search_exhaustive else "the search's shortest solution"
+    differs = "" if grade.moves == par else f"{found} takes {format_count(grade.moves, 'move')}"
     return JobResult(grade.moves, par, grade.wrong or differs)
 
 

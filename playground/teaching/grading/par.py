@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from playground.checking.model_checker.result import Result
 from playground.checking.search.failing_run import FailingRun
 from playground.teaching.grading.challenge import Task
 from playground.teaching.grading.decidable import BOUND_OF_STOP
@@ -27,21 +28,30 @@ def compute_par(task: Task) -> int:
         raise _explain(task, "a handler raises an exception; search for the goal") from None
     except BadInput as error:
         raise _explain(task, error.sentence) from None
-    if result.stopped == "interrupt":
-        raise KeyboardInterrupt
-    if grade is None and result.complete:
-        fix = "allow more in the goal, or add 'impossible' to ask whether it is possible"
-        raise _explain(task, f"the search finds no solution; {fix}")
     if grade is None:
-        bound = BOUND_OF_STOP.get(result.stopped or "", "states")
-        fix = f"write par, allow fewer timers and faults, or raise {bound}= in the goal"
-        raise _explain(task, f"the search reached its limit on {bound}; {fix}")
+        raise _explain(task, explain_lack_of_solution(task, result))
     if grade.wrong:
         raise _explain(task, f"the search's run does not count, as {grade.wrong}")
     is_shortest = result.violation is not None and result.violation.minimal == "shortest"
     if task.is_search_exhaustive and not is_shortest:
         raise _explain(task, f"a solution may be shorter than the {grade.moves} found; write par")
     return grade.moves
+
+
+def explain_lack_of_solution(task: Task, result: Result) -> str:
+    """Say how much follows from a search that has found no solution, and what to do."""
+    if result.stopped == "interrupt":
+        raise KeyboardInterrupt
+    if not result.complete:
+        bound = BOUND_OF_STOP.get(result.stopped or "", "states")
+        waiver = "write par, " if task.challenge.lacks_par else ""
+        fix = f"{waiver}allow fewer timers and faults, or raise {bound}= in the goal"
+        return f"the search reached its limit on {bound}; {fix}"
+    if not task.is_search_exhaustive:
+        fix = "solve it by hand and write your moves as par, or allow more in the goal"
+        return f"the search finds no solution, but does not try every move; {fix}"
+    fix = "allow more in the goal, or add 'impossible' to ask whether it is possible"
+    return f"the search finds no solution; {fix}"
 
 
 def _explain(task: Task, reason: str) -> BadInput:
