@@ -175,7 +175,7 @@ async def test_votes_are_no_answers_and_a_lecture_skips_the_score(lesson: Path) 
 async def test_an_answer_that_cannot_be_recorded_is_reported(lesson: Path) -> None:
     (data_folder() / "answers.txt").mkdir(parents=True)
     async with playing(str(lesson), until="2a") as d:
-        await d.click("2 s")
+        await d.click("[2] s")
         assert "Correct." in d.text() and "can't be recorded" in d.notices()
 
 
@@ -191,7 +191,8 @@ async def test_a_week_ends_with_its_score_and_asks_the_missed_question_again(les
         await d.press("enter")
         assert "The client calls." in d.text() and "missed question 1 of 1" in d.text()
         await d.press("space")
-        assert "The call arrives." in d.text() and "1 c1  2 s" in d.text() and "So." not in d.text()
+        assert "The call arrives." in d.text() and "So." not in d.text()
+        assert "[1] c1  [2] s" in d.text()
         await d.press("2")
         assert "N ends the review" in d.text()
         await d.press("N")

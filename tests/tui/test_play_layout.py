@@ -189,7 +189,7 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
         assert playback is not None
         asked = playback.scenario.step[1].ask
         assert asked is not None and all(
-            f"{n} {choice}" in d.text() for n, choice in enumerate(asked.choices, 1)
+            f"[{n}] {choice}" in d.text() for n, choice in enumerate(asked.choices, 1)
         )
         assert "space shows the answer" in d.text() and "what m1 would do" in d.text()
         await d.press("space", "3", "up")

@@ -51,7 +51,7 @@ async def test_a_number_key_answers_once_and_then_selects_panes_again():
         await d.press("3")
         assert "Incorrect" in d.text() and d.app.focused.id == "diagram"
         await d.press("U", "space", "space")
-        await click(d, "3 either")
+        await click(d, "[3] either")
         assert "Correct." in d.text() and "3 of 11" in d.text()
 
 

@@ -37,7 +37,7 @@ BRIGHT_TAGS = {"": "strong", "strong": "kind", "code": "kind"}
 MAX_CHOICE_KEY = 9
 """The last choice that a single digit can pick."""
 
-MAX_SHORT_LENGTH = 45
+MAX_SHORT_LENGTH = 51
 """The total width up to which choices share a line; every narration pane is wider."""
 
 
@@ -84,10 +84,15 @@ def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list
     return [asking, *together, *narrator.feedback]
 
 
+def format_choice_key(number: int) -> str:
+    """Return the key of a choice, in a form that is not taken for a choice such as 0 or 1."""
+    return f"[{number}]"
+
+
 def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
     choice = question.choices[number - 1]
     if not narrator.answered:
-        return line("  ", (str(number), "choice"), " ", make_visible(choice))
+        return line("  ", (format_choice_key(number), "choice"), " ", make_visible(choice))
     if choice == question.answer:
         return line((f"  ✓ {make_visible(choice)}", "good"))
     if number == narrator.picked:

@@ -153,7 +153,7 @@ def _find_choice(cells: Line, column: int) -> int:
     for at in reversed(range(len(cells))):
         text, tag = cells[at]
         if tag == "choice" and line_width(cells[:at]) <= column:
-            return int(text)
+            return int(text.strip("[]"))
     return 0
 
 
