@@ -40,19 +40,27 @@ def test_every_goal_is_in_words_and_says_what_is_missing(name):
     [
         (
             "way p1 up and c down and p2.state == prepared",
-            "p1 is up and c is down and p2.state is prepared",
+            "reach a state where p1 is up and c is down and p2.state is prepared",
             "c is up; p2.state is working",
         ),
         (
             "way p1 decided or p1.state != p2.state",
-            "p1 has decided or p1.state is not p2.state",
+            "reach a state where p1 has decided or p1.state is not p2.state",
             "p1 has not decided; p1.state is working and p2.state is working",
         ),
-        ("way Vote in flight", "some Vote is in flight", "no Vote is in flight"),
-        ("way agreement violated", "Uniform Agreement is violated", "Uniform Agreement still"),
-        ("reach decided", "Termination is reached", "Termination is not reached"),
-        ("search decided", "Termination can't be reached", "Termination has not been shown"),
-        ("search", "a property is violated", "every safety property still holds"),
+        (
+            "way Vote in flight",
+            "reach a state where some Vote is in flight",
+            "no Vote is in flight",
+        ),
+        (
+            "way agreement violated",
+            "reach a state where Uniform Agreement is violated",
+            "Uniform Agreement still",
+        ),
+        ("reach decided", "reach Termination", "Termination is not reached"),
+        ("search decided", "make Termination unreachable", "Termination has not been shown"),
+        ("search", "violate a safety property", "every safety property still holds"),
     ],
 )
 def test_only_the_unmet_parts_of_a_goal_are_named_with_their_values(goal, words, missing):

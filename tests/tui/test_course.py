@@ -85,7 +85,7 @@ async def test_an_index_opens_the_lesson_of_a_slide_at_its_step() -> None:
 async def test_a_challenge_says_when_it_is_solved_and_the_solution_can_be_graded() -> None:
     async with playing("challenges/one_forged_yes") as d:
         await d.press("space")
-        assert "goal Mutual Exclusion is violated" in d.text() and "solved" not in d.text()
+        assert "goal violate Mutual Exclusion" in d.text() and "solved" not in d.text()
         for line in ("deliver Request p1>p2", "deliver Reply p2>p1", "forge Reply p1>p2 time=1"):
             d.play.gestures.act(line)
         d.play.gestures.act("deliver Reply p1>p2")

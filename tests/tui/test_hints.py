@@ -54,7 +54,7 @@ async def test_hints_outlast_the_players_moves_and_par_is_explained(home: Path) 
     async with starting(contents(write_course(home, CHALLENGE))) as d:
         await d.press("enter", "enter", "space")
         assert "Hint: first." in d.text() and "1 hint left" in d.text()
-        assert "par 4 (fewest moves)" in d.text()
+        assert "par 4 (fewest known)" in d.text()
 
 
 @on_screen

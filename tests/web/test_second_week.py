@@ -145,3 +145,13 @@ def test_a_reload_starts_again_if_the_script_was_corrected(course: Class) -> Non
     assert "old version of the challenge; reload the page" in old.journal.problem
     saved = scenario.load(old.begin_save("mine").finish()).scenario
     assert "initial state" in old.attempt.find_fault(saved)
+
+
+def test_a_link_to_a_courses_challenge_opens_its_task_and_later_the_attempt(course: Class) -> None:
+    course.publish("week1/week1.toml")
+    link = "?open=week1.toml&part=2"
+    assert course.open(link).session.playback.done == 1
+    course.play(link, *SOLUTION)
+    assert course.open(link).session.attempt.is_solved
+    assert course.open(f"{link}&lecture=1").session.session.state.step == 1
+    assert not course.open(f"{link}&until=1&do=deliver+m1").session.attempt.is_solved

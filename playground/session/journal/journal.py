@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import msgspec
+import tomli
 
 from playground.catalog import catalog, scenario, stored_names
 from playground.catalog.program_names import is_program, restore_setup
@@ -45,6 +46,9 @@ FORMAT = 2
 
 MAX_JOURNALS = 20
 """The number of journals to keep. Starting a new one deletes older ones that are not in use."""
+
+MAX_OLD_ATTEMPTS = 100
+"""The number of older journals to keep because they play a challenge, which may be homework."""
 
 
 class Journal:
@@ -179,10 +183,20 @@ class Journal:
 
 
 def _delete_oldest(where: Path) -> None:
-    for old in sorted(where.glob("*.journal"))[:-MAX_JOURNALS]:
+    older = sorted(where.glob("*.journal"))[:-MAX_JOURNALS]
+    attempts = [path for path in older if _plays_challenge(path)]
+    for old in set(older) - set(attempts[-MAX_OLD_ATTEMPTS:]):
         with suppress(OSError):  # already deleted or, on Windows, open elsewhere
             if not is_alive(old):
                 old.unlink()
+
+
+def _plays_challenge(path: Path) -> bool:
+    try:
+        header, _ = read(path)
+        return "challenge" in tomli.loads(header["source"])
+    except (OSError, ValueError, KeyError, TypeError):  # free play has no source
+        return False
 
 
 def _new_name() -> str:
@@ -339,6 +353,17 @@ def find_script(header: dict[str, Any]) -> Path:
     stored = os.fspath(header["scenario"])
     is_old = "format" not in header
     return stored_names.locate_script(stored_names.recognize_script(stored) if is_old else stored)
+
+
+def list_journals(script: Path) -> list[Path]:
+    """Return the journals that play a scenario's file, newest first."""
+    found = []
+    for path in sorted(folder().glob("*.journal"), reverse=True):
+        with suppress(OSError, ValueError, KeyError, TypeError):  # damaged, or free play
+            header, _ = read(path)
+            if find_script(header).resolve() == script.resolve():
+                found.append(path)
+    return found
 
 
 def _open_session(header: dict[str, Any]) -> tuple[Session, Playback | None]:

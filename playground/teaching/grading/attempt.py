@@ -15,6 +15,7 @@ from playground.catalog import protocol_index, scenario, scenarios
 from playground.catalog.given_settings import flatten_setup
 from playground.catalog.program_names import is_program
 from playground.catalog.scenario import Scenario, ScenarioFile
+from playground.core.enabled import next_inputs
 from playground.session.branch import Branch
 from playground.session.session import Session
 from playground.teaching.grading.challenge import Task
@@ -41,7 +42,7 @@ class Attempt:
         self._file = file
         self._session = session
         self._others = tuple(others)
-        self._solved = False
+        self._solution: tuple[Branch, int] | None = None
         self._graded: set[tuple[Branch, int]] = set()
 
     @cached_property
@@ -110,14 +111,32 @@ class Attempt:
         return history.bookmarks.get(CLAIM_BOOKMARK) == (history.branch, history.step)
 
     @property
+    def has_begun(self) -> bool:
+        """Whether the player has made a claim, or a move on any branch."""
+        last = max(branch.tip for branch in self._session.history.branches)
+        return self.claims_impossible or (self._task is not None and last > self._task.start.step)
+
+    @property
+    def is_answered(self) -> bool:
+        """Whether there is a solution, or a claim that the player has not been told is wrong."""
+        return self.is_solved or (self.claims_impossible and self.is_claim_right is not False)
+
+    @property
     def is_solved(self) -> bool:
         """Whether any branch of the session has solved the challenge."""
+        return self.find_solution() is not None
+
+    def find_solution(self) -> tuple[Branch, int] | None:
+        """Return a branch and a step by which it has solved the challenge, if there are any."""
         task = self._task
-        if task is not None and not self._solved:
+        if task is not None and self._solution is None:
             history = self._session.history
-            ends = [(history.branch, history.step), *((b, b.tip) for b in history.branches)]
-            self._solved = any(self._solves(task, branch, step) for branch, step in ends)
-        return self._solved
+            ends = [(history.branch, history.step)]
+            ends += [(branch, branch.tip) for branch in reversed(history.branches)]
+            limit = task.start.step + MAX_WATCHED_STEPS
+            watched = ((branch, min(step, limit)) for branch, step in ends)
+            self._solution = next((end for end in watched if self._solves(task, *end)), None)
+        return self._solution
 
     @property
     def solvers_allowed(self) -> bool:
@@ -125,6 +144,12 @@ class Attempt:
         if self._task is None:
             return False
         return self._task.challenge.solvers or self.is_solved or bool(self.is_claim_right)
+
+    def allows_request(self) -> bool | None:
+        """Check whether the rules allow an input now. None if they are unknown, or are lifted."""
+        if self._task is None or self.is_solved:
+            return None
+        return bool(self._task.input_rules or next_inputs(self._session.world))
 
     def find_objection(self, typed: str) -> str:
         """Return the rule that these commands would break next, or "". They are tried on a copy."""
@@ -149,7 +174,6 @@ class Attempt:
 
     def _solves(self, task: Task, branch: Branch, step: int) -> bool:
         """Grade the run that ends at this step of a branch, unless it has failed before."""
-        step = min(step, task.start.step + MAX_WATCHED_STEPS)
         if step <= task.start.step:
             return False
         end = branch.owner(step), step  # branches that share the step share its grade

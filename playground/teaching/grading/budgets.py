@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterator
-from typing import Literal, assert_never
+from typing import Literal, assert_never, get_args
 
 from playground.checking.search.request import Limits
 from playground.session.playback.save import script_lines
@@ -71,10 +71,7 @@ def check_budgets(
     unlimited, except for the messages of strategies.
     """
     history = session.history
-    # A traitor may withhold its messages and change its strategy at no further cost.
-    excused = {*unsent, *find_free_treason(session, first, last)}
-    counted = (step for step in range(first + 1, last + 1) if step not in excused)
-    costs = {step: _find_action_cost(history.action(step)) for step in counted}
+    costs = _list_costs(session, first, last, unsent)
     forged = count_forgeries(history, first, last)
     used = Counter(costs.values())
     used["forgeries"] += forged
@@ -90,6 +87,24 @@ def check_budgets(
     most_forged = limits["forgeries"] or 0
     if forged > most_forged:
         yield f"its strategies forge {forged} of their messages, and the limit is {most_forged}"
+
+
+def list_unspent(session: Session, limits: Limits, first: int) -> list[Budget]:
+    """Return the budgets that the steps after `first` have not used up."""
+    last = session.state.step
+    used = Counter(_list_costs(session, first, last, ()).values())
+    used["forgeries"] += count_forgeries(session.history, first, last)
+    amounts = {budget: limits.get(budget, 0) for budget in get_args(Budget)}
+    return [budget for budget, limit in amounts.items() if limit is None or used[budget] < limit]
+
+
+def _list_costs(
+    session: Session, first: int, last: int, unsent: Collection[int]
+) -> dict[int, Cost]:
+    # A traitor may withhold its messages and change its strategy at no further cost.
+    excused = {*unsent, *find_free_treason(session, first, last)}
+    counted = (step for step in range(first + 1, last + 1) if step not in excused)
+    return {step: _find_action_cost(session.history.action(step)) for step in counted}
 
 
 def spell_step(session: Session, step: int) -> str:

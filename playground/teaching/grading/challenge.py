@@ -133,7 +133,7 @@ class Task:
 
     @property
     def goal(self) -> str:
-        """The goal in words, such as "Agreement is violated"."""
+        """The goal in words, such as "violate Agreement"."""
         return describe_goal(self._begun, self.request)
 
     def find_missing(self, session: Session) -> str:

@@ -10,15 +10,15 @@ from playground.text.property_names import add_meaning, caption, describe_unmet,
 
 
 def describe_goal(session: Session, request: SearchRequest) -> str:
-    """Return the goal as a sentence, such as "Agreement is violated"."""
+    """Return the goal as a task, such as "violate Agreement", so that it reads as no verdict."""
     if request.verb == "way":
-        return read_condition(session, request.what).plain
+        return f"reach a state where {read_condition(session, request.what).plain}"
     if request.verb == "show":
-        return request.what
+        return f"show {request.what}"
     named = _find_named(session, request)
     if request.verb == "reach":
-        return " and ".join(f"{_title(p)} is reached" for p in named)
-    return " or ".join(map(_describe_failure, named)) or "a property is violated"
+        return f"reach {' and '.join(map(_title, named))}"
+    return " or ".join(map(_describe_failure, named)) or "violate a safety property"
 
 
 def describe_missing(session: Session, request: SearchRequest) -> str:
@@ -41,7 +41,7 @@ def _title(p: Property) -> str:
 
 
 def _describe_failure(p: Property) -> str:
-    return f"{_title(p)} can't be reached" if p.kind == "eventually" else f"{_title(p)} is violated"
+    return f"make {_title(p)} unreachable" if p.kind == "eventually" else f"violate {_title(p)}"
 
 
 def _describe_survival(p: Property) -> str:

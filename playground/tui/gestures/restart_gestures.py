@@ -82,11 +82,16 @@ class RestartGestures(GesturePart):
             self.screen.set_interval(WATCH_SECONDS, check)
 
     def action_again(self) -> None:
-        """Go back to step 0. In free play, submit the workload again, with the late request."""
+        """Go back to step 0. In free play, submit the workload again, with the late request, and
+        in a challenge, play the set-up.
+        """
         opened = self.opened
         lines = [] if opened.playback else simulate.repeat_workload(opened.session)
         self._commands.act("goto 0")
         self._commands.act_on_all(lines)
+        if opened.playback and opened.playback.scenario.challenge:
+            opened.open_task()
+            self.play.sync(0)
 
     def action_setup(self) -> None:
         opened = self.opened

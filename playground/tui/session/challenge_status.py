@@ -15,6 +15,7 @@ from playground.tui.session.challenge_text import (
     compare_to_par,
     goal_line,
     par_line,
+    setback_line,
     verdict_lines,
 )
 from playground.tui.session.narration_text import conclusion_lines
@@ -25,9 +26,11 @@ from playground.values import text
 if TYPE_CHECKING:
     from playground.session.state import State
     from playground.teaching.grading import challenge as grading
+    from playground.teaching.grading import standstill
     from playground.teaching.grading.challenge import Grade, Task
 else:
     grading = lazy_import("playground.teaching.grading.challenge")
+    standstill = lazy_import("playground.teaching.grading.standstill")
 
 MAX_GRADED_STEPS = 200
 """The length in steps up to which a challenge attempt is graded after every step."""
@@ -100,10 +103,19 @@ class ChallengeStatus:
             return []
         goal = goal_line(task.goal, self._find_missing(task))
         allowed = line(("allowed ", "dim"), task.means)
+        stalled = self._describe_standstill(task)
         if task.challenge.asks_if_possible:
             claim = claim_line(self._opened.claims_impossible, self._opened.is_claim_right)
-            return [goal, allowed, claim]
-        return [goal, line(*allowed, *par_line(self.par, task.is_search_exhaustive))]
+            return [*stalled, goal, allowed, claim]
+        return [*stalled, goal, line(*allowed, *par_line(self.par))]
+
+    def _describe_standstill(self, task: Task) -> list[Line]:
+        session = self._opened.session
+        is_graded = 0 < session.state.step - task.start.step <= MAX_GRADED_STEPS
+        if not is_graded or self.grade is not None:
+            return []
+        sentence = standstill.describe_standstill(task, session)
+        return [setback_line(sentence)] if sentence else []
 
     def _find_missing(self, task: Task) -> str:
         """Return what an attempt that keeps to the rules still lacks."""
@@ -123,12 +135,13 @@ class ChallengeStatus:
             return []
         return verdict_lines(is_right, self._conclusion)
 
-    def describe_result(self, grade: Grade) -> list[Line]:
-        """Return the text that replaces the task once there is a grade."""
+    def describe_result(self, grade: Grade, hint: list[Line]) -> list[Line]:
+        """Return the text that replaces the task once there is a grade. It keeps the `hint` that is
+        showing, unless the challenge is solved.
+        """
         if grade.wrong:
             wrong = line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad"))
-            again = line((f"{key_of('undo')} ", "key"), "undoes an event.")
-            return [wrong, again, *self.describe_task()]
+            return [wrong, setback_line(), *hint, *self.describe_task()]
         solved = (f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good")
         keys = line(
             (f"{key_of('save')} ", "key"),

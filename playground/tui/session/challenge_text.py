@@ -14,19 +14,31 @@ def goal_line(goal: str, missing: str = "") -> Line:
     return line(*stated, (" · so far ", "dim"), make_visible(missing)) if missing else stated
 
 
-def par_line(par: ParSearch, is_unbeatable: bool) -> Line:
+def par_line(par: ParSearch) -> Line:
     """Return the par, as it follows the allowed moves."""
     label = (" · par ", "dim")
     if par.moves is None:
         return line(label, "…" if par.is_pending else "unknown")
-    meaning = "fewest moves" if is_unbeatable else "fewest known"
-    return line(label, str(par.moves), (f" ({meaning})", "dim"))
+    return line(label, str(par.moves), (" (fewest known)", "dim"))
 
 
 def compare_to_par(moves: int, par: int) -> str:
     if moves > par:
         return f"Par, the fewest moves known, is {par}: can you find a shorter solution?"
+    if moves < par:
+        return f"You beat par, which is {par}."
     return "You made par: no shorter solution is known."
+
+
+def setback_line(reason: str = "") -> Line:
+    """Return the keys that lead back from a failed attempt, after the reason for that."""
+    return line(
+        (f"{reason} " if reason else "", "warn"),
+        (f"{key_of('undo')} ", "key"),
+        "undoes an event, ",
+        (f"{key_of('return')} ", "key"),
+        "starts over.",
+    )
 
 
 def claim_line(has_claimed: bool, is_right: bool | None) -> Line:

@@ -41,6 +41,7 @@ from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Assumptions
 from playground.catalog.settings import create_nodes, parse_settings
 from playground.session.demo import start_free_play
+from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import Journal, begin_resume
 from playground.session.journal.last_session import folder
 from playground.session.long_run import LongTask, estimate_steps, execute_all
@@ -49,11 +50,12 @@ from playground.text import commands as c
 from playground.text.errors import BadInput, nearest_name
 from playground.text.grammar import parse
 from playground.tui.app import open_comparison
+from playground.tui.session.earlier_attempts import open_or_resume
 from playground.tui.session.first_lessons import find_start
 from playground.tui.session.open_session import OpenSession
 from playground.web.links import Link
 from playground.web.visitor.host import VisitorHost
-from playground.web.visitor.stored_work import adopt_correction, find_moved, relocate_all
+from playground.web.visitor.stored_work import find_moved, relocate_all
 
 MAX_STEPS = 5000
 MAX_SECONDS = 10.0
@@ -98,6 +100,8 @@ def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
 
         notice = resolver.describe_candidates(link.open, ambiguous.candidates)
         first = FirstScreen(screen=partial(Menu, query=link.open), notice=f"{notice}; choose one")
+    if first.session and first.session.notice == news:
+        first.session.notice = ""  # once is enough
     remarks = news, _warn_if_ambiguous(link.open, host), first.problem
     return replace(first, problem=" ".join(filter(None, remarks)))
 
@@ -142,7 +146,8 @@ def _open_exact(name: str, link: Link, part: CoursePlace | None = None) -> First
             link = replace(link, until=part.part.start)
     if comparisons.exists(name):
         return _open_comparison(name, part, link)
-    opened = _open_scenario(name, link) if scenarios.exists(name) else _open_protocol(name, link)
+    is_scenario = scenarios.exists(name)
+    opened = _open_scenario(name, link, part) if is_scenario else _open_protocol(name, link)
     opened.place = part
     session = opened.session
     problem = _replay(link.do, partial(_run_command, session), lambda: session.state.step)
@@ -274,11 +279,14 @@ def _warn_if_short(link: Link, numbering: Numbering) -> str:
     return f"The script has only {numbering.steps} steps." if numbering.exceeds(link.until) else ""
 
 
-def _open_scenario(name: str, link: Link) -> OpenSession:
+def _open_scenario(name: str, link: Link, part: CoursePlace | None) -> OpenSession:
     _refuse_keys(link, name, "set", "model")
-    if link.until is None and link.do:  # its commands follow `start`, even in a challenge
-        return OpenSession.open(name, scenario.load(scenarios.find(name)).scenario.start)
-    return OpenSession.open(name, link.until)
+    if link.do:  # its commands follow `until` or `start`, even in a challenge
+        start = scenario.load(scenarios.find(name)).scenario.start
+        return OpenSession.open(name, start if link.until is None else link.until)
+    if part and link.until == part.part.start and not link.lecture:
+        return open_or_resume(name, link.until)
+    return OpenSession.open(name, link.until).open_task()
 
 
 def _open_protocol(name: str, link: Link) -> OpenSession:

@@ -1,0 +1,86 @@
+"""Opens a challenge at the student's earlier attempt, which a journal has kept."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from playground.catalog import scenario, scenarios
+from playground.catalog.parts import Until
+from playground.session.journal.corrections import adopt_correction
+from playground.session.journal.journal import begin_resume, list_journals
+from playground.text.commands import GoToCommand
+from playground.text.errors import BadInput
+from playground.tui.keys.actions import key_of
+from playground.tui.lazy import lazy_import
+from playground.tui.session.open_session import OpenSession
+
+if TYPE_CHECKING:
+    from playground.teaching.grading import attempt as attempts
+else:
+    attempts = lazy_import("playground.teaching.grading.attempt")
+
+MAX_REPLAY_SECONDS = 5.0
+"""The time in which an attempt must replay, as no dialog shows the progress."""
+
+NOT_REPLAYED = "Your earlier attempt can't be resumed here. The menu has it, under earlier runs."
+
+
+def open_or_resume(name: str, until: Until | None) -> OpenSession:
+    """Open a scenario like `OpenSession.open`, but a challenge at the attempt that has answered
+    it, or else at the latest one, or else at its task. Raises BadInput.
+    """
+    script = scenarios.find(name) if scenarios.exists(name) else None
+    if script is None or scenario.load(script).scenario.challenge is None:
+        return OpenSession.open(name, until)
+    journal, news = _choose_journal(script)
+    opened = _resume(journal) if journal else OpenSession.open(name, until).open_task()
+    opened.notice = news or opened.notice
+    return opened
+
+
+def _choose_journal(script: Path) -> tuple[Path | None, str]:
+    """Return the journal to resume, if any, and what has changed since it was written."""
+    begun = []
+    obstacle = ""
+    for stored in list_journals(script):
+        journal, news = adopt_correction(stored)
+        attempt = _replay(journal) if journal else None
+        if attempt is None:
+            obstacle = obstacle or (NOT_REPLAYED if journal else news)
+        elif attempt.is_answered:
+            return journal, news
+        elif attempt.has_begun:
+            begun.append((journal, news))
+    return begun[0] if begun else (None, obstacle)
+
+
+def _replay(journal: Path) -> attempts.Attempt | None:
+    """Return the attempt in a journal, or None if it can't be replayed whole and in time."""
+    try:
+        task = begin_resume(journal)
+    except BadInput:
+        return None
+    task.run_for(MAX_REPLAY_SECONDS)
+    resumed = task.end()
+    if resumed is None or resumed.playback is None or resumed.problem:
+        return None
+    return attempts.Attempt(resumed.playback.file, resumed.session)
+
+
+def _resume(journal: Path) -> OpenSession:
+    """Continue a journal, on the branch that solves its challenge if there is one.
+
+    It is replayed anew, since replaying another journal has imported the protocol's file again.
+    """
+    task = begin_resume(journal)
+    task.finish()
+    opened = OpenSession.from_journal(task)
+    history = opened.session.history
+    solution = opened.attempt.find_solution() if opened.attempt else None
+    if solution and solution != (history.branch, history.step):
+        branch, step = solution
+        opened.session.do(GoToCommand(f"b{branch.number}.{step}"))
+    again = f"; {key_of('return')} starts over" if opened.has_left_script else ""
+    opened.notice = f"resumed your earlier attempt{again}"
+    return opened
