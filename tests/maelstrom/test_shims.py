@@ -138,6 +138,13 @@ def test_python_with_u_need_not_flush_bytes() -> None:
     assert violations(opened(program, "echo", "ask c0 echo echo=1", "finish", nodes=1)) == {}
 
 
+def test_what_python_runs_at_its_start_changes_no_value(tmp_path):
+    (tmp_path / "sitecustomize.py").write_text("import time, uuid\ntime.time(), uuid.uuid4()\n")
+    plain = make_environment("probes.py")
+    seen = observe_with_shim("probes.py", "values", plain | {"PYTHONPATH": str(tmp_path)})
+    assert seen == observe_with_shim("probes.py", "values", plain)
+
+
 def test_modules_that_python_imports_at_its_start_keep_to_virtual_time(tmp_path, monkeypatch):
     (tmp_path / "sitecustomize.py").write_text("import queue, sched, subprocess\n")
     monkeypatch.setenv("PYTHONPATH", str(tmp_path))

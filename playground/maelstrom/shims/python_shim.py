@@ -311,6 +311,8 @@ def patch_calendar():
     members.update(now=classmethod(now), utcnow=classmethod(utcnow))
     clear_caches = getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache
     clear_caches()  # they may still hold the old methods
+    # None makes the import of a C module fail, so that its pure Python fallback is used.
+    sys.modules["_uuid"] = None  # it reads the real clock
 
 
 def patch_process_id():
@@ -339,8 +341,6 @@ def patch_randomness():
     random.seed(SEED)
     replace(os, "urandom", lambda size, /: source.randbytes(size))
     random._urandom = os.urandom
-    # None makes the import of a C module fail, so that its pure Python fallback is used.
-    sys.modules["_uuid"] = None  # it reads the real clock
 
 
 class Lock:
@@ -496,9 +496,11 @@ if __name__ == "__main__":
     patch_calendar()
     patch_process_id()
     patch_io()
-    patch_randomness()
     patch_threads()
     site.main()
+    # A run must not depend on how often `site` has read the clock, or drawn random numbers.
+    scheduler.last_reading = 0
+    patch_randomness()
     report_unseen_waits()
     status = run_program(sys.argv[1])
     flush_stdout()  # `os._exit` flushes nothing
