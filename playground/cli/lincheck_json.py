@@ -31,7 +31,7 @@ def report(checked: CheckedRecording) -> dict[str, Any]:
         "operations": len(recording.operations),
         "processes": len({op.process for op in recording.operations}),
         "keys": recording.count_keys(),
-        "outcomes": recording.count_outcomes(),
+        **recording.count_outcomes(),
         "skipped": list(recording.skipped),
         "unchecked_reads": len(recording.unchecked),
         "ordered_by": recording.order,

@@ -26,6 +26,7 @@ def report(
     steps = (f"{step}." for step in verdict.steps)
     explanation = " ".join([*describe_conflict(timeline, guarantee, answer), *steps])
     order = verdict.outcomes.get(())  # the outcome of a timeline without questions
+    pending = sum(1 for bar in timeline.bars if bar.end is None)
     return {
         "file": timeline.bars[0].place.file,
         "model": timeline.model,
@@ -35,6 +36,10 @@ def report(
         "verdict": encoder.encode_verdict(verdict),
         "operations": len(timeline.bars),
         "processes": len(timeline.clients),
+        "keys": len({*timeline.keys} - {None}),
+        "succeeded": len(timeline.bars) - pending,
+        "failed": 0,
+        "unknown": pending,
         "skipped": list(timeline.skipped),
         "unchecked_reads": 0,
         "ordered_by": "columns" if timeline.has_times else "rows",

@@ -253,8 +253,8 @@ def test_a_history_without_a_success_is_passed_with_a_warning(cli, tmp_path):
     ran = cli("lincheck", path)
     assert ran.status == 0 and "No operation succeeded" in ran.out
     assert "without keys; operations: 0 succeeded, 1 failed, 1 unknown" in ran.out
-    outcomes = cli("lincheck", path, "--json").json["outcomes"]
-    assert outcomes == {"succeeded": 0, "failed": 1, "unknown": 1}
+    report = cli("lincheck", path, "--json").json
+    assert (report["succeeded"], report["failed"], report["unknown"]) == (0, 1, 1)
 
 
 @pytest.mark.parametrize(

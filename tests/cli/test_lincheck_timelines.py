@@ -70,6 +70,7 @@ def test_json_has_every_key_of_a_recorded_history(check: Check) -> None:
     assert recorded.keys() < drawn.keys()
     assert recorded["order"][0].keys() < drawn["order"][0].keys()
     assert (drawn["notation"], drawn["order"][0]["value"]) == ("timeline", 1)
+    assert all(drawn[key] == recorded[key] for key in ("keys", "succeeded", "failed", "unknown"))
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])

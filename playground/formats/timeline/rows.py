@@ -57,7 +57,7 @@ A `>` ends a bar only after a dash and before another bar or the line's end, sin
 `get(x) -> 1` has one too.
 """
 
-_GAP = re.compile(r"[-> ]*+(?=[|\[]|$)|[- ]*+> *+(?:time|t)$| *")
+_GAP = re.compile(r"[-> ]*+(?=[|\[]|$)|(?<=\])[-> ]*+(?=<)|[- ]*+> *+(?:time|t)$| *")
 """What lies between bars, and around them: a piece of the client's line of time, or spaces."""
 
 _AXIS = re.compile(r"(?i)[-=+*_~<> ]*|[-+|<>:\d ]*\b(?:real )?time\b[-+|<>:\d ]*|[-+> ]*t[-+>: ]*")
@@ -113,9 +113,7 @@ def split_name(text: str) -> tuple[str | None, int]:
 def is_decoration(text: str) -> bool:
     """Return whether a line is blank, a rule, a time axis, a fence or a client without bars."""
     name = _match_always(_NAME, text)
-    rest = text[name.end() :]
-    is_bare_line = name[1] is not None and "--" in rest and not rest.strip("-> ")
-    is_idle = is_bare_line or (not rest and bool(_USUAL_NAME.fullmatch(name[1] or "")))
+    is_idle = name.end() == len(text) and bool(_USUAL_NAME.fullmatch(name[1] or ""))
     return is_idle or bool(_AXIS.fullmatch(text) or _FENCE.fullmatch(text))
 
 
@@ -173,6 +171,8 @@ def parse_row(line: SourceLine) -> ProcessRow:
         # In `|--Wx1--|--Rx1--|`, the middle `|` is read again, as the start of the next bar.
         is_shared = found["end"] == "|" and after_gap == at and re.match(r"[-<\w]", text[at:])
         at = at - 1 if is_shared else after_gap
+    if not spans and (bare := text[name.end() :].lstrip()):  # its operations may stand above it
+        raise line.error_at(_describe_stray_text(bare), len(text) - len(bare))
     return ProcessRow(line, name[1] or name[2], spans)
 
 

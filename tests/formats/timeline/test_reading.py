@@ -240,7 +240,8 @@ def test_a_recorded_history_is_no_timeline_whatever_its_remarks(text: str) -> No
         ("A --|Wx1|--|Wx2|--> time", "A   |Wx1|  |Wx2|"),
         ("A: |Wx1|----|--Wx2--|--Rx2--|---", "A: |Wx1|    |--Wx2--|--Rx2--|"),
         ("A: - - |Wx1| - |Wx2-->", "A:     |Wx1|   |Wx2-->"),
-        ("A: ──┤Wx1├──▶\nIdle: ------>", "A:   |Wx1|"),
+        ("A: ──┤Wx1├──▶", "A:   |Wx1|"),
+        ("A: [Wx1]--<-Wx2->", "A: [Wx1]  <-Wx2->"),
     ],
 )
 def test_bars_on_a_dashed_line_are_read_like_bars_with_gaps(dashed, plain):
@@ -248,7 +249,9 @@ def test_bars_on_a_dashed_line_are_read_like_bars_with_gaps(dashed, plain):
     assert summarise(read(dashed + other)) == summarise(read(plain + other))
 
 
-@pytest.mark.parametrize("row", ["A: ---Wx1|--->", "A: --|-----|-->", "A: --|Wx1|---|Wx2", "C1: t"])
+@pytest.mark.parametrize(
+    "row", ["A: ---Wx1|--->", "A: --|-----|-->", "A: --|Wx1|---|Wx2", "C1: ---->"]
+)
 def test_a_mistyped_bar_on_a_dashed_line_is_refused(row):
     with pytest.raises(BadInput, match="bar"):
         read(f"B: |-Rx1-|\n{row}")
