@@ -70,7 +70,7 @@ async def test_a_course_resumes_a_solution_and_starts_over_on_request():
         await d.press("N", "m", "up", "enter")
         assert "Solved in 2 moves" in d.text() and "resumed your earlier attempt" in d.notices()
         await d.press("B")
-        assert d.step == 1 and "Solved in" not in d.text()
+        assert d.step == 1 and "Let p2 vote" in d.text()
         await d.press("m", "enter")
         assert "Solved in 2 moves" in d.text()
         await d.press("N")
@@ -115,10 +115,20 @@ def test_an_attempt_outlasts_the_journals_of_later_lessons(monkeypatch):
     assert reopen().attempt.is_solved
 
 
-def test_a_claim_is_resumed():
+def test_visits_without_a_move_leave_one_journal():
+    for _ in range(3):
+        reopen()
+    assert len(journal.list_journals(Path(TASK))) == 1
+
+
+def test_a_claim_is_resumed_unless_there_is_a_solution():
     edit("par = 2", 'impossible = "?"')
     leave_after("bookmark impossible")
+    leave_after(SOLUTION[0])
     assert reopen().claims_impossible
+    leave_after(*SOLUTION)
+    leave_after("bookmark impossible")
+    assert reopen().attempt.is_solved
 
 
 def test_a_corrected_goal_keeps_the_moves_and_is_graded_anew():
@@ -198,6 +208,8 @@ async def test_starting_again_sets_the_challenge_up_and_keeps_the_run():
         assert d.step == 1 and "Let p2 vote" in d.text() and d.play.opened.played
         await d.command("redo")
         assert d.step == 2
+        await d.press("u", "u", "B")
+        await d.until(lambda: d.step == 1)
 
 
 @on_screen

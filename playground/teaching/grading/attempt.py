@@ -117,11 +117,6 @@ class Attempt:
         return self.claims_impossible or (self._task is not None and last > self._task.start.step)
 
     @property
-    def is_answered(self) -> bool:
-        """Whether there is a solution, or a claim that the player has not been told is wrong."""
-        return self.is_solved or (self.claims_impossible and self.is_claim_right is not False)
-
-    @property
     def is_solved(self) -> bool:
         """Whether any branch of the session has solved the challenge."""
         return self.find_solution() is not None

@@ -15,7 +15,8 @@ def describe_standstill(task: Task, session: Session) -> str:
     """Say what is left to an attempt that has not reached its goal, or return "" if it goes on."""
     world = session.world
     unspent = list_unspent(session, task.limits, task.start.step)
-    if task.input_rules or _has_move(world, may_fire="timers" in unspent):
+    # With clocks, the mere passing of time may reach the goal.
+    if task.input_rules or world.time is not None or _has_move(world, may_fire="timers" in unspent):
         return ""
     # There is nothing to drop or to fire, and perhaps no node to recover.
     useless = {"drops", "timers"} if world.down else {"drops", "timers", "recoveries"}

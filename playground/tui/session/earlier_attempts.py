@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -9,6 +11,7 @@ from playground.catalog import scenario, scenarios
 from playground.catalog.parts import Until
 from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import begin_resume, list_journals
+from playground.session.journal.last_session import is_alive
 from playground.text.commands import GoToCommand
 from playground.text.errors import BadInput
 from playground.tui.keys.actions import key_of
@@ -40,7 +43,11 @@ def open_or_resume(name: str, until: Until | None) -> OpenSession:
 
 
 def _choose_journal(script: Path) -> tuple[Path | None, str]:
-    """Return the journal to resume, if any, and what has changed since it was written."""
+    """Return the journal to resume, if any, and what has changed since it was written.
+
+    Those without a move are deleted, or merely looking at challenges would displace solutions.
+    """
+    claimed = []
     begun = []
     obstacle = ""
     for stored in list_journals(script):
@@ -48,11 +55,16 @@ def _choose_journal(script: Path) -> tuple[Path | None, str]:
         attempt = _replay(journal) if journal else None
         if attempt is None:
             obstacle = obstacle or (NOT_REPLAYED if journal else news)
-        elif attempt.is_answered:
+        elif attempt.is_solved:
             return journal, news
+        elif attempt.claims_impossible and attempt.is_claim_right is not False:
+            claimed.append((journal, news))
         elif attempt.has_begun:
             begun.append((journal, news))
-    return begun[0] if begun else (None, obstacle)
+        elif not is_alive(stored):
+            with suppress(OSError):
+                stored.unlink()
+    return next(chain(claimed, begun), (None, obstacle))
 
 
 def _replay(journal: Path) -> attempts.Attempt | None:

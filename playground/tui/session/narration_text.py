@@ -84,15 +84,16 @@ def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list
     return [asking, *together, *narrator.feedback]
 
 
-def format_choice_key(number: int) -> str:
-    """Return the key of a choice, in a form that is not taken for a choice such as 0 or 1."""
-    return f"[{number}]"
+def label_choice(question: Question, number: int, tag: str) -> Line:
+    """Return the key that picks a choice. Among choices that are numbers, it reads "[1] for"."""
+    are_numbers = any(choice[:1].isdigit() for choice in question.choices)
+    return line((f"[{number}]", tag), (" for " if are_numbers else " ", "dim"))
 
 
 def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
     choice = question.choices[number - 1]
     if not narrator.answered:
-        return line("  ", (format_choice_key(number), "choice"), " ", make_visible(choice))
+        return line("  ", *label_choice(question, number, "choice"), make_visible(choice))
     if choice == question.answer:
         return line((f"  ✓ {make_visible(choice)}", "good"))
     if number == narrator.picked:

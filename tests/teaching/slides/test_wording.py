@@ -91,14 +91,15 @@ def test_a_challenges_moves_are_a_sentence(name: str, sentence: str) -> None:
 def test_a_challenge_states_its_moves_once_and_hints_at_no_answer() -> None:
     _, task, *hints = make_deck(scenarios.find("without_the_coordinator")).pages
     assert "You may deliver" in read_text(task) and "Goal" not in read_text(task)
-    assert "Goal: p1 has decided. Is that possible?" in map(plain_text, task.notes)
+    goal = "Goal: reach a state where p1 has decided. Is that possible?"
+    assert goal in map(plain_text, task.notes)
     assert hints and not any("You may deliver" in read_text(each) or each.alarms for each in hints)
 
 
 def test_a_task_without_narration_states_its_goal(tmp_path: Path) -> None:
     challenge = {"goal": "reach chosen crashes=0 timers=0", "par": 8}
     _, task = make_pages(tmp_path, step=[{"do": [PROPOSE]}], challenge=challenge)
-    assert 'Goal: "Value chosen" is reached. You may' in read_text(task)
+    assert 'Goal: reach "Value chosen". You may' in read_text(task)
 
 
 def test_an_overview_alone_leaves_the_causes_to_the_notes() -> None:
