@@ -72,6 +72,22 @@ def test_the_main_lessons_of_a_class_come_in_the_order_of_the_deck(section, stor
     assert lessons[0] == story.split()[0]
 
 
+def test_the_class_on_synod_begins_synod_with_its_rules_and_plays_one_duel():
+    shown = [place for place in load(courses.find("inf346")).list_week(3) if place.is_shown]
+    whole = [place.script.stem for place in shown if not place.part.start]
+    synod = [name for name in whole if name.startswith(("of_", "synod_", "cap_", "omega_lies"))]
+    assert synod[0] == "of_happy"
+    assert {*whole} & {"synod_duel", "synod_duel_ends", "omega_stabilises"} == {"synod_duel"}
+
+
+def test_the_last_shown_part_ends_its_section_or_course(tmp_path):
+    parts = "A tpc_plain", "B px_happy", "C tpc_plain"
+    places = write_index(tmp_path, *parts).places
+    assert [place.ending for place in places if place.is_shown] == ["", "end of section 1"]
+    places = write_index(tmp_path, *parts, sections=False).places
+    assert [place.ending for place in places] == ["", "", "end of the course"]
+
+
 def test_a_link_finds_a_lesson_that_has_moved_to_another_slide():
     place = find_place(load(courses.find("inf346")), PartName("of_takeover_bound.synod-ofcons-ii"))
     assert (place.script.stem, place.part.slide) == ("of_takeover_bound", "Correctness")

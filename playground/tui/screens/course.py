@@ -359,7 +359,8 @@ class PageScreen(CourseScreen, CommandScreen):
         parts = len(self.place.file.course.part)
         plan = make_visible(place.part.slide) or f"{place.began}′ · {place.part.minutes} min"
         more = "↓ more · " if overflows else ""
-        self.set_title(f"{more}{place.number + 1} of {parts} · {plan}")
+        ending = f"{place.ending} · " if place.ending else ""
+        self.set_title(f"{more}{ending}{place.number + 1} of {parts} · {plan}")
 
     async def on_key(self, event: events.Key) -> None:
         """Take two keys of the play screen: that for the next lesson, and that for the command
