@@ -152,8 +152,8 @@ class _AttackSearch:
             for name, variant in declare_variants(forger, draft):
                 self._declared_names.add(name)
                 yield name, variant
-            derived = (variant for _, variant in derive_variants(forger, draft))
-            yield from _name_by_content(forger, base, chain([draft], derived))
+            derived = derive_variants(forger, draft)
+            yield from _name_by_content(forger, base, chain([("", draft)], derived))
 
     def choose_offers(self, chosen: Envelope | None) -> Slices[list[Attack]]:
         """Return the attacks to offer, in order, but first the best that resembles `chosen`."""
@@ -243,12 +243,17 @@ def _pick_per_link(
     return list(picked.values())[:MAX_LINKS]
 
 
-def _name_by_content(forger: Forger, base: Envelope, drafts: Iterable[Draft]) -> Iterator[Variant]:
-    for variant in drafts:
+def _name_by_content(
+    forger: Forger, base: Envelope, variants: Iterable[Variant]
+) -> Iterator[Variant]:
+    """Name each variant by its message's label, unless that hides how it differs from `base`."""
+    for change, draft in variants:
         with suppress(BadInput):
-            message = forger.build(variant)
+            message = forger.build(draft)
+            label = event_text(message)
             verb = "Replay" if replace(base, message=message) in forger.recent else "Fake"
-            yield f"{verb} {event_text(message)}", variant
+            is_hidden = message != base.message and label == event_text(base.message)
+            yield change if change and is_hidden else f"{verb} {label}", draft
 
 
 def _differs(forger: Forger, draft: Draft, original: Envelope) -> bool:

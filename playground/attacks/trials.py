@@ -159,7 +159,9 @@ def describe_attack(forger: Forger, attack: Attack, columns: int) -> Line:
     if caption:
         trial = replace(trial, step=replace(trial.step, broken=()))
     sequel = (
-        _describe_violation(caption, attack, columns) if caption else _describe_harmless(attack)
+        _describe_violation(caption, attack, columns)
+        if caption
+        else _describe_harmless(forger, attack)
     )
     room = columns - line_width(sequel) - 1
     if sequel and room >= MIN_EFFECT_COLUMNS:
@@ -179,12 +181,14 @@ def _describe_violation(caption: str, attack: Attack, columns: int) -> Line:
     return full if line_width(full) <= columns else elide_line(line((brief, "bad")), columns)
 
 
-def _describe_harmless(attack: Attack) -> Line:
+def _describe_harmless(forger: Forger, attack: Attack) -> Line:
     """Say why an attack that takes effect does no harm, as far as a live run has shown that."""
     harmless = attack.harmless
     if harmless is None:
         return ()
     tolerance = f"the protocol tolerates {harmless.tolerated} as a traitor"
+    if harmless.tolerated not in forger.world.corrupt:
+        tolerance += f", but {harmless.tolerated} is not marked as one"
     if harmless.events is not None:
         sentence = f"A live run violates nothing within {format_count(harmless.events, 'event')}."
     elif harmless.missed:

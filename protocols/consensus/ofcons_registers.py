@@ -41,7 +41,7 @@ from typing import Annotated, Literal
 
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Output, Pid, Record, Role
 from playground.protocol import System, Verdict, consensus, eventually, layers, outputs
-from playground.protocol import pids, ranked, showpiece, upon
+from playground.protocol import name_fields, pids, ranked, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
@@ -154,6 +154,7 @@ label_as(
     Entry,
     lambda e: phrase(f"ballot {e.entered}", e.imposed and describe(e.value) + subscript(e.imposed)),
 )
+name_fields(Entry, entered="entered ballot", imposed="imposed ballot", value="imposed value")
 
 
 def setup(

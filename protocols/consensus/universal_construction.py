@@ -39,7 +39,7 @@ Aliases  Herlihy, universality, wait-free universal construction
 from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Record, System, Verdict
-from playground.protocol import always, initially, pids, services, upon
+from playground.protocol import always, initially, name_fields, pids, services, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.memory import Memory
@@ -195,6 +195,7 @@ label_as(Load, "register of {owner}")
 label_as(Loaded, "{operation}")
 label_as(Propose, "#{slot} {operation}")
 label_as(Decided, "#{slot} {operation}")
+name_fields(Operation, f="function")
 
 EXAMPLES: Map[Kind, tuple[Call, Call]] = Map(
     {

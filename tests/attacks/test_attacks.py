@@ -112,7 +112,7 @@ def test_a_traitors_attacks_begin_at_the_selected_message_and_come_true(name: st
     ("name", "result", "words"),
     [
         ("paxos", "violates on delivery", "✗ Violates Validity."),
-        ("om", "no violation", "It is absorbed: the protocol tolerates c as a traitor."),
+        ("om", "no violation", "tolerates c as a traitor, but c is not marked as one."),
         ("two_phase_commit", "violates later", "✗ Later violates Uniform Agreement in a live run."),
         ("pbft", "no violation", "would reject it: you lack "),
         ("sm", "no violation", "would reject it: you lack c's key."),
@@ -124,6 +124,27 @@ def test_the_first_attack_violates_or_says_why_not(name: str, result: str, words
     forger, found = press_f(open_protocol(name))
     assert words in plain_text(describe_attack(forger, found[0], 200))
     assert classify_first(forger, found) == result
+
+
+def test_a_marked_traitor_is_simply_tolerated() -> None:
+    session = open_protocol("om")
+    session.say("corrupt c")
+    forger, found = press_f(session)
+    assert plain_text(describe_attack(forger, found[0], 200)).endswith("tolerates c as a traitor.")
+
+
+@pytest.mark.parametrize(
+    ("name", "title"),
+    [
+        ("nakamoto", "Add a payment with X"),  # its label is that of the genuine block
+        ("active_replication_ca", "Change the operation to X"),
+        ("universal_construction", "Change the function to X"),
+        ("ofcons_registers", "Change the imposed value to X"),
+    ],
+)
+def test_the_first_attack_names_its_change(name: str, title: str) -> None:
+    _, found = press_f(open_protocol(name))
+    assert found[0].name == title
 
 
 @pytest.mark.parametrize("name", ["central_mutex", "ricart_agrawala"])
