@@ -22,7 +22,7 @@ class Demo(Record):
     cues       commands of one step each, to execute after these steps, such as {12: "crash p3"}, if
                the set-up is the default and the user has only let the protocol run
     requests   what the request form proposes, each once, in the default set-up
-    waived     goals, or properties that the model gives up, whose failure is noted without an alarm
+    waived     goals, or properties that are not promised, whose failure is noted without an alarm
     experiment what to try in the default set-up, and a question; 73 characters fit in 80 columns
     answer     the experiment's answer and its reason. State it of the protocol, since the user's
                run may be any. A "rule 4" in it is quoted from the docstring

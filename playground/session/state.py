@@ -84,7 +84,7 @@ class BrokenProperty(Record):
     nodes     the nodes that the dispute names, or else those that `why` does
     results   the outputs that contradict the property, with their nodes
     given_up  the model does not promise it
-    waived    it is given up, and the lesson is about something else
+    waived    it is not promised, and the lesson is about something else
     """
 
     step: int

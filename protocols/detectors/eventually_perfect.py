@@ -88,9 +88,7 @@ class Process(Detector):
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
-        """Trust the sender of a new heartbeat, and increase its timeout if it was falsely
-        suspected.
-        """
+        """Trust the sender of a new heartbeat, and increase its timeout if it was suspected."""
         if (incarnation, seq) <= self.last.get(src, NEVER):
             return
         if incarnation > self.known(src):
@@ -155,6 +153,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 demo = Demo(
     cues={6: "crash p3"},
+    waived=["accuracy"],
     experiment="hold (`h`) p1's Heartbeat #2 to p2. What does #3 do to p2's timeout?",
     answer="It raises p2's timeout for p1 from 12 to 17, because it shows that p2 was wrong to "
     "suspect p1 (rule 4). If delays have any bound, the timeout thus grows until the false "

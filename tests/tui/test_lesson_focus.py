@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from playground.catalog import comparisons, scenario, scenarios
+from playground.catalog import catalog, comparisons, scenario, scenarios
+from playground.session.demo import start_free_play
 from playground.session.playback.playback import Playback
 from playground.session.playback.waivers import list_expected_violations
 from playground.teaching.compare.lane_table import fit_title
@@ -12,7 +13,7 @@ from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.screens.compare import Compare
 from playground.tui.session.first_lessons import read_semester
-from playground.views.pictures import drawings, stack_pictures
+from playground.views.pictures import draw_state, drawings, stack_pictures
 from tests.sweeps import slow_unless
 from tests.tui.driver import on_screen, playing, starting
 
@@ -104,3 +105,22 @@ def test_nothing_is_waived_in_a_run_with_a_bug() -> None:
         file = scenario.load(path)
         if "bug" in file.scenario.setup and path.parent.name in ("available", "registers"):
             assert not Playback(file).session.monitor.waived
+
+
+def test_a_demo_waives_a_property_whose_assumption_the_model_lacks() -> None:
+    session = start_free_play(catalog.load("eventually_perfect"), {})
+    for line in ("advance 10", "fire * Beat", "advance 2", "fire p2 Check of=p1"):
+        session.say(line)
+    assert [each.property for each in session.state.broken] == ["accuracy"]
+    assert session.state.list_alarms() == []
+
+
+def test_a_later_alarm_does_not_mark_an_anomaly_that_was_waived() -> None:
+    session = start_free_play(catalog.load("causal_store"), {})
+    for line in ("ask p1 Put key=x value=A", "ask p2 Get key=x"):
+        session.say(line)
+    session.say("forge Update p1>p2 key=x value=X vt={p1: 1} stamp=(1, p1)")
+    session.say("deliver Update p1>p2 value=X")
+    timeline = draw_state(session.protocol.pictures[0], session.state)
+    assert session.state.list_alarms()
+    assert {bar.mark for _, bars in timeline.lanes for bar in bars} == {"warn"}
