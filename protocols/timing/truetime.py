@@ -237,7 +237,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 demo = Demo(
-    experiment="first set s1's clock offset (`K`) to 20. Are c1's writes stamped in order?",
+    experiment="first add 20 to s1's clock offset (`K`). Are c1's writes stamped in order?",
     answer=(
         "No. Commit wait (rule 3) orders timestamps only if every clock is within 4 of real time "
         "(rule 1). s1 stamps x far in the future, but waits by the same wrong clock, so y, "

@@ -133,9 +133,10 @@ def clock_form(session: Session, values: Values) -> Form:
     if session.world.time is None:
         raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
     pid = choice_field("pid", "node", ["*", *map(name_text, session.world.rules.pids)], values)
-    how = choice_field("how", "set its", ["rate", "offset", REAL_TIME_LABEL], values, steers=True)
+    how = choice_field("how", "change", ["rate", "offset", REAL_TIME_LABEL], values, steers=True)
     hint = "1 is normal, 0.5 half speed" if how.value == "rate" else "2 is forward, -2 is back"
-    amount = text_field("by", "to", values.get("by", "0.5"), hint, _check_amount)
+    preposition = "to" if how.value == "rate" else "by"  # an offset is added to the clock
+    amount = text_field("by", preposition, values.get("by", "0.5"), hint, _check_amount)
 
     def spell(v: Values) -> str:
         change = v.get("how", "")

@@ -138,6 +138,7 @@ def test_a_clock_is_set_by_a_rate_an_offset_or_to_the_right_time() -> None:
     ):
         form = faults.clock_form(session, {"pid": "h1", "how": how})
         assert form.spell(form.values()) == f"clock h1 {command}"
+        assert (form.fields[-1].name == "by") is (how == "offset")
 
 
 def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
