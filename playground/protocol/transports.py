@@ -42,7 +42,8 @@ def in_order(system: System) -> Verdict:
     """Each sender's messages arrive in order, without duplicates or gaps."""
     for (src, dst), (sent, arrived) in sorted(streams(system).items()):
         if sent[: len(arrived)] != arrived:
-            return Clash(f"{dst} received {_quote(arrived)} from {src}, which sent {_quote(sent)}")
+            received = f"{dst} received {_quote(arrived)} from {src}"
+            return Clash(f"{received}, which sent {_quote(sent)} to {dst}")
     return True
 
 
@@ -57,7 +58,7 @@ def genuine(system: System) -> Verdict:
         left = list(sent)
         for body in arrived:
             if body not in left:
-                return Clash(f"{dst} received {body} from {src} more often than it was sent")
+                return Clash(f'{dst} received "{body}" from {src} more often than it was sent')
             left.remove(body)
     return True
 

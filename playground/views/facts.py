@@ -239,10 +239,12 @@ def _list_status_facts(old: NodeView, new: NodeView) -> Iterator[StepFact]:
             yield StepFact(ROW, "entered", _spell([part]))
         elif votes := re.fullmatch(r"(\d+)(?:/(\d+))?( for view \d+)", part):
             yield _describe_tally("votes", *votes.groups(""))
-        elif part != role:
-            yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
+        elif (tally := _TALLY.fullmatch(part)) and part.endswith("s"):  # as in "2/3 NewViews"
+            yield _describe_tally(*tally.groups(""))
         elif verb in STATUS_VERBS and rest:
             yield StepFact(ROLE, STATUS_VERBS[verb], _spell([rest]))
+        elif part != role:
+            yield StepFact(MINOR, "set", line("its status to ", (part, "strong")))
         elif _ROLE_NAME.fullmatch(part):
             yield StepFact(ROLE, "became", _spell([part]))
         else:

@@ -15,8 +15,8 @@ Rules    1. A server logs a booking on disk, timestamped later than all that it 
          5. In anti-entropy, a server periodically sends each other server a Pull, with its version
             vector and commit count. One Push returns all missing bookings and commits.
          6. A client repeats its Request until a Reply arrives. A server executes each Request once.
-         7. With `session`, a server ignores a Request until it has every booking that the client
-            has seen.
+         7. With the setting `session`, a server ignores a Request until it has every booking that
+            the client has seen.
 Why      All servers order the same bookings in the same way (rule 2). Replay is deterministic: the
          calendar depends only on the log (rule 3).
 Roles    s1, s2, .. accept `Book`, which lists the acceptable hours in order of preference; s1 is

@@ -5,8 +5,8 @@ Promise  Atomic commit that decides as long as a majority of the sites is up. If
 Model    That of the underlying consensus protocol, Paxos by default. It must decide even if only
          one arbitrary site proposes. Nodes crash and recover with their disks intact.
 Rules    1. The coordinator sends Prepare to all sites, including itself.
-         2. A site logs its vote once, and sets a timer. It sends Vote to the site that asked, or
-            with `everybody` to all sites.
+         2. A site logs its vote once, and sets a timer. It sends Vote to the site that asked, or to
+            all sites (setting `everybody`).
          3. The coordinator proposes commit to consensus once all have voted yes, and abort on any
             no.
          4. On a timeout, an undecided site proposes commit if it has received a yes from every

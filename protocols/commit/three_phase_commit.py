@@ -269,6 +269,8 @@ class Participant(Voter):
     """
 
     states: frozenset[State] = frozenset()
+    _reporters: frozenset[Pid] = field(default=frozenset(), kw_only=True)  # only for the card
+    __hidden__ = Site.__hidden__ | {"_reporters"}
 
     @upon(PreCommit)
     def precommit(self, src: Pid) -> None:
@@ -314,9 +316,11 @@ class Participant(Voter):
     def gather(self, src: Pid, state: State) -> None:
         if self.leads == "asks":
             self.states |= {state}
+            self._reporters |= {src}
 
     def terminate(self) -> None:
         """Apply termination rules TR1 to TR4, treating sites that have not replied as crashed."""
+        self._reporters = frozenset()
         if "a" in self.states:
             self.decide("abort")
         elif "c" in self.states:
@@ -327,7 +331,8 @@ class Participant(Voter):
             self.precommit_all()
 
     def __pane__(self) -> Pane:
-        return super().__pane__().plus(seen=as_list(self.states, _name_state))
+        seen = as_list(self.states, _name_state)
+        return super().__pane__().plus(seen=seen, replies=as_list(self._reporters))
 
 
 class QuorumCoordinator(Coordinator):

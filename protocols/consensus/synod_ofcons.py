@@ -135,7 +135,7 @@ class Process(Role):
             self.send(Read(self.ballot), to=self.all)
 
     def may_skip(self) -> bool:
-        """Return whether READ can be skipped: nothing can have been accepted before ballot 1."""
+        """Return whether READ can be skipped: no ballot is lower than ballot 1."""
         return self.skip_first_read and self.ballot == 1
 
     @upon(Read)

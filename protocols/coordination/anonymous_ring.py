@@ -5,7 +5,7 @@ Promise  There is at most one leader. Without `coins` there is never one, becaus
 Model    Synchronous rounds. Links are unidirectional and reliable. No crashes or Byzantine faults.
          All processes know n, but none has an identifier; the names on the screen are only for you.
 Rules    1. All processes are active at first. In each phase, an active process draws a number from
-            1 to n; without `coins`, it always draws 1.
+            1 to n. Without the setting `coins`, it always draws 1.
          2. It sends its successor a Claim with the phase and that number (id). A Claim makes one
             hop per round, and counts its hops.
          3. An active process compares another's Claim with its own: by phase, then by number. It

@@ -10,8 +10,8 @@ Rules    1. To enter, a process increments its clock, and sends a timestamped Re
          2. A voter raises its clock to that timestamp, and queues the request by timestamp, then by
             process.
          3. Whenever its one vote is free, it dequeues the oldest request, and answers it with Vote.
-         4. If an even older request arrives, it sends one Inquire to the vote's holder, unless
-            `yields` is off.
+         4. If an even older request arrives, it sends one Inquire to the vote's holder, unless the
+            setting `yields` is off.
          5. If that holder is still waiting with the same request, it returns the vote with Yield.
             The voter queues that request again.
          6. A process enters once it holds the votes of its whole voting set.

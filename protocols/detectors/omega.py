@@ -97,9 +97,7 @@ class Process(Detector):
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
-        """Trust the sender of a new heartbeat, and increase its timeout if it was falsely
-        suspected.
-        """
+        """Trust the sender of a new heartbeat, and increase its timeout if it was suspected."""
         if (incarnation, seq) <= self.last.get(src, NEVER):
             return
         if incarnation > self.known(src):

@@ -7,8 +7,8 @@ Model    Synchronous. A message takes at most `delay`, none is lost, nodes take 
          crash and recover.
 Rules    1. From its start, each process sends a numbered Ping to all others, once per period.
          2. A process answers every Ping with a Pong that names the Ping and its own incarnation.
-         3. Before pinging, it starts to suspect anyone from whom no new Pong has arrived for
-            `retries` periods, and outputs Suspect.
+         3. Before pinging, it starts to suspect anyone from whom no new Pong has arrived for a
+            number of periods (setting `retries`), and outputs Suspect.
          4. A Pong is new if it answers a later Ping than the sender's last new one did, and names
             no outdated incarnation of either process. Others are ignored.
          5. A new Pong from a suspected process ends the suspicion, with the output Trust.
@@ -107,9 +107,9 @@ class Process(Detector):
         return Pane(
             suspected=self.suspected,
             ping=self.k,
-            acked=as_pairs(self.answered),
+            acked=as_pairs({pid: f"#{number}" for pid, number in self.answered.items()}),
             unanswered=as_pairs(self.missed),
-        ).formerly(missed=as_pairs(self.missed))
+        ).formerly(acked=as_pairs(self.answered), missed=as_pairs(self.missed))
 
 
 label_as(Ping, lambda ping: describe_number(*ping.k))

@@ -12,7 +12,7 @@ Rules    1. The machine logs each withdrawal on disk under a new number, and sen
             outcome to disk, and answers Ok or No.
          4. For a known number, it only repeats that answer.
          5. On the first Ok, the machine logs the payment, dispenses the cash, and sends Done. With
-            `drawer=again`, it dispenses before it logs.
+            the setting `drawer=again`, it dispenses before it logs.
          6. On the first No, it declines the withdrawal. It ignores repeated answers.
          7. The bank lists a debit as unpaid until Done arrives.
 Why      A cash machine (ATM) and a bank cannot agree on "debited and paid" by any deadline: that is

@@ -19,8 +19,8 @@ Rules    1. In each round, a `faithful` actor sends its partner a signed Update.
             at their last meeting.
          5. With `rules=audit`, a selfish actor sends an empty Update, which costs nothing, wherever
             a faithful one would send a real one.
-         6. In one round out of `every`, the receiver of an empty Update sends it to a third actor
-            as a Complaint, and that actor fines its signer the deposit D.
+         6. In every k-th round (setting `every`), the receiver of an empty Update sends it to a
+            third actor as a Complaint, and that actor fines its signer the deposit D.
 Why      Rule 4 is tit for tat, but no partner can retaliate after the last cycle. An empty update
          with its author's signature is a proof of misbehavior. A missing one proves nothing,
          because the receiver may be hiding it. The default, `rules=none`, enforces nothing.

@@ -14,7 +14,7 @@ Rules    1. A client notes the time, and sends Set with a new value and a time t
             plus the TTL, less an allowance for drift.
          4. If Nils rule out a majority, or half the TTL passes first, it unlocks and retries later.
          5. To unlock, it sends Unlock to all. A master deletes its key only if the value matches.
-         6. A restarted master ignores Set for one TTL, unless `fsync` has kept its key on disk.
+         6. A restarted master ignores Set for one TTL, unless its key is on disk (setting `fsync`).
 Why      Two majorities share a master, which keeps the first client's key for its TTL.  The client
          counts that time from before its request, so it stops first.  A master that restarts has
          lost the key, so it must wait until that would have expired: the delayed restart of rule 6.

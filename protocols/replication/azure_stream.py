@@ -265,12 +265,12 @@ class ExtentNode(_azure_stream_messages.BaseExtentNode):
         length = len(latest.blocks)
         acked = [pid for pid in latest.secondaries if self.stored.get((number, pid)) == length]
         return Pane(
-            f"{role if latest.state == 'open' else latest.state} · E{number}",
+            role if latest.state == "open" else latest.state,
             leads=latest.state == "open" and role == "primary",
-            blocks=OnDisk(as_log(latest.blocks)),
+            blocks=OnDisk(f"E{number}: {format_blocks(latest.blocks)}"),
             earlier=OnDisk(as_list(older)),
             acked=as_list(acked),
-        )
+        ).formerly(blocks=OnDisk(as_log(latest.blocks)))
 
 
 class StreamManager(_azure_stream_messages.BaseStreamManager):

@@ -11,7 +11,7 @@ Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.
 Rules    1. Terms number the elections. A server rejects messages of lower terms, and adopts a
             higher term as follower.
          2. Hearing no leader, it increments its term, votes for itself, and sends RequestVote.
-            Elected by a majority, it appends a no-op, unless `noop=false`.
+            Elected by a majority, it appends a no-op (setting `noop`).
          3. It votes once per term, never for a log behind its own: by last entry's term, then
             length.
          4. The leader sends entries in AppendEntries, naming the preceding entry's slot and term. A

@@ -8,14 +8,14 @@ Rules    The rules of `raft` apply, with these changes.
          1. For one `timeout` after restarting or hearing its leader, a server starts no election
             and ignores RequestVote. A leader always ignores it.
          2. On Confirm, a leader that has committed an entry of its term notes the time and its
-            commit index, and sends Heartbeat.
+            commit index, and sends Heartbeat. Others ignore it.
          3. Once a majority acknowledges, it returns that index. It holds a lease from the noted
             time, for `timeout` × (1-`rho`)/(1+`rho`).
-         4. Under the lease, it returns its commit index at once.
+         4. Under the lease, it answers at once.
          5. After starting a leadership transfer, it uses no lease in this term. The target's
             RequestVoteNow is exempt from rule 1.
-         6. With `prevote` (the default), elections need a majority's pre-votes, and a leader steps
-            down unless a majority responds.
+         6. By default (setting `prevote`), elections need a majority's pre-votes, and a leader
+            steps down unless a majority responds.
 Why      By rule 1, once a majority has acknowledged a heartbeat, no other leader can be elected for
          a full `timeout`.  The lease ends no later: it begins before the followers receive the
          heartbeat, and is shortened to allow for drift.  Elections need rule 1 anyway, so that
@@ -159,7 +159,8 @@ class Server(Careful):
     def __pane__(self) -> Pane:
         expiry = self.lease if self.state == "leader" and not self.offered else None
         pane = super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
-        return pane.only("log", "lease", "commit", "leader", "voted_for")
+        shown = pane.only("log", "lease", "commit", "leader")  # which leaves a row for the clock
+        return shown.formerly(voted_for=pane.rows["voted_for"])
 
 
 class Eager(Server):
@@ -200,7 +201,8 @@ demo = Demo(
     answer=(
         "Nothing: while its lease lasts, p1 answers at once (rule 4). The first read's Heartbeats "
         "earn the lease, because a follower that has just heard from its leader ignores "
-        "RequestVote for one timeout (rule 1)."
+        "RequestVote for one timeout (rule 1). The opening Confirm gets no answer, because p1 was "
+        "still a follower (rule 2)."
     ),
     moves=[14, "ask p1 Confirm number=2", 4, "ask p1 Confirm number=3"],
     lesson="rf_lease",

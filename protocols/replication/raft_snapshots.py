@@ -4,8 +4,9 @@ Promise  Raft's guarantees hold although servers discard committed entries.  Eve
          every snapshot holds the result of the committed commands up to its index.
 Model    As in Raft.  Saving a snapshot and discarding its entries is one atomic disk write.
 Rules    The rules of `raft` apply, with these changes.
-         1. When its log holds `threshold` applied entries, or on Compact, a server replaces them
-            with a snapshot: the state, the configuration, and the last entry's slot and term.
+         1. When its log holds enough applied entries (setting `threshold`), or on Compact, a server
+            replaces them with a snapshot: the state, the configuration, and the last entry's slot
+            and term.
          2. That slot and term stand in for the entry in elections and AppendEntries. A follower
             skips entries that its snapshot covers.
          3. A leader that has discarded a follower's next entry sends InstallSnapshot instead.

@@ -5,8 +5,8 @@ makes packets queue.
 
 Promise  Every packet arrives, in order, and no buffer overflows.
 Model    Asynchronous; links are reliable and FIFO. No node fails.
-Rules    1. A sender starts with `room` credits. It spends one on each Packet that it sends to the
-            switch, and blocks while it has none.
+Rules    1. A sender starts with some credits (setting `room`). It spends one on each Packet that it
+            sends to the switch, and blocks while it has none.
          2. The switch queues each sender's packets in order. It forwards the first packet of a
             queue once its receiver is free.
          3. With `round_robin`, the default, senders that wait for the same receiver take turns.
@@ -135,11 +135,12 @@ class Switch(Role):
 
     def __pane__(self) -> Pane:
         overtaken = {pid: times for pid, times in self.overtaken.items() if times}
+        addressed = as_list(self.queue, lambda packet: f"{describe(packet.body)}>{packet.to}")
         return Pane(
-            queue=as_list(self.queue, lambda packet: f"{describe(packet.body)}>{packet.to}"),
+            queue=as_list(packet.body for packet in self.queue),
             busy=as_list(self.busy),
             overtaken=as_pairs(overtaken),
-        ).formerly(overtaken=as_pairs(self.overtaken))
+        ).formerly(queue=addressed, overtaken=as_pairs(self.overtaken))
 
 
 def _list_heads(queue: Iterable[Packet]) -> list[Packet]:

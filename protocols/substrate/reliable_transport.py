@@ -4,10 +4,10 @@ Promise  Each node delivers exactly the messages that another sent to it, in ord
          and eventually delivers all of them.
 Model    Asynchronous. Links lose, duplicate and reorder messages; masking these faults needs no
          timing assumption. Both endpoints stay up. No Byzantine faults.
-Rules    1. The sender numbers its messages for each receiver, and sends them as Data. At most
-            `window` may be unacknowledged; the others wait.
-         2. The receiver delivers only the expected number, and drops any other. With `selective`,
-            it buffers later ones within the window.
+Rules    1. The sender numbers its messages per receiver, and sends them as Data. Only a `window` of
+            them may be unacknowledged.
+         2. The receiver delivers only the expected number, and drops any other. With the setting
+            `selective`, it buffers later ones within the window.
          3. It answers each Data, even a duplicate, with an Ack naming the expected number.
          4. An Ack acknowledges all earlier numbers, and slides the window.
          5. On a timeout, the sender resends all unacknowledged Data.

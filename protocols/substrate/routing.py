@@ -10,8 +10,8 @@ Model    Asynchronous; links are reliable and FIFO, and hold `room` packets per 
          With a dateline, one lane must be able to overtake the other, so links are not FIFO, and
          packets arrive in order only with room=1.
 Rules    1. A node delivers a Packet that is addressed to it, and forwards any other.
-         2. A link holds `room` packets per lane. A packet stays on its link until the next lane on
-            its route has space.
+         2. A link holds a limited number of packets per lane (setting `room`). A packet stays on
+            its link until the next lane on its route has space.
          3. With `ring`, packets travel clockwise, on one lane.
          4. With `dateline`, the default, they also travel clockwise. From the link into p1 onward,
             they use a second lane, as Crossed.

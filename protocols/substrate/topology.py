@@ -4,8 +4,7 @@ Promise  A packet follows a shortest path. If a link fails, packets are routed a
          nodes have learned of the failure; until then some may bounce back and forth.
 Model    Asynchronous; links do not lose messages, and no node crashes. A link failure is outside
          the model: a packet may reach its hop limit before all nodes have learned of the failure.
-Rules    1. Every node knows the whole graph, which `shape` chooses, and keeps a set of failed
-            links.
+Rules    1. Every node knows the whole graph (setting `shape`), and keeps a set of failed links.
          2. A node delivers a Packet that is addressed to it. It forwards any other to the next
             neighbor on a shortest path without those links, and counts the hop.
          3. If there is no such path, or the packet has already made n hops, the node drops it and

@@ -13,8 +13,8 @@ Rules    1. At the start of a round, a process sends all others a Hello with the
          4. A process keeps a Hello for a later round until that round. One for an earlier round no
             longer counts.
          5. When the timer fires, it outputs the senders of this round's Hellos, and concludes that
-            the others have crashed. It then starts the next round, until it has run `rounds` of
-            them.
+            the others have crashed. It then starts the next round, unless this was the last
+            (setting `rounds`).
 Why      The slowest process starts a round when its clock shows E, at real time E/(1-rho). Its
          Hello is processed at most D + 1/2 later, when the fastest clock shows the time in rule 3.
          The round must not end earlier. With drift, rounds therefore keep getting longer unless the

@@ -34,6 +34,7 @@ NARROW = 15  # a card's width with five nodes at 80x24
         ("two_phase_commit", "ask c Begin; finish", "votes +-"),
         ("three_phase_commit", "ask p3 Refuse; ask c Begin; finish", "yes votes +-"),
         ("three_phase_commit", "ask c Begin; run live 3; crash c; finish", "seen +waiting"),
+        ("three_phase_commit", "ask c Begin; run live 3; crash c; run live 6", "replies +p2 p3"),
         ("paxos_commit", "ask p1 Begin; deliver Accept p1>a1", "p1 +buffered +in doubt"),
     ],
 )
@@ -48,6 +49,7 @@ def test_a_line_ends_with(name, script, pattern):
     [
         ("hotstuff", f"{WRITE}; run live 11", "r1"),
         ("hotstuff_chained", f"{WRITE}; run live 5", "r2"),
+        ("hotstuff_chained", f"{WRITE}; step; fire r1 Timeout", "r1"),
         ("pbft", f"{WRITE}; finish", "r1"),
         ("pbft", f"{WRITE}; step; fire r0 Timeout", "r0"),
         ("three_phase_commit", "ask c Begin; run live 7", "p1"),

@@ -26,7 +26,7 @@ LATE_VOTES = [2, "fire p2 Impatience", "hold Vote *>p1", "run live 12", "release
         ("azure_stream", [1, "drop Replicate en1>en2", 10], r"sm received Length .*sent Seal"),
         ("synod_ofcons", ["crash p1"], r'(?s)safe so far.*"All decided"'),
         ("hotstuff", ["crash r1", 14], r"votes.3/3 NewV"),
-        ("hotstuff_chained", ["crash r2", 15], r"votes.3/3 NewV"),
+        ("hotstuff_chained", ["crash r2", 15], r"has 3 of 3 NewViews(?s:.*)3/3 ✓ NewViews"),
         ("hotstuff_chained", ["crash r2", 27], r"proposed B3 and has a QC for B1"),
         ("to_broadcast", [29], r"(?s)Retry \(instance 1\).*Retry \(instance 2\)"),
         ("mixture", [], r"Read \(1,p1\) · log from #1"),

@@ -65,7 +65,7 @@ def test_nobody_waits_for_a_minority() -> None:
 
 
 @pytest.mark.parametrize(
-    ("n", "states"), [(2, 1_459), pytest.param(3, 10_206, marks=pytest.mark.slow)]
+    ("n", "states"), [(2, 1_464), pytest.param(3, 10_282, marks=pytest.mark.slow)]
 )
 def test_nothing_breaks_if_two_sites_crash(n: int, states: int) -> None:
     result = search(

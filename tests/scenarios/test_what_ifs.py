@@ -27,6 +27,7 @@ def play_on(name, until, lines):
             "s2.s_max",
             "20",
         ),
+        ("of_abort", 6, ["ask p1 Propose value=v1"], "p1.output", "Decided(v2)"),
         ("sp_crash", 2, ["drop Accept p1>*", "finish"], "p2.output", "Decided(abort)"),
         ("sp_crash", 3, ["recover p1", "finish"], "p1.output", "Decided(commit)"),
     ],

@@ -122,3 +122,33 @@ def test_a_suspicion_does_not_displace_a_commit():
     for line in ("finish", "crash p1", "suspect p2 p1"):
         session.say(line)
     assert not node_view("p2", None, session.state).since
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "pid", "row", "value"),
+    [
+        ("buffers", "deliver m1; deliver m2", "sw", "queue", "b"),
+        ("ping_ack", "deliver Ping p1>p2; deliver Pong p2>p1", "p1", "acked", "p2:#1"),
+        ("azure_stream", "step", "en1", "blocks", "E1: A"),
+    ],
+)
+def test_a_row_says_what_its_value_is(name, script, pid, row, value):
+    session = open_protocol(name)
+    for line in script.split("; "):
+        session.say(line)
+    rows = {each.name: each.now for each in node_view(pid, None, session.state).rows}
+    assert rows[row] == value
+
+
+@pytest.mark.parametrize(
+    ("name", "forgery", "why"),
+    [
+        ("buffers", "Packet s1>r2 sender=s1 to=r1 body=a", "from s1, which sent nothing to r2"),
+        ("topology", 'Packet p1>p2 sender=p1 to=p2 hops=1 body="to p3"', 'received "to p3" from'),
+    ],
+)
+def test_a_violation_names_the_receiver_and_quotes_the_body(name, forgery, why):
+    session = open_protocol(name)
+    session.say(f"forge {forgery}")
+    session.say(f"deliver m{len(session.state.flights)}")
+    assert why in session.state.broken[0].why
