@@ -406,7 +406,7 @@ def ballots(system: System) -> Table:
     answers: dict[tuple[Ballot, Pid], object] = dict.fromkeys(read, "promised")
     answers |= {(m.ballot, pid): Cell("aborted", "bad") for pid, m in system.seen(aborted)}
     values = [(m.ballot, m.value) for _, m in system.seen(imposed)]
-    votes = [(pid, vote) for pid, vote in system.seen(accepted) if vote[0]]
+    votes = [(pid, vote) for pid, vote in system.seen(accepted) if vote[1] is not None]
     leading = [p.ballot for p in system.up(Process) if p.phase == "imposing"]
     return ballot_table([p.pid for p in system.all(Process)], answers, read, values, votes, leading)
 

@@ -126,7 +126,7 @@ def test_a_challenge_keeps_its_task_while_the_student_moves():
 
 @on_screen
 async def test_choices_that_are_numbers_differ_from_their_keys_and_votes() -> None:
-    async with playing("ml_read", (80, 24), until=2) as d:
+    async with playing("ml_read", (80, 24), until="2a") as d:
         assert "[1] for 2  [2] for 6  [3] for 8" in d.text()
         await d.press("L", "2")
         assert re.search(r"\[2\] for 6 +(\(1\)|▇+ 1)", d.text())

@@ -89,6 +89,7 @@ def test_a_lieutenant_has_the_same_row_in_two_worlds_that_look_alike(world: str)
         ("ca_local_read", "✗ p3's read → 0 is stale after p1's add 1 → 1"),
         ("px_forge_2a", "✗ a1,a2,a3 chose A, but a1,a2 chose X"),
         ("of_abort", "2 v2 ✓ accepted accepted accepted chosen"),
+        ("of_ids_from_zero", "✗ p1,p3 chose v1, but p2,p3 chose v2"),
         ("mp_client_fifo", "p1 down a (1,p1) ? b (1,p1) ?\np2 leads no-op ✓ b ✓ a ✓"),
         ("rf_figure8", "✗ in slot 1 p1 commits x, but p2 y"),
         ("tpc_begins_again", "c COMMIT abort+commit ✗"),
