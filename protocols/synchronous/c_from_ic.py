@@ -10,8 +10,7 @@ Rules    1. Before round 1, each general passes its proposal, ATTACK or RETREAT,
          3. It decides the value that more than half of the entries hold, or RETREAT if there is
             none.
 Why      All loyal generals learn the same vector, so rule 3 gives them the same decision. Deciding
-         the minimum would work for crash faults, but here violates C2: a single traitor can propose
-         a lower value.
+         the minimum would violate C2: a single traitor can propose a lower value.
 Cost     That of the inner protocol.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
