@@ -257,20 +257,21 @@ class ExtentNode(_azure_stream_messages.BaseExtentNode):
 
     def __pane__(self) -> Pane:
         if not self.replicas:
-            return Pane("spare", blocks=OnDisk(""), earlier=OnDisk(""), acked="")
+            return Pane("spare", blocks=OnDisk(""), extent="", acked="", earlier=OnDisk(""))
         *earlier, number = sorted(self.replicas)
         latest = self.replicas[number]
         role = "primary" if latest.secondaries else "secondary"
-        older = (f"E{n}: {format_blocks(self.replicas[n].blocks)}" for n in reversed(earlier))
+        older = [(n, self.replicas[n].blocks) for n in reversed(earlier)]
         length = len(latest.blocks)
         acked = [pid for pid in latest.secondaries if self.stored.get((number, pid)) == length]
         return Pane(
             role if latest.state == "open" else latest.state,
             leads=latest.state == "open" and role == "primary",
-            blocks=OnDisk(f"E{number}: {format_blocks(latest.blocks)}"),
-            earlier=OnDisk(as_list(older)),
+            blocks=OnDisk(as_log(latest.blocks)),
+            extent=f"E{number}",
             acked=as_list(acked),
-        ).formerly(blocks=OnDisk(as_log(latest.blocks)))
+            earlier=OnDisk(as_list(f"E{n}: {format_blocks(b) if b else '-'}" for n, b in older)),
+        ).formerly(earlier=OnDisk(as_list(f"E{n}: {format_blocks(b)}" for n, b in older)))
 
 
 class StreamManager(_azure_stream_messages.BaseStreamManager):

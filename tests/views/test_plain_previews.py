@@ -129,7 +129,7 @@ def test_a_suspicion_does_not_displace_a_commit():
     [
         ("buffers", "deliver m1; deliver m2", "sw", "queue", "b"),
         ("ping_ack", "deliver Ping p1>p2; deliver Pong p2>p1", "p1", "acked", "p2:#1"),
-        ("azure_stream", "step", "en1", "blocks", "E1: A"),
+        ("azure_stream", "step", "en1", "extent", "E1"),
     ],
 )
 def test_a_row_says_what_its_value_is(name, script, pid, row, value):
