@@ -2,7 +2,11 @@
 
 from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
+from playground.values import replace
+from playground.views.node_view import node_view
+from playground.views.stage.cards import HeaderRest, draw_status
 from playground.why.unanswered import examine_unanswered
+from tests.helpers import played
 from tests.tui.driver import on_screen, playing
 
 SIZE = 80, 24
@@ -76,7 +80,7 @@ async def test_deliver_says_that_only_a_timer_is_due():
         assert d.step == before
 
 
-@on_screen
-async def test_the_end_of_a_long_status_has_a_name():
-    async with playing("azure_stream", SIZE) as d:
-        assert "status E1" in d.text()
+def test_the_end_of_a_long_status_has_a_name():
+    view = replace(node_view("en2", None, played("azure_stream").state), status="secondary · E1")
+    [entry] = draw_status(view, HeaderRest("E1"), 20)
+    assert plain_text(entry.cells) == "status E1"
