@@ -45,7 +45,7 @@ def assess_violations(state: State, known: int, verdicts: Verdicts, monitor: Mon
         verdict = failed.get(broken.property, True)
         if index >= known:
             broken = _assess(state, broken, verdict, monitor.properties)
-            broken = replace(broken, waived=broken.property in monitor.waived)
+            broken = replace(broken, waived=_is_waived(state, broken, monitor))
         if isinstance(verdict, Dispute) and not broken.dispute:
             broken = _add_dispute(state, broken, verdict)
         assessed.append(broken)
@@ -62,6 +62,15 @@ def _assess(
         return broken
     broken = replace(broken, nodes=_find_named_nodes(broken.why, state.world.rules.pids))
     return replace(broken, results=_find_wrong_results(state, violated, broken))
+
+
+def _is_waived(state: State, broken: BrokenProperty, monitor: Monitor) -> bool:
+    """Whether a violation raises no alarm. A forgery ends a demo's excuse of a missing assumption.
+
+    A detector without synchrony is expected to suspect wrongly, but not to invent a restart.
+    """
+    is_forged = any(each.breach.assumption == "auth" for each in state.outside)
+    return broken.property in monitor.waived and (broken.given_up or not is_forged)
 
 
 def _add_dispute(state: State, broken: BrokenProperty, dispute: Dispute) -> BrokenProperty:

@@ -124,3 +124,10 @@ def test_a_later_alarm_does_not_mark_an_anomaly_that_was_waived() -> None:
     timeline = draw_state(session.protocol.pictures[0], session.state)
     assert session.state.list_alarms()
     assert {bar.mark for _, bars in timeline.lanes for bar in bars} == {"warn"}
+
+
+def test_a_demo_does_not_waive_what_a_forgery_violates() -> None:
+    session = start_free_play(catalog.load("eventually_perfect"), {})
+    session.say("forge Heartbeat p1>p2 incarnation=1 seq=1")
+    session.say("deliver Heartbeat p1>p2 incarnation=1")
+    assert [each.property for each in session.state.list_alarms()] == ["accuracy"]

@@ -2,8 +2,8 @@
 
 A protocol also checks properties that it gives up, such as linearizability in a causal store. If a
 lesson is about such a violation, it expects it. Otherwise the violation is only noted. A property
-that merely needs an assumption which the model lacks is never waived: the protocol is built to keep
-it, so its violation is news.
+that merely needs an assumption which the model lacks is not waived in a lesson: the protocol is
+built to keep it, so its violation is news.
 """
 
 from __future__ import annotations
