@@ -1,7 +1,7 @@
 """Persistent maps, in which every update returns a new map. Networks and sessions use them.
 
-The default is `immutables.Map`, a C implementation with structural sharing. Where it is missing, as
-on Python 3.14, for which it has no wheel yet, an update copies a small dict: the whole map, or one
+The default is `immutables.Map`, a C implementation with structural sharing. It lacks wheels for
+Python 3.14 and for Windows on ARM. Without it, an update copies a small dict: the whole map, or one
 shard of a large one.
 """
 
