@@ -176,3 +176,15 @@ async def test_space_does_not_restart_the_script_in_the_other_order():
         assert "diverged" not in d.notices() and "off script" in d.text()
         await d.press("B", "space")
         assert script.done == done + 1 and script.left is None
+
+
+@on_screen
+async def test_a_return_to_the_script_ends_its_continuation_on_a_diverged_run():
+    async with playing("px_happy") as d:
+        opened = d.play.opened
+        opened.session.say("crash a3")
+        assert not opened.is_continued_off_script
+        await d.press("space")
+        await d.until(lambda: opened.is_continued_off_script)
+        await d.press("B")
+        assert not opened.is_continued_off_script

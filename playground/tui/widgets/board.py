@@ -1,15 +1,17 @@
-"""All lanes of a comparison: their sides if it has a partition, or else their verdicts and stages.
-
-The *sides* are the overview that slides show too. The selected lane's stage takes the rows that
-they leave. Without a partition, a table of verdicts stands above the stages of all lanes.
-
-The stages form a *grid*, filled row by row. A lane that is wide enough draws its nodes as cards,
-and a narrower one as a line each. The grid is chosen for the *limit*, the rows that the board
-usually has, and not for the rows that it has now. So a question below the board only shortens the
-last row of lanes, and moves no card, unless that row would become too low.
+"""The board: the widget that shows all lanes of a comparison.
 
 A *lane* is one protocol's run, and its *stage* draws its nodes and messages. A step of the script
 may be shown in several *waves*, each a group of its events.
+
+A comparison with a partition is shown by its *sides*: each lane has a box for each side of the
+partition, with its nodes and their answers. The *pitch* is the number of rows from the top of one
+lane to the top of the next. The selected lane's stage takes the rows that remain.
+
+Without a partition, a table of verdicts stands above the stages of all lanes. These form a *grid*,
+filled row by row. A lane that is wide enough draws its nodes as cards, and a narrower one as a line
+each. The grid is chosen for the *limit*, the rows that the board usually has, and not for the rows
+that it has now. So a question below the board only shortens the last row of lanes, and moves no
+card, unless that row would become too low.
 """
 
 from __future__ import annotations
