@@ -28,6 +28,18 @@ FAULT_WORDS = {
 }
 """The words that users try in a flag for each kind of fault, and the ways to inject that fault."""
 
+MAELSTROM_ONLY_WORDS = (
+    "key-count",
+    "latency-dist",
+    "log-net-recv",
+    "log-net-send",
+    "max-txn-length",
+    "max-writes-per-key",
+    "nemesis-interval",
+    "test-count",
+)
+"""The flags of `maelstrom test` that have no counterpart, though some resemble another flag."""
+
 
 def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[str]:
     """Yield a warning for each option that takes one value and is given several."""
@@ -92,6 +104,10 @@ def _find_fault(typed: str) -> str:
 def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
     """Return advice for a flag that a command does not have, or ""."""
     word = typed.lstrip("-")
+    if word == "log-stderr":
+        return "open the run on the screen, where enter on a node lists its log"
+    if word in MAELSTROM_ONLY_WORDS:
+        return "this option of Maelstrom is not supported"
     if meant := find_meant_flag(typed, flags):
         return f"did you mean {meant}?"
     if typed == "--set" or (word in SIZE_WORDS and "--nodes" not in flags):

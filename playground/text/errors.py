@@ -9,6 +9,9 @@ from typing import NamedTuple
 
 MAX_LISTED_CHOICES = 20
 
+HISTORY_SUFFIXES = (".edn", ".json", ".jsonl", ".log", ".txt")
+"""The usual suffixes of the files that `lincheck` reads."""
+
 
 class Place(NamedTuple):
     """A location in a file. Line and column count from 1, and are None if unknown."""
@@ -89,7 +92,10 @@ def describe_unlisted(what: str, name: str, known: Iterable[str], ending: str = 
     if any(k.startswith(f"{name}/") for k in names):
         return f"{name} is a family, not a {what}; playground list {name} shows its contents"
     if ending and Path(name).is_file():
-        return f"{name} is not a {what}; the file name should end in {ending}"
+        refusal = f"{name} is not a {what}; the file name should end in {ending}"
+        if name.lower().endswith(HISTORY_SUFFIXES):
+            return f"{refusal}, and a history is checked with playground lincheck"
+        return refusal
     lacks_suffix = ending and Path(name + ending).is_file()
     closest = f"./{name}{ending}" if lacks_suffix else nearest_name(name, names)
     hint = f"did you mean {closest}?" if closest else "playground list shows the names"

@@ -193,6 +193,13 @@ def test_a_name_that_could_be_a_file_leads_there(
     assert "the file name should end in .toml" in refused(cli("play", "notes.txt"))
 
 
+@pytest.mark.parametrize("command", [["check"], ["play"], ["search"], []])
+def test_a_history_leads_to_lincheck(cli: Cli, tmp_path: Path, command: list[str]) -> None:
+    history = tmp_path / "history.edn"
+    history.write_text("{:process 0 :type :invoke :f :read}")
+    assert "playground lincheck" in refused(cli(*command, history))
+
+
 def test_check_knows_comparisons_by_name_and_by_their_lanes(cli: Cli, tmp_path: Path) -> None:
     path = tmp_path / "mine.toml"
     path.write_text('title = "x"\n[[lane]]\nname = "a"\nprotocol = "paxos"\n[[step]]\n')

@@ -34,6 +34,15 @@ def rows(cli, *arguments):
     return {Path(row["file"]).as_posix(): row for row in results}
 
 
+@pytest.mark.parametrize(
+    ("name", "kind"), [("semester", "course"), ("mine.toml", "course"), ("cap_tour", "comparison")]
+)
+def test_a_course_or_comparison_is_refused_as_a_challenge(cli, name, kind):
+    write({"s.toml": GOOD, "mine.toml": 'title = "Mine"\n[[part]]\nplay = "task.toml"\n'})
+    ran = cli("grade", "--challenge", name, "s.toml")
+    assert ran.status == 2 and f"{name} is a {kind};" in ran.err
+
+
 def test_a_challenge_that_is_only_found_never_judges(cli):
     write({"in/task.toml": TASK, "in/s.toml": GOOD})
     for argument in ("in", "in/*.toml", "in/s.toml"):

@@ -140,6 +140,9 @@ def test_a_tree_has_the_fan_out_of_its_name():
         ("--nemesis=kill", "the only --nemesis is partition"),
         ("--topology=ring", "tree4"),
         ("--consistency-models=read-committed", "has no consistency models"),
+        ("--log-stderr", "enter on a node lists its log"),
+        ("--key-count=4", "this option of Maelstrom is not supported"),
+        ("--latency-dist=uniform", "this option of Maelstrom is not supported"),
         ("test", "unexpected argument 'test'"),
     ],
 )

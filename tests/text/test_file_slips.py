@@ -26,6 +26,8 @@ SLIPS = [
     (STEP + ASK + "choices = [1, 2]", 'each item of choices should be text; write "1", in quotes'),
     (STEP + ASK + "choices = []", "choices should have at least 1 item"),
     (STEP + 'stop = "false"', "stop should be true or false; write false without quotes"),
+    ("[step]\n[step]", "begin each step with [[step]]"),
+    (STEP + "[step]", "begin each step with [[step]]"),
     (STEP + "stop = False", "write true and false in lower case"),
     ('[end]\n"a1 down" = "false"', "'a1 down' is a condition; write false without quotes"),
     ('[challenge]\ngoal = "g"\nimpossible = "true"', "true or false without quotes"),

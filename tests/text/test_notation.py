@@ -304,6 +304,8 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("cut p1", "expected groups or a link"),
         ("run backwards 3", "run fifo 20"),
         ("undo 0", "'0' is not a number of events"),
+        ("set n=5", ":setup n=5"),
+        ("tick 30", "advance 10"),
         ("finish now", "unexpected argument 'now'"),
         ("run fifo " + "9" * 5000, "a number in the command is too long"),
         ("replay m" + "9" * 5000, "expected a message"),

@@ -23,7 +23,7 @@ from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path, PureWindowsPath
 
-from playground.catalog import scenarios
+from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.teaching.grading import jobs
 from playground.teaching.grading.jobs import ChallengeRef, GradedParts
@@ -75,9 +75,19 @@ def find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
     """Return the named challenges, each file once. Raises BadInput."""
     found: dict[Path, ChallengeRef] = {}
     for name in names:
+        _refuse_other_kinds(name)
         path = scenarios.find(name)
         found.setdefault(path.resolve(), ChallengeRef(name, path, trusted=True))
     return list(found.values())
+
+
+def _refuse_other_kinds(name: str) -> None:
+    """Raise BadInput if a challenge's name is that of a course or a comparison."""
+    if scenarios.exists(name) and not scenarios.is_path(name):
+        return
+    for kind, scripts in (("course", courses.KIND), ("comparison", comparisons.KIND)):
+        if scripts.exists(name):
+            raise BadInput(f"{name} is a {kind}; give --challenge once for each challenge")
 
 
 def warnings(rows: Sequence[GradeRow]) -> list[str]:
