@@ -190,6 +190,8 @@ def test_late_messages_violate_synchrony() -> None:
 def test_a_tick_needs_a_round_based_model() -> None:
     with pytest.raises(NotEnabled, match="there are no rounds to end: timing is async"):
         step(started(), Tick())
+    with pytest.raises(NotEnabled, match="advance 10 moves this model's clocks"):
+        step(started(timing="timed"), Tick())
 
 
 def of_clients(model: Model, nodes: int = 4) -> World:
