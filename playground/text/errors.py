@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 MAX_LISTED_CHOICES = 20
 
-HISTORY_SUFFIXES = (".edn", ".json", ".jsonl", ".log", ".txt")
-"""The usual suffixes of the files that `lincheck` reads."""
+HISTORY_SUFFIXES = (".edn", ".json", ".jsonl", ".log")
+"""The usual suffixes of the recorded histories that `lincheck` reads."""
 
 
 class Place(NamedTuple):

@@ -66,3 +66,13 @@ def test_the_bundled_titles_and_lessons_are_those_that_toml_reads():
         if entry.kind == "scenario" and not entry.is_challenge:
             table = tomllib.loads(entry.source)
             assert (entry.title, entry.about) == (table["title"], table.get("lesson", "").strip())
+
+
+def test_a_challenge_with_a_mistake_does_not_show_its_answer(tmp_path):
+    text = f'{SCENARIO}lesson = "No."\n[challenge]\nimpossible = true\npar = two\n'
+    assert describe(tmp_path, text).about == ""
+
+
+def test_compare_blames_a_stray_lane_key(tmp_path, cli):
+    entry = describe(tmp_path, f'{SCENARIO}lane = "x"\n')
+    assert "unknown key 'lane'" in cli("compare", entry.name, "paxos", "raft").err

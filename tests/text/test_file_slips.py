@@ -27,6 +27,7 @@ SLIPS = [
     (STEP + ASK + "choices = []", "choices should have at least 1 item"),
     (STEP + 'stop = "false"', "stop should be true or false; write false without quotes"),
     ("[step]\n[step]", "begin each step with [[step]]"),
+    ("[step]\n[[step]]", "begin each step with [[step]]"),
     (STEP + "[step]", "begin each step with [[step]]"),
     (STEP + "stop = False", "write true and false in lower case"),
     ('[end]\n"a1 down" = "false"', "'a1 down' is a condition; write false without quotes"),

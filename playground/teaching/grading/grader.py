@@ -87,7 +87,7 @@ def _refuse_other_kinds(name: str) -> None:
         return
     for kind, scripts in (("course", courses.KIND), ("comparison", comparisons.KIND)):
         if scripts.exists(name):
-            raise BadInput(f"{name} is a {kind}; give --challenge once for each challenge")
+            raise BadInput(f"{name} is a {kind}; give each challenge by its own name or path")
 
 
 def warnings(rows: Sequence[GradeRow]) -> list[str]:

@@ -3,9 +3,9 @@
 A *lane* is one protocol's run, and its *stage* draws its nodes and messages. A step of the script
 may be shown in several *waves*, each a group of its events.
 
-A comparison with a partition is shown by its *sides*: each lane has a box for each side of the
-partition, with its nodes and their answers. The *pitch* is the number of rows from the top of one
-lane to the top of the next. The selected lane's stage takes the rows that remain.
+Between waves, a comparison with a partition is usually shown by its *sides*: each lane has a box
+for each side of the partition, with its nodes and their answers. The *pitch* is the preferred
+height of a lane, with its name. If enough rows remain, they show the selected lane's stage.
 
 Without a partition, a table of verdicts stands above the stages of all lanes. These form a *grid*,
 filled row by row. A lane that is wide enough draws its nodes as cards, and a narrower one as a line
