@@ -15,7 +15,8 @@ from tests.cli.samples import RAISING
 from tests.systems import posix_only
 
 TWO = ("--ask", "p1 Propose value=A", "--ask", "p2 Propose value=B", "--timers", "0")
-LONG = ("consensus/paxos", *TWO, "--time", "150")
+# Without --exact, a proof may end the search before it is interrupted.
+LONG = ("consensus/paxos", *TWO, "--set", "acceptors=4", "--exact", "--time", "150")
 
 RING = '''
 """Counters in a ring."""
