@@ -30,9 +30,9 @@ from playground.cli.out import (
 )
 from playground.cli.play import open_playback, script_json
 from playground.cli.table import DECK_FORMATS
-from playground.formats.export.recognition import is_export
 from playground.text.errors import BadInput, suggest_choice
-from playground.text.writing import refuse_overwrite, write_text
+from playground.text.signing import Signature, check_replaceable
+from playground.text.writing import find_descriptor, write_text
 
 if TYPE_CHECKING:
     from playground.session.playback.playback import Playback
@@ -164,6 +164,14 @@ FORMATS: dict[str, Callable[[ExportSubject], str]] = {
 }
 """The formats that are a single text."""
 
+SIGNATURES = {
+    "svg": Signature("<!-- playground export", " -->"),
+    "mermaid": Signature("%% playground export"),
+    "tla": Signature(r"\* playground export"),
+    "jepsen": Signature("; playground export"),
+}
+"""The signatures of those that have comments."""
+
 FORMAT_NAMES = (*FORMATS, *DECK_FORMATS)
 
 
@@ -243,8 +251,11 @@ def export_text(wanted: ExportSubject, to: str, force: bool) -> int:
             reconfigure(encoding="utf-8")  # these formats require UTF-8 in any locale
         print(written, end="")
         return EXIT_OK
+    signature = SIGNATURES.get(to)
     if not force:
-        refuse_overwrite(output, lambda old: old == written or is_export(old), "an earlier export")
+        check_replaceable(output, signature, written)
+    if signature and find_descriptor(output) is None:  # /dev/stdout stays unsigned too
+        written = signature.sign(written)
     write_text(written, output, in_place=True)
     return EXIT_OK
 
@@ -272,7 +283,7 @@ def command(
         int | None, option("--week N", "Export only week N of a course, or section N of an index.")
     ] = None,
     force: Annotated[
-        bool, typer.Option("--force", help="Let -o replace a file that is not an export.")
+        bool, typer.Option("--force", help="Let -o replace a file that may hold your work.")
     ] = False,
 ) -> int:
     """Export a run as slides (SVG, Markdown or PPTX), a diagram, a recording, or a trace."""

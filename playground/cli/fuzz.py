@@ -10,6 +10,7 @@ from __future__ import annotations
 import os
 import sys
 from contextlib import redirect_stdout
+from functools import partial
 from math import inf
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -151,7 +152,7 @@ def command(
     is_time_given = time is not None
     if time is None:
         time = SECONDS_BEFORE_TIMED_RUN if timed_run else DEFAULT_SECONDS
-    shared.check_options(time, save, force)
+    destination = shared.check_options(time, save, force, is_default=not is_save_given)
     jobs = _choose_jobs(jobs, cluster)
 
     reported = ctx.with_resource(shared.hold_warnings(as_json))
@@ -166,22 +167,27 @@ def command(
             with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
                 result = check_by_fuzzing(session, scope, budget, progress, timed_run)
         except FailingRun as failing:
-            return shared.print_exception(failing, save, verbose, as_json)
+            return shared.print_exception(failing, destination, verbose, as_json)
         # A program's default file gets no warning, since the user has not asked for it.
         has_run = bool(result.violation) or not is_save_given
-        shared.warn_if_unsaved(save, force, has_run)
+        shared.warn_if_unsaved(destination, force, has_run)
         reported += result.remarks
-        return _report(ctx, result, target, save)
+        return _report(ctx, result, target, destination)
 
 
-def _report(ctx: typer.Context, result: FuzzResult, target: str, save: Path | None) -> int:
+def _report(
+    ctx: typer.Context, result: FuzzResult, target: str, save: shared.Destination | None
+) -> int:
     """Save and print the result, and return the exit status."""
+    from playground.checking.fuzz.result import format_finding
+
     has_violation = bool(result.violation)
-    saving_failed = has_violation and not shared.try_saving(result.save, save)
+    saved = shared.try_saving(partial(format_finding, result), save) if has_violation else None
+    saving_failed = has_violation and save is not None and saved is None
     if ctx.params["as_json"]:
         print_json(result.report())
     else:
-        _print_result(ctx, result, None if saving_failed else save)
+        _print_result(ctx, result, saved)
         if has_violation:
             shared.print_mask(result.session, target)
     return _choose_status(result, saving_failed)

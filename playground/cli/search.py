@@ -72,7 +72,7 @@ def command(
     from playground.checking.search.failing_run import FailingRun
 
     reported = ctx.with_resource(shared.hold_warnings(as_json))
-    shared.check_options(given["time"], save, force)
+    destination = shared.check_options(given["time"], save, force)
     options = _read_options(ctx, given, tuple(property_ or ()), has_inputs=bool(ask))
     if do and way is None:
         raise BadInput("--do needs --way; otherwise put the commands in a scenario")
@@ -90,12 +90,12 @@ def command(
     with options.choose_clock(), keep_deadline(remaining.given_seconds):
         try:
             if way is not None:
-                return search_way.answer(ctx, session, remaining, save)
+                return search_way.answer(ctx, session, remaining, destination)
             found = _check(session, options, spent)
         except FailingRun as failing:
-            return shared.print_exception(failing, save, verbose, as_json)
+            return shared.print_exception(failing, destination, verbose, as_json)
         reported += found.result.remarks
-        return _report(ctx, found, save)
+        return _report(ctx, found, destination)
 
 
 def _check(session: Session, options: SearchOptions, spent: float) -> PortfolioOutcome:
@@ -119,11 +119,12 @@ def _read_options(
     return SearchOptions.of(values, properties=properties, given=typed)
 
 
-def _report(ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None) -> int:
+def _report(ctx: typer.Context, outcome: PortfolioOutcome, save: shared.Destination | None) -> int:
     """Save and print the outcome, and return the exit status."""
     session = outcome.search.session
     has_violation = outcome.result.violation is not None
-    saving_failed = has_violation and not shared.try_saving(outcome.save, save)
+    saved = shared.try_saving(outcome.format_file, save) if has_violation else None
+    saving_failed = has_violation and save is not None and saved is None
     shared.warn_if_unsaved(save, ctx.params["force"], has_run=has_violation)
     repeating_command = _write_repeating_command(ctx, outcome)
     if ctx.params["as_json"]:
@@ -134,7 +135,7 @@ def _report(ctx: typer.Context, outcome: PortfolioOutcome, save: Path | None) ->
             report["odds_of_a_miss"] = 0.0
         print_json(report)
     else:
-        _print_result(ctx, outcome, None if saving_failed else save)
+        _print_result(ctx, outcome, saved)
         if repeating_command and has_violation:
             print_text()
             print_text("To repeat this search:")

@@ -58,7 +58,7 @@ Auth = Annotated[
 Cluster = Annotated[str, make_flag(OPTIONS["cluster"])]
 Details = Annotated[bool, typer.Option("--details", help="Print the whole report, as in a pipe.")]
 Force = Annotated[
-    bool, typer.Option("--force", help="Let --save replace a file that is not a saved run.")
+    bool, typer.Option("--force", help="Let --save replace a file that may hold your work.")
 ]
 Save = Annotated[
     Path | None,

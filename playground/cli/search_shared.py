@@ -8,6 +8,7 @@ import warnings
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, redirect_stdout
 from dataclasses import replace
+from itertools import count
 from math import isnan
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
@@ -28,9 +29,11 @@ from playground.cli.out import (
     print_text,
     print_warning,
 )
+from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.text.shell import join, quote
-from playground.text.writing import refuse_overwrite
+from playground.text.signing import check_replaceable, is_replaceable
+from playground.text.writing import has_content, write_text
 
 if TYPE_CHECKING:
     from playground.checking.model_checker.result import Bound, Bounds, Progress
@@ -47,22 +50,41 @@ LONGER = 5
 """The factor by which a suggested command raises a limit, since twice as much finds little more."""
 
 
-def check_options(time: float, save: Path | None, force: bool) -> None:
-    """Reject options that would otherwise fail only after the search."""
-    from playground.checking.search.save_run import is_saved_run
+class Destination(NamedTuple):
+    """Where to save a run. A file there is replaced only if it still has this modification time."""
+
+    path: Path
+    modified: int | None
+
+
+def _read_modification_time(path: Path) -> int | None:
+    return path.stat().st_mtime_ns if has_content(path) or path.is_dir() else None
+
+
+def check_options(
+    time: float, save: Path | None, force: bool, is_default: bool = False
+) -> Destination | None:
+    """Reject options that would otherwise fail only after the search.
+
+    `is_default` says that the user has not chosen the name, so that another one will do.
+    """
+    from playground.checking.search.save_run import SIGNATURE
 
     if isnan(time):
         raise BadInput("--time should be a number of seconds, not nan")
     if save is None:
-        return
+        return None
     if save.suffix.lower() not in (".toml", ".py"):
         raise BadInput(f"--save takes a .toml or .py file, not {save}")
     if not save.absolute().parent.is_dir():
         raise BadInput(f"{save} can't be written: there is no folder {save.parent}")
+    if is_default and (save.is_dir() or not (force or is_replaceable(save, SIGNATURE))):
+        return Destination(save, modified=None)
     if save.is_dir() or not os.access(save.absolute().parent, os.W_OK):
         raise BadInput(f"{save} can't be written; choose another file")
     if not force:
-        refuse_overwrite(save, is_saved_run, "a run saved by a search")
+        check_replaceable(save, SIGNATURE)
+    return Destination(save, _read_modification_time(save))
 
 
 class StartingPoint(NamedTuple):
@@ -305,9 +327,11 @@ def print_given(session: Session) -> None:
     print_text(session.given.describe_reachability(), hang=2)
 
 
-def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_json: bool) -> int:
+def print_exception(
+    failing: FailingRun, save: Destination | None, verbose: bool, as_json: bool
+) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
-    from playground.checking.search.save_run import save_failing_run
+    from playground.checking.search.save_run import format_failing_run
     from playground.cli.counterexample_text import print_trace
     from playground.session.given import MAYBE_UNREACHABLE
 
@@ -320,31 +344,40 @@ def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_js
         print_text(f"Event {failing.run.steps.stop} raises it: {failing.trace[-1]}")
         if failing.run.session.given:
             print_text(MAYBE_UNREACHABLE, "warn")
-        if save is not None and try_saving(lambda path: save_failing_run(failing, path), save):
-            print_text(
-                f"Saved as {save}, without the last event; playground {quote(str(save))} opens it."
-            )
+        if saved := try_saving(lambda path: format_failing_run(failing, path), save):
+            opening = f"playground {quote(str(saved))} opens it"
+            print_text(f"Saved as {saved}, without the last event; {opening}.")
     return status
 
 
-def try_saving(save: Callable[[Path], None], path: Path | None) -> bool:
-    """Save a counterexample if there is a path, and return whether nothing failed.
+def try_saving(format_file: Callable[[Path], str], save: Destination | None) -> Path | None:
+    """Save a run if there is a destination, and return the file that was written.
 
     A failure is only printed, so that the result of a long search is still reported.
     """
+    from playground.checking.search.save_run import SIGNATURE
+
+    if save is None:
+        return None
+    path = save.path
     try:
-        if path is not None:
-            with redirect_stdout(sys.stderr):
-                save(path)
+        with redirect_stdout(sys.stderr):
+            content = SIGNATURE.sign(format_file(path))
+        if _read_modification_time(path) not in (None, save.modified):
+            names = (save.path.with_stem(f"{save.path.stem}_{n}") for n in count(2))
+            path = next(n for n in names if not os.path.lexists(n) or try_read_text(n) == content)
+        write_text(content, path)
     except BadInput as bad:
         print_error(str(bad))
-        return False
-    return True
+        return None
+    if path != save.path:
+        print_warning(f"{save.path} may hold your work, so the run is saved as {path}")
+    return path
 
 
-def warn_if_unsaved(save: Path | None, force: bool, has_run: bool) -> None:
+def warn_if_unsaved(save: Destination | None, force: bool, has_run: bool) -> None:
     if save is not None and not has_run:
-        print_warning(f"--save has no effect: there is no violation to write to {save}")
+        print_warning(f"--save has no effect: there is no violation to write to {save.path}")
     if force and save is None:
         print_warning("--force has no effect without --save")
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from contextlib import redirect_stdout
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 import typer
@@ -31,15 +30,17 @@ if TYPE_CHECKING:
 STATUS = {"possible": EXIT_OK, "impossible": EXIT_FAILED, "unknown": EXIT_UNDECIDED}
 
 
-def answer(ctx: typer.Context, session: Session, options: SearchOptions, save: Path | None) -> int:
+def answer(
+    ctx: typer.Context, session: Session, options: SearchOptions, save: shared.Destination | None
+) -> int:
     """Print the answer and return the exit status. Raises BadInput, and FailingRun."""
     from playground.checking.portfolio.way.answer import find_way
     from playground.checking.search.options import GIVEN_INPUTS
-    from playground.session.playback.save import write
+    from playground.session.playback.save import format_scenario
 
     target = ctx.params["target"]
     commands = tuple(ctx.params["do"] or ())
-    if save is not None and save.suffix.lower() != ".toml":
+    if save is not None and save.path.suffix.lower() != ".toml":
         raise BadInput("a run to a condition can't be saved as a test; use a .toml file")
     has_state = scenarios.exists(target) or session.given or commands
     is_bare = not has_state and GIVEN_INPUTS not in options.given
@@ -48,17 +49,17 @@ def answer(ctx: typer.Context, session: Session, options: SearchOptions, save: P
         way = find_way(session, ctx.params["way"], options, progress, is_bare=is_bare)
         report = way.report()  # replays the run, whose handlers may print
     is_possible = way.answer == "possible"
-    saving_failed = False
+    saved = None
     if is_possible:
-        saving_failed = not shared.try_saving(lambda path: write(way.scenario(), path), save)
+        saved = shared.try_saving(lambda path: format_scenario(way.scenario(), path), save)
     elif save is not None:
-        print_warning(f"--save has no effect: there is no run to write to {save}")
+        print_warning(f"--save has no effect: there is no run to write to {save.path}")
+    saving_failed = is_possible and save is not None and saved is None
     if ctx.params["as_json"]:
         print_json(report)
     else:
         _print_answer(ctx, way)
-        if is_possible and not saving_failed:
-            shared.print_saved(save)
+        shared.print_saved(saved)
         if way.found.result.violation:
             shared.print_mask(session, target)
     if way.stopped == "interrupt":

@@ -18,11 +18,10 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from playground.text.drafts import DraftNames, remove_abandoned_drafts
-from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 
 
-def _descriptor(path: Path) -> int | None:
+def find_descriptor(path: Path) -> int | None:
     """Return the open file descriptor that a name such as /dev/stdout stands for."""
     if numbered := re.fullmatch(r"/(?:dev|proc/self)/fd/([0-9]{1,9})", str(path)):
         return int(numbered[1])
@@ -32,15 +31,9 @@ def _descriptor(path: Path) -> int | None:
 def has_content(path: Path) -> bool:
     """Check whether writing to this path would replace something."""
     try:
-        return _descriptor(path) is None and path.is_file() and path.stat().st_size > 0
+        return find_descriptor(path) is None and path.is_file() and path.stat().st_size > 0
     except OSError:  # writing will report it
         return False
-
-
-def refuse_overwrite(path: Path, is_own: Callable[[str], object], what: str) -> None:
-    """Raise BadInput if writing would overwrite a file that the same command did not produce."""
-    if has_content(path) and not is_own(try_read_text(path)):
-        raise BadInput(f"{path} exists and is not {what}; choose another name, or pass --force")
 
 
 def write_text(content: str, path: Path, in_place: bool = False) -> None:
@@ -55,7 +48,7 @@ def write_bytes(data: bytes, path: Path, in_place: bool = False) -> None:
     but restores the earlier content after a failure. Raises BadInput.
     """
     try:
-        if (descriptor := _descriptor(path)) is not None:  # reopening would truncate a log
+        if (descriptor := find_descriptor(path)) is not None:  # reopening would truncate a log
             with os.fdopen(descriptor, "wb", closefd=False) as stream:
                 stream.write(data)
         elif path.exists() and not path.is_file():  # a device or a pipe

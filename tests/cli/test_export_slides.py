@@ -38,7 +38,7 @@ def test_a_second_export_leaves_no_stale_slides_and_keeps_other_files(
 @pytest.mark.parametrize(
     ("name", "edited", "why"),
     [
-        ("index.html", False, "is not an earlier export"),
+        ("index.html", False, "may hold your work"),
         ("slide-002.svg", True, "was edited"),
         ("slide-003.svg", True, "was edited"),  # it would be deleted
     ],

@@ -1,12 +1,16 @@
 """Commands keep other files, write no control characters, and refuse oversized input."""
 
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 
 from playground.catalog import scenarios
-from playground.cli.export import FORMATS
+from playground.cli import search_shared
+from playground.cli.export import FORMATS, SIGNATURES
 from playground.session.playback.save import file_of
+from playground.testing import search
+from playground.text.errors import BadInput
 from playground.text.writing import write_text
 from tests.systems import posix_only
 
@@ -34,20 +38,61 @@ def test_a_search_replaces_only_saved_runs(cli, name):
     assert cli(*SEARCH, "--save", name).status == 1
 
 
-def test_an_export_replaces_only_exports(cli):
+@pytest.mark.parametrize("name", ["bug.toml", "test_bug.py"])
+def test_an_edited_run_is_refused_before_the_search(cli, name):
+    cli(*SEARCH, "--save", name)
+    Path(name).write_bytes(Path(name).read_bytes() + b"# mine\n")
+    ran = cli(*SEARCH, "--save", name)
+    assert ran.status == 2 and "was edited" in ran.err and not ran.out
+
+
+@pytest.mark.parametrize("force", [[], ["--force"]])
+def test_a_file_written_during_a_search_is_kept_and_so_is_the_run(cli, monkeypatch, force):
+    start = search_shared.starting_point
+
+    def write_and_start(*arguments):
+        Path("bug.toml").write_text("mine")
+        return start(*arguments)
+
+    monkeypatch.setattr(search_shared, "starting_point", write_and_start)
+    ran = cli(*SEARCH, "--save", "bug.toml", *force)
+    assert ran.status == 1 and "Saved as bug_2.toml" in ran.out
+    assert Path("bug.toml").read_text() == "mine"
+    assert cli("check", "bug_2.toml").status == 0
+
+
+def test_the_library_replaces_only_an_unedited_run():
+    result = search("paxos", setup={"bug": "decide_on_accept", "proposers": 1})
+    result.save("bug.toml")
+    result.save("bug.toml")
+    Path("bug.toml").write_bytes(b"# mine\n" + Path("bug.toml").read_bytes())
+    with pytest.raises(BadInput, match="delete it first"):
+        result.save("bug.toml")
+
+
+@pytest.mark.parametrize("kind", FORMATS)
+def test_an_export_replaces_only_an_identical_or_signed_file(cli, kind):
+    out = Path("out")
+    export = ["export", scenario(WRITE), "--to", kind, "-o", "out"]
+    assert cli(*export).status == 0
+    out.write_bytes(out.read_bytes().replace(b"\n", b"\r\n"))
+    assert cli(*export).status == 0
+    scenario(WRITE.replace("value=A", "value=B"))
+    assert cli(*export).status == (0 if kind in SIGNATURES else 2)
+    edited = out.read_bytes()[:-1] + b" mine\n"
+    out.write_bytes(edited)
+    assert cli(*export).status == 2 and out.read_bytes() == edited
+    assert cli(*export, "--force").status == 0
+
+
+def test_signed_exports_stay_valid(cli):
     name = scenario(WRITE)
-    assert cli("export", name, "--to", "svg", "-o", name).status == 2
-    for kind in ("text", "json", "svg"):
-        assert cli("export", "cap_tour", "--until", "1", "--to", kind, "-o", "out").status == 0
-    for kind in [*FORMATS, "svg"]:
-        assert cli("export", name, "--to", kind, "-o", "out").status == 0, kind
-    assert cli("export", name, "--to", "svg", "-o", name, "--force").status == 0
-
-
-def test_an_export_replaces_a_diagram_that_begins_with_a_partition(cli):
-    name = scenario('step=[{do=["cut {p1} | {p2}"]}]', "ricart_agrawala")
-    for kind in ("text", "svg"):
-        assert cli("export", name, "--to", kind, "-o", "out").status == 0
+    Path(name).write_text(Path(name).read_text().replace('"t"', '"Café ✓"'), "utf-8")
+    for kind in SIGNATURES:
+        assert cli("export", name, "--to", kind, "-o", kind).status == 0
+        assert Path(kind).read_text("utf-8").splitlines()[-1].startswith(SIGNATURES[kind].opening)
+    ElementTree.parse("svg")
+    assert cli("lincheck", "jepsen").status == 0
 
 
 @posix_only
@@ -63,14 +108,9 @@ def test_an_export_to_a_redirected_stream_keeps_its_other_output(cli):
 def test_an_open_temporary_file_receives_each_export(cli):
     with Path("out").open("w+", encoding="utf-8") as file:
         for kind, beginning in (("svg", "<svg"), ("json", "{")):
-            cli("export", scenario(WRITE), "--to", kind, "-o", "out")
+            cli("export", scenario(WRITE), "--to", kind, "-o", "out", "--force")
             file.seek(0)
             assert file.read().startswith(beginning)
-
-
-def test_an_export_replaces_a_trace_of_version_0_1(cli):
-    Path("out").write_text('{\n "#meta": {\n  "format": "ITF",\n  "description": "t"\n }\n}')
-    assert cli("export", scenario(WRITE), "--to", "itf", "-o", "out").status == 0
 
 
 @pytest.mark.parametrize("typed", ["my run", '"my run"', " 'my run.toml' "])

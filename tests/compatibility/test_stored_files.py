@@ -20,7 +20,6 @@ from pptx import Presentation
 
 from playground import __version__
 from playground.catalog import course, scenario, scenarios
-from playground.checking.search.save_run import is_saved_run
 from playground.cli.run import run
 from playground.folders import DATA_VARIABLE
 from playground.session.journal import journal
@@ -97,14 +96,12 @@ def test_a_link_to_a_part_of_a_course_opens_the_same_lesson(folder):
 
 
 @for_folders_with("found.toml")
-def test_a_counterexample_still_shows_its_bug_and_may_be_replaced(folder):
+def test_a_counterexample_still_shows_its_bug(folder):
     assert played(folder / "found.toml").session.state.broken
     names = runpy.run_path("test_found.py")
     [test] = [function for name, function in names.items() if name.startswith("test_")]
     with pytest.raises(AssertionError):
         test()
-    assert is_saved_run((folder / "found.toml").read_text("utf-8"))
-    assert is_saved_run((folder / "test_found.py").read_text("utf-8"))
 
 
 def keep_written(loaded, written):

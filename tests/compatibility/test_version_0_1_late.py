@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 
-from playground.checking.search.save_run import is_saved_run
 from playground.cli.run import run
 from playground.session.journal import journal
 from tests.compatibility.playing import played
@@ -50,8 +49,3 @@ def test_generated_tests_keep_their_results():
     [failing] = functions("test_found.py")
     with pytest.raises(AssertionError):
         failing()
-
-
-@pytest.mark.parametrize("name", ["found.toml", "test_found.py"])
-def test_a_search_may_replace_what_it_saved(name):
-    assert is_saved_run((HERE / name).read_text(encoding="utf-8"))

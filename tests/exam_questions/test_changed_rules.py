@@ -125,7 +125,7 @@ def test_a_proposer_that_ignores_reported_values_gets_two_decided() -> None:
     """
     found = search(start(PAXOS, source, acceptors=1))
     assert read_answer(found) == ("decision_agreement", "BasicProposer.highest_accepted_value")
-    found.save(Path("found.toml"))
+    Path("found.toml").write_text(found.format_file(Path("found.toml")), "utf-8")
     playback = Playback(scenario.load(Path("found.toml")))
     assert all(each.ok for played in playback.play() for each in played.expectations)
     explanation = explain(playback.session)

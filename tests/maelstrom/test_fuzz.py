@@ -125,7 +125,9 @@ def test_a_correct_example_passes(
 def test_fuzzing_does_not_overwrite_a_file_of_the_user(cli: Cli) -> None:
     echo_program("sys.exit()")
     Path("node_failure.toml").write_text("mine")
-    assert cli("fuzz", "node.py", "-wecho").status == 2
+    ran = cli("fuzz", "node.py", "-wecho")
+    assert "Saved as node_failure_2.toml" in ran.out + ran.err
+    assert Path("node_failure_2.toml").exists()
     assert Path("node_failure.toml").read_text() == "mine"
 
 

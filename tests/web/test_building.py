@@ -54,7 +54,7 @@ def test_a_file_that_would_not_open_is_named(home: Path, name: str, why: str) ->
 
 def test_another_page_is_never_replaced() -> None:
     Path("index.html").write_text("my home page")
-    with pytest.raises(BadInput, match="not the page of a playground"):
+    with pytest.raises(BadInput, match="may hold your work"):
         build(Path(), SharedFiles(), print)
     with pytest.raises(BadInput, match="folder first"):
         build(Path("lesson.toml"), SharedFiles(), print)
@@ -73,6 +73,22 @@ def test_building_again_deletes_only_assets_of_the_replaced_page() -> None:
     (site / "week2.html").write_bytes((site / "index.html").read_bytes())
     assert write(b"3") == {b"2", b"3"}
     assert foreign.exists()
+
+
+def test_building_again_keeps_edits() -> None:
+    site = Path("site")
+    assets = {"python.bin": b"", "files.bin": b"1"}
+    _write(site, assets, {})
+    [edited] = site.glob("*/files.bin")
+    edited.write_text("mine")
+    with pytest.raises(BadInput, match=r"files\.bin was edited"):
+        _write(site, assets, {})
+    _write(site, assets | {"files.bin": b"2"}, {})
+    assert edited.read_text() == "mine"
+    index = site / "index.html"
+    index.write_bytes(index.read_bytes().replace(b"<head>", b"<head><!-- mine -->"))
+    with pytest.raises(BadInput, match=r"index\.html was edited"):
+        _write(site, assets, {})
 
 
 def test_a_site_that_can_not_be_written_is_named_and_leaves_no_assets(tmp_path: Path) -> None:

@@ -47,7 +47,7 @@ from playground.checking.search.counterexample import replay_actions
 from playground.checking.search.exercise import measure_search
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import SearchOutcome
-from playground.checking.search.save_run import check_destination, save_counterexample
+from playground.checking.search.save_run import check_destination, format_counterexample, write_run
 from playground.checking.search.second_pass import search_in_two_passes
 from playground.checking.search.traitors import propose_forgeries
 from playground.checking.search.unvaried import find_unvaried
@@ -417,7 +417,8 @@ def _save(
         is_bug = any(b.property == broken.property.name for b in bugs(end.state, end.properties))
         blamed = Blame(is_bug, given=session.world.rules.given)
         found = SearchOutcome(session, result, broken.trace, blame=blamed)
-        save_counterexample(found, check_destination(path, found.counterexample))
+        path = check_destination(path, found.counterexample)
+        write_run(format_counterexample(found, path), path)
 
 
 @contextmanager

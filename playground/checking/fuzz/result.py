@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from os import PathLike
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 from warnings import warn
 
@@ -22,7 +23,7 @@ from playground.checking.model_checker.unvaried import UnvariedField, describe_u
 from playground.checking.search.change_verdict import ChangeCheck
 from playground.checking.search.folding import Counterexample
 from playground.checking.search.lemmas import is_only_lemma
-from playground.checking.search.save_run import check_destination, regression_test
+from playground.checking.search.save_run import check_destination, regression_test, write_run
 from playground.checking.search.saved_scenario import build_scenario
 from playground.checking.search.saved_tests.nearby import Claim
 from playground.checking.search.sentences import Sentence
@@ -31,13 +32,12 @@ from playground.core import Action
 from playground.protocol.remarks import Remark
 from playground.session.blame import UNDECLARED_CRASH
 from playground.session.given import report_given
-from playground.session.playback.save import write
+from playground.session.playback.save import format_scenario
 from playground.session.session import Session
 from playground.text.english import format_count, format_total, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_titles, title_counterexample
 from playground.text.verdict import Verdict
-from playground.text.writing import write_text
 
 if TYPE_CHECKING:
     from playground.checking.fuzz.programs.timed_report import TimedReport
@@ -308,24 +308,26 @@ class FuzzResult:
 
     def save(self, path: str | PathLike[str]) -> None:
         """Write the counterexample as a pytest test (.py) or as a scenario.  Raises BadInput."""
-        found = self.violation
-        if found is None:
-            raise BadInput("the fuzzer found no run to save")
-        path = check_destination(path, found.counterexample)
-        name = found.property.name
-        if path.suffix.lower() == ".py":
-            claim = Claim(found.property, found.blame.bug, reached=found.kind != "safety")
-            test = regression_test(found.counterexample, claim, found.why, path, "fuzz")
-            write_text(test, path)
-            return
-        title = title_counterexample(found.property, self.session.protocol.name)
-        lesson = f"Found by fuzzing: {found.headline(name_first=False)}"
-        if found.doubt:  # a replay of the program has not confirmed the failure
-            lesson = "\n".join([f"{lesson} {found.describe_doubt()}", *found.timeline])
-        scenario = build_scenario(found.counterexample, title, lesson)
-        if not found.is_shown:  # its steps do not end in the violation, but it is still expected
-            scenario.end = {name: "violated"}
-        write(scenario, path)
+        write_run(format_finding(self, path), Path(path))
+
+
+def format_finding(result: FuzzResult, path: str | PathLike[str]) -> str:
+    """Return the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
+    found = result.violation
+    if found is None:
+        raise BadInput("the fuzzer found no run to save")
+    path = check_destination(path, found.counterexample)
+    if path.suffix.lower() == ".py":
+        claim = Claim(found.property, found.blame.bug, reached=found.kind != "safety")
+        return regression_test(found.counterexample, claim, found.why, path, "fuzz")
+    title = title_counterexample(found.property, result.session.protocol.name)
+    lesson = f"Found by fuzzing: {found.headline(name_first=False)}"
+    if found.doubt:  # a replay of the program has not confirmed the failure
+        lesson = "\n".join([f"{lesson} {found.describe_doubt()}", *found.timeline])
+    scenario = build_scenario(found.counterexample, title, lesson)
+    if not found.is_shown:  # its steps do not end in the violation, but it is still expected
+        scenario.end = {found.property.name: "violated"}
+    return format_scenario(scenario, path)
 
 
 def doubt_goals(goals: Sequence[str]) -> Verdict:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from playground.checking.fuzz.finding import Finding
+from playground.checking.fuzz.result import format_finding
 from playground.checking.model_checker.packed.dispatches import Dispatch
 from playground.checking.model_checker.result import Result, Violation
 from playground.checking.model_checker.severity import Severity, list_rivals, rate_violation
@@ -18,7 +19,7 @@ from playground.checking.search.change_verdict import ChangeCheck
 from playground.checking.search.exercise import ChangeCoverage
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
-from playground.checking.search.save_run import save_counterexample
+from playground.checking.search.save_run import format_counterexample
 from playground.core import Action
 from playground.protocol import Clash
 
@@ -129,12 +130,11 @@ class PortfolioOutcome:
             return []
         return list_lacked(self.search, self.finding)
 
-    def save(self, path: Path) -> None:
-        """Save the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
+    def format_file(self, path: Path) -> str:
+        """Return the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
         if self.random and self.random.result and self.finding:
-            self.random.result.save(path)
-        else:
-            save_counterexample(self.search, path)
+            return format_finding(self.random.result, path)
+        return format_counterexample(self.search, path)
 
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""

@@ -17,12 +17,16 @@ from playground.checking.search.saved_tests.lines import list_lines
 from playground.checking.search.saved_tests.nearby import Claim, NearbySearch, is_owed
 from playground.checking.search.saved_tests.script import Script
 from playground.session.playback.portable import relate_protocol, spell_setup
-from playground.session.playback.save import write
+from playground.session.playback.save import format_scenario
 from playground.session.session import Session
 from playground.text.commands import Command, MessageCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
+from playground.text.signing import Signature, check_replaceable
 from playground.text.writing import write_text
+
+SIGNATURE = Signature("# playground search")
+"""A comment in both TOML and Python."""
 
 _TEST_TEMPLATE = '''"""Found by `playground {command}`: {why}."""
 
@@ -111,17 +115,6 @@ def _is_refuted(session: Session, lines: Sequence[str], claim: Claim) -> bool:
     return bool(NearbySearch(script, saved).find_failures([claim]))
 
 
-def is_saved_run(source: str) -> bool:
-    """Check whether a file is a saved counterexample that the user has not extended, so that it may
-    be overwritten. Only its text can tell: a test has the template's first words and a single
-    definition, and a scenario has the generated title and lesson, and no challenge.
-    """
-    if source.startswith(_TEST_TEMPLATE.partition("{")[0]):
-        return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
-    head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by (a search|fuzzing):|Then) '
-    return bool(re.match(head, source)) and "[challenge]" not in source
-
-
 def check_destination(given: object, run: Counterexample) -> Path:
     """Return the path at which a result of the library is to be saved. Raises BadInput if the file
     could not replay the run, or would replace the protocol.
@@ -145,16 +138,21 @@ def check_destination(given: object, run: Counterexample) -> Path:
     return path
 
 
-def save_counterexample(found: SearchOutcome, path: Path) -> None:
-    """Save the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
+def format_counterexample(found: SearchOutcome, path: Path) -> str:
+    """Return the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
     if path.suffix.lower() == ".py":
-        write_text(as_test(found, path), path)
-    else:
-        write(found.scenario(), path)
+        return as_test(found, path)
+    return format_scenario(found.scenario(), path)
 
 
-def save_failing_run(failing: FailingRun, path: Path) -> None:
-    """Save the run up to a handler's exception as a scenario. Raises BadInput."""
+def format_failing_run(failing: FailingRun, path: Path) -> str:
+    """Return the run up to a handler's exception as a scenario. Raises BadInput."""
     if path.suffix.lower() == ".py":
         raise BadInput("a run that ends in an exception can't be saved as a test; use a .toml file")
-    write(failing.scenario(), path)
+    return format_scenario(failing.scenario(), path)
+
+
+def write_run(content: str, path: Path) -> None:
+    """Write a result of the library, unless that would lose the user's work. Raises BadInput."""
+    check_replaceable(path, SIGNATURE, content, remedy="choose another name, or delete it first")
+    write_text(SIGNATURE.sign(content), path)

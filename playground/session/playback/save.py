@@ -209,11 +209,16 @@ def save_in_slices(
 
 def write(scenario: Scenario, path: Path) -> None:
     """Write a scenario completely or not at all. Raises BadInput."""
+    write_text(format_scenario(scenario, path), path)
+
+
+def format_scenario(scenario: Scenario, path: Path) -> str:
+    """Return the text of a scenario that is to be saved at this path."""
     is_solution = bool(scenario.solves)  # it goes to another machine
     protocol = relate_protocol(scenario.protocol, path.parent, always=is_solution)
     # Descriptions may be reworded; the names of assumptions are stable.
     end = {k: v.names if isinstance(v, BreachDescriptions) else v for k, v in scenario.end.items()}
-    write_text(dump(msgspec.structs.replace(scenario, protocol=protocol, end=end)), path)
+    return dump(msgspec.structs.replace(scenario, protocol=protocol, end=end))
 
 
 def _spell_action(session: Session, before: State, action: SessionAction) -> str:

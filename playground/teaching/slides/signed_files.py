@@ -1,34 +1,48 @@
 """Writes an export of several files, without destroying the user's work.
 
-Each text ends with a checksum of its content, and an image has one in its name. A later export
-thereby recognises what it may replace or delete: neither other files, nor those that the user has
-edited since.
+Each text is signed as `text/signing.py` describes, and an image has its checksum in its name. A
+later export thereby recognises what it may replace or delete.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
-from hashlib import sha256
 from pathlib import Path
 
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
+from playground.text.signing import Signature, check_replaceable, compute_checksum
 from playground.text.writing import has_content, write_folder
 
-_SIGNATURE = "<!-- playground slides "
+_SIGNATURE = Signature("<!-- playground slides", " -->")
+_REMEDY = "choose another folder, or pass --force"
 _IMAGE_NAME = re.compile(r"image-[0-9a-f]{16}\.\w+")
 
 
 def name_image(data: bytes, suffix: str) -> str:
     """Return the name that signs an image."""
-    return f"image-{_compute_checksum(data)}{suffix}"
+    return f"image-{compute_checksum(data)}{suffix}"
+
+
+def is_changed_by(path: Path, content: str | bytes) -> bool:
+    """Check whether the file has other content than an export would give it."""
+    if not has_content(path):
+        return False
+    if isinstance(content, bytes):
+        return path.read_bytes() != content
+    return try_read_text(path) != _SIGNATURE.sign(content)
 
 
 def write_signed(
-    folder: Path, files: Mapping[str, str | bytes], own_names: re.Pattern[str], force: bool
+    folder: Path,
+    files: Mapping[str, str | bytes],
+    own_names: re.Pattern[str],
+    force: bool,
+    kept: Collection[str] = (),
 ) -> None:
-    """Write texts and images, and delete the signed files with `own_names` that are left over.
+    """Write texts and images, and delete the signed files with `own_names` that are left over,
+    except those that are to be `kept`.
 
     Names are relative to `folder`, and at most one folder deep. Raises BadInput, and changes
     nothing, if writing fails or, without `force`, would destroy the user's work.
@@ -36,7 +50,7 @@ def write_signed(
     try:
         if folder.exists() and not folder.is_dir():
             raise BadInput(f"{folder} is not a folder; slides need one, such as -o slides")
-        stale = _list_stale(folder, files.keys(), own_names)
+        stale = _list_stale(folder, {*files, *kept}, own_names)
         for path in [*(folder / name for name in files), *stale]:
             _check_replaceable(path, force)
         write_folder(folder, {name: _encode(each) for name, each in files.items()}, stale)
@@ -61,34 +75,21 @@ def _list_names(folder: Path) -> list[str]:
 def _encode(content: str | bytes) -> bytes:
     if isinstance(content, bytes):
         return content
-    return _sign(content).encode(errors="backslashreplace")
-
-
-def _compute_checksum(data: bytes) -> str:
-    return sha256(data).hexdigest()[:16]
-
-
-def _sign(content: str) -> str:
-    return f"{content}{_SIGNATURE}{_compute_checksum(content.encode())} -->\n"
+    return _SIGNATURE.sign(content).encode(errors="backslashreplace")
 
 
 def _is_signed(path: Path) -> bool:
     if not has_content(path):
         return False
-    return bool(_IMAGE_NAME.fullmatch(path.name)) or _SIGNATURE in try_read_text(path)
-
-
-def _is_unedited(path: Path) -> bool:
-    if _IMAGE_NAME.fullmatch(path.name):
-        return path.name == name_image(path.read_bytes(), path.suffix)
-    found = try_read_text(path).replace("\r\n", "\n")  # as Git may have converted it
-    return found == _sign(found.rpartition(_SIGNATURE)[0])
+    return bool(_IMAGE_NAME.fullmatch(path.name)) or _SIGNATURE.opening in try_read_text(path)
 
 
 def _check_replaceable(path: Path, force: bool) -> None:
     if path.exists() and not path.is_file():
         raise BadInput(f"{path} exists and is not a file; move it, or choose another folder")
-    if force or not has_content(path) or _is_unedited(path):
+    if force or not has_content(path):
         return
-    what = "was edited after its export" if _is_signed(path) else "is not an earlier export"
-    raise BadInput(f"{path} {what}; choose another folder, or pass --force")
+    if not _IMAGE_NAME.fullmatch(path.name):
+        check_replaceable(path, _SIGNATURE, remedy=_REMEDY)
+    elif path.name != name_image(path.read_bytes(), path.suffix):
+        raise BadInput(f"{path} was edited after the playground wrote it; {_REMEDY}")

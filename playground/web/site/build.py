@@ -7,7 +7,6 @@ the bytecode from that run. The rehearsal also takes the picture that is shown w
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import re
@@ -16,13 +15,15 @@ import subprocess
 import tarfile
 import zipfile
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from pathlib import Path
 from string import Template
 from tempfile import TemporaryDirectory
 
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
-from playground.text.writing import write_folder
+from playground.text.signing import Signature, check_replaceable, compute_checksum
+from playground.text.writing import has_content, write_folder
 from playground.web.shared import SharedFiles
 from playground.web.site import runtime
 from playground.web.site.pack import compress, pack, with_bytecode
@@ -31,7 +32,8 @@ from playground.web.wasm.paths import FILES_FOLDER, MANIFEST, PACKAGES, STANDARD
 ROOT = Path(__file__).parents[3]
 STATIC_FOLDER = Path(__file__).parents[1] / "static"
 
-GENERATOR_TAG = '<meta name="generator" content="playground site">'
+SIGNATURE = Signature("<!-- playground site", " -->")
+REMEDY = "choose another folder, or delete that file first"
 ASSETS_PATTERN = re.compile(r"assets-[0-9a-f]{12}")
 SCRIPTS = ("shell.css", "shell.js", "site.js", "storage.js", "searchers.js", "python.js")
 
@@ -68,14 +70,12 @@ def build(folder: Path, shared: SharedFiles, say: Callable[[str], None]) -> int:
 
 def _check(folder: Path) -> None:
     """Raise BadInput if the folder can't be written, or has a page that is not ours to replace."""
-    index = folder / "index.html"
     if folder.suffix.lower() in (".toml", ".py") or (folder.exists() and not folder.is_dir()):
         raise BadInput(f"{folder} is not a folder; name the site's folder first, then your files")
     existing = next(path for path in (folder, *folder.absolute().parents) if path.exists())
     if not (existing.is_dir() and os.access(existing, os.W_OK)):
         raise BadInput(f"{folder} can't be written; choose another folder")
-    if index.exists() and GENERATOR_TAG not in try_read_text(index):
-        raise BadInput(f"{index} is not the page of a playground; choose another folder")
+    check_replaceable(folder / "index.html", SIGNATURE, remedy=REMEDY)
 
 
 def read_npm_package(pin: runtime.Pin) -> dict[str, bytes]:
@@ -145,19 +145,37 @@ def _rehearse(
 
 def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
     """Replace an earlier site.  It keeps working until the new page is in place."""
-    name = f"assets-{hashlib.sha256(b''.join(assets.values())).hexdigest()[:12]}"
+    _check(folder)  # again, since building takes a while
+    name = _name_assets(assets)
     sizes = {file: len(assets[file]) for file in ("python.bin", "files.bin")}
     page = Template((STATIC_FOLDER / "site.html").read_text(encoding="utf-8"))
     settings = json.dumps({"sizes": sizes, "pyodide": pyodide})
     # Only the replaced page's assets are ours to delete, unless a copy of it still needs them.
     replaced = set(ASSETS_PATTERN.findall(try_read_text(folder / "index.html")))
     files = {f"{name}/{file}": content for file, content in assets.items()}
-    index = page.substitute(assets=name, settings=settings).encode()
+    for file, content in files.items():
+        path = folder / file
+        if has_content(path) and _unify(path.read_bytes()) != _unify(content):
+            raise BadInput(f"{path} was edited after the playground wrote it; {REMEDY}")
+    index = SIGNATURE.sign(page.substitute(assets=name, settings=settings)).encode()
     write_folder(folder, files | {"index.html": index})
     pages = map(try_read_text, folder.glob("*.html"))
     needed = {name for text in pages for name in ASSETS_PATTERN.findall(text)}
     for old in replaced - needed:
-        shutil.rmtree(folder / old, ignore_errors=True)
+        with suppress(OSError):
+            found = {path.name: path.read_bytes() for path in (folder / old).iterdir()}
+            if _name_assets(found) == old:  # the user has neither edited nor added a file
+                shutil.rmtree(folder / old)
+
+
+def _name_assets(assets: Mapping[str, bytes]) -> str:
+    content = b"".join(name.encode() + _unify(assets[name]) for name in sorted(assets))
+    return f"assets-{compute_checksum(content)[:12]}"
+
+
+def _unify(content: bytes) -> bytes:
+    """Undo Git's conversion of line endings, which is no edit."""
+    return content.replace(b"\r\n", b"\n")
 
 
 def write_all(folder: Path, files: Mapping[str, bytes]) -> None:

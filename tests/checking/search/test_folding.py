@@ -22,7 +22,6 @@ from playground.checking.search.folding import Counterexample, fold_run
 from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.report import walk
 from playground.checking.search.request import read, run_request
-from playground.checking.search.save_run import is_saved_run
 from playground.core import Corrupt, Crash, Deliver, Forge
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
@@ -81,7 +80,7 @@ def test_a_known_bug_has_a_short_counterexample_that_replays(
 
     result.save(path)
     text = path.read_text("utf-8")
-    assert is_saved_run(text) and len(text.splitlines()) <= 40 + 7 * len(found.trace)
+    assert len(text.splitlines()) <= 40 + 7 * len(found.trace)
     playback = Playback(scenario.load(path))
     checked = [e for step in playback.play() for e in step.expectations] + playback.end()
     assert all(e.ok for e in checked) and not playback.warnings()

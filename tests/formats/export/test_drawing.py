@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from playground.catalog.catalog import load
 from playground.formats.export.drawing import as_text
-from playground.formats.export.recognition import is_export
 from playground.session.session import Session
 
 
@@ -24,15 +23,3 @@ def test_the_text_is_the_diagram_of_the_screen_without_colours() -> None:
     assert "p1─ Prepare (1,p1) ─────────▶●" in rows[2] and " m1 " in rows[2]
     assert "×" in rows[3] and "✖ crash" in rows[4]
     assert not any("◀ now" in row for row in rows)
-
-
-def test_a_diagram_is_recognised_even_if_its_first_text_covers_all_lifelines() -> None:
-    session = Session(load("consensus/paxos"), {"proposers": 1, "acceptors": 1})
-    session.say("crash p1 after=1")
-    drawn = as_text(session)
-    assert "│" not in drawn.splitlines()[1]
-    assert is_export(drawn)
-
-
-def test_a_diagram_with_the_arrows_of_earlier_releases_is_recognised() -> None:
-    assert is_export("       p1            p2\n    1   ├──────Ping──▶●             m1 Ping\n")

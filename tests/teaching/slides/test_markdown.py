@@ -191,11 +191,38 @@ def test_an_edited_file_is_replaced_or_deleted_only_by_force(tmp_path: Path, edi
     [path] = tmp_path.glob(edited)
     path.write_bytes(path.read_bytes() + b"Mine\n")
     before = read_folder(tmp_path)
-    with pytest.raises(BadInput, match="was edited after its export"):
+    with pytest.raises(BadInput, match="was edited"):
         write_markdown([COVER, make_figure_page("c")], tmp_path)
     assert read_folder(tmp_path) == before
     write_markdown([COVER, make_figure_page("c")], tmp_path, force=True)
     assert not any(b"Mine" in content for content in read_folder(tmp_path).values())
+
+
+@pytest.mark.parametrize(
+    ("name", "encoding"), [("monday.md", "utf-8"), ("a.QMD", "utf-16"), ("a.markdown", "cp1252")]
+)
+def test_a_renamed_deck_keeps_its_pictures(tmp_path: Path, name: str, encoding: str) -> None:
+    write_markdown([COVER, *map(make_figure_page, "ab"), make_text_page(IMAGE)], tmp_path)
+    deck = (tmp_path / "slides.md").read_text("utf-8")
+    (tmp_path / name).write_text(f"{deck}Café", encoding, errors="replace")
+    pictures = {path: path.read_bytes() for path in tmp_path.glob("fig/*")}
+    for force in (False, True):
+        write_markdown([COVER, make_figure_page("c")], tmp_path, force)
+        assert all(path.read_bytes() == content for path, content in pictures.items())
+        assert "fig/01-title-v2-01.svg" in (tmp_path / "slides.md").read_text("utf-8")
+    (tmp_path / name).unlink()
+    write_markdown([COVER, make_figure_page("c")], tmp_path)
+    assert [path.name for path in tmp_path.glob("fig/*")] == ["01-title-01.svg"]
+
+
+def test_force_spares_an_edited_image_of_another_deck(tmp_path: Path) -> None:
+    write_markdown([COVER, make_text_page(IMAGE)], tmp_path)
+    [image] = tmp_path.glob("fig/*")
+    image.write_bytes(b"Mine")
+    (tmp_path / "old").mkdir()
+    (tmp_path / "old/monday.md").write_text(f"![](../fig/{image.name})")
+    with pytest.raises(BadInput, match=r"monday\.md uses it"):
+        write_markdown([COVER, make_text_page(IMAGE)], tmp_path, force=True)
 
 
 def test_a_failed_export_leaves_the_old_one_whole(

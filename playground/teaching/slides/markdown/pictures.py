@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from itertools import chain, count
 
 from playground.teaching.slides.page import Image, Page
 from playground.teaching.slides.signed_files import name_image
@@ -21,9 +22,11 @@ class Pictures:
     A figure is named as in `fig/03-dueling-leaders-07.svg`: the third lesson's seventh. So an edit
     of one lesson renames no figure of another. For the same reason, a page that replaces a long run
     always has a file of its own, even if it shows only text: users' decks may refer to that.
+
+    If a name `is_taken` by other content, the figure becomes `fig/03-dueling-leaders-v2-07.svg`.
     """
 
-    def __init__(self, pages: Sequence[Page]) -> None:
+    def __init__(self, pages: Sequence[Page], is_taken: Callable[[str, str], bool]) -> None:
         self.files: dict[str, str | bytes] = {}
         self._figure_paths: dict[int, str] = {}  # by the id of the page
         paths: dict[tuple[str, str], str] = {}  # by content, and by the place of a replaced run
@@ -44,7 +47,9 @@ class Pictures:
             key = svg, page.place if page.replaces_run else ""
             if key not in paths:
                 figures += 1
-                paths[key] = f"fig/{stem}-{figures:02}.svg"
+                stems = chain([stem], (f"{stem}-v{version}" for version in count(2)))
+                names = (f"fig/{each}-{figures:02}.svg" for each in stems)
+                paths[key] = next(name for name in names if not is_taken(name, svg))
                 self.files[paths[key]] = svg
             self._figure_paths[id(page)] = paths[key]
 
