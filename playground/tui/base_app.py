@@ -155,9 +155,6 @@ class BaseApp(TypedAhead, RecoveringApp):
         with suppress(Exception):
             import_module("pyperclip").copy(text)
 
-    async def action_quit(self) -> None:
-        self.exit(0)
-
     def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
         """Keep only Textual's theme and screenshot commands; the registry covers the rest."""
         kept = ("Theme", "Screenshot")

@@ -27,13 +27,14 @@ if TYPE_CHECKING:
     from playground.session.long_run import LongTask
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, menu, notes
-    from playground.tui.session import open_session
+    from playground.tui.session import earlier_attempts, open_session
 else:
     course = lazy_import("playground.tui.screens.course")
     menu = lazy_import("playground.tui.screens.menu")
     notes = lazy_import("playground.tui.screens.notes")
     audience = lazy_import("playground.tui.screens.audience")
     open_session = lazy_import("playground.tui.session.open_session")
+    earlier_attempts = lazy_import("playground.tui.session.earlier_attempts")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 Follower = Literal["notes", "audience"]
@@ -57,7 +58,7 @@ def run(
     """
     _write_utf8()
     config = config_file.load()
-    # Validate the keys and the themes before a journal is created.
+    # Validate the keys and the themes before a long run is replayed.
     keymap(config)
     themes()
     name = scenario_or_protocol
@@ -73,6 +74,8 @@ def run(
         app = Playground(config=config, first=lambda: menu.Menu(query=query))
     elif resume:
         app = _make_resumed_app(resume_latest(), config)
+    elif name and until is None and not setup:
+        app = Playground(opened=earlier_attempts.open_or_resume(name, None), config=config)
     else:
         opened = open_session.OpenSession.open(name, until, setup) if name else None
         app = Playground(opened=opened, config=config)
@@ -117,7 +120,8 @@ def _describe_errors(app: Playground) -> str:
     where = f"the details are in {path}" if path else "no crash report could be written"
     if not app.broken:
         return f"the session continued after an internal error; {where}."
-    further = " `playground --resume` continues the run." if app.opened is not None else ""
+    has_moves = app.opened is not None and app.opened.journal.has_moves
+    further = " `playground --resume` continues the run." if has_moves else ""
     return f"internal error; {where}.{further}"
 
 

@@ -64,9 +64,10 @@ def store_run(name, host):
     for line in lines:
         opened.session.say(line)
     opened.begin_save(f"{name}.toml").finish()
+    opened.journal.store()
     opened.close()
     shutil.copyfile(opened.journal.path, f"{name}.journal")
-    return link_to_run(opened, host).suffix()
+    return link_to_run(opened, host.own_files()).suffix()
 
 
 def store_claim():

@@ -36,6 +36,7 @@ def test_a_journal_keeps_its_version(session: Session, is_scripted: bool) -> Non
     playback = Playback(scenario.parse(source, Path("run.toml").resolve())) if is_scripted else None
     session = playback.session if playback else session
     journal = Journal.begin(session, playback, Path.cwd(), ["ask c0 echo echo=1"])
+    journal.store()
     journal.close()
     assert session.nodes[0].shims == resume(journal.path).session.nodes[0].shims == 2
     header = json.loads(journal.path.read_text().splitlines()[0])

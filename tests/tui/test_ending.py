@@ -220,7 +220,8 @@ XTermParser.parse_mouse_code = lambda *_: 1 / 0
     child.expect_exact(" help")
     child.send("\x1b[<0;1;1M")
     printed, status = ended(child)
-    assert status == 3 and "playground --resume" in printed and "Traceback" not in printed
+    assert status == 3 and "internal error" in printed and "Traceback" not in printed
+    assert "--resume" not in printed  # without a move, it would continue another run
     [report] = take_reports(home)
     assert "ZeroDivisionError" in report
 

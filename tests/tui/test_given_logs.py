@@ -60,6 +60,7 @@ def test_a_given_state_is_saved_and_resumed():
     reopened = OpenSession.open(save(opened, "mine"), 1)
     assert reopened.session.world == opened.session.world
     free = OpenSession.set_up(opened.session.protocol, "setup 'p1.log=1 2' p2.log=1")
+    free.session.say("step")
     free.close()
     resuming = begin_resume(free.journal.path)
     resuming.run_for(float("inf"))

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 
 from playground.session.journal import journal
+from playground.tui import launch
 from playground.tui.app import Playground
 from playground.tui.session.earlier_attempts import NOT_REPLAYED, open_or_resume
 from playground.tui.session.open_session import OpenSession
@@ -104,21 +106,29 @@ def test_a_solution_precedes_later_attempts_and_else_the_latest_with_a_move_is_r
     assert reopen().attempt.is_solved
 
 
-def test_an_attempt_outlasts_the_journals_of_later_lessons(monkeypatch):
-    monkeypatch.setattr(journal, "MAX_JOURNALS", 2)
-    monkeypatch.setattr(journal, "MAX_OLD_ATTEMPTS", 1)
-    leave_after("deliver Prepare c>p1")
+def test_a_visit_without_a_move_leaves_the_journals_as_they_are():
+    reopen()
+    assert journal.list_journals(Path(TASK)) == []
+    leave_after(*SOLUTION, "undo 2")
+    stored = {path: path.read_bytes() for path in journal.list_journals(Path(TASK))}
+    assert reopen().session.state.step == 3
+    assert {path: path.read_bytes() for path in journal.list_journals(Path(TASK))} == stored
+
+
+@on_screen
+async def test_the_menu_marks_a_solution_and_the_lecturers_file():
+    async with playing(TASK, until=1) as d:
+        for line in SOLUTION:
+            await d.command(line)
+        await d.press("m")
+        assert "✓ In doubt  doubt.toml" in d.text()
+        assert re.search(r"✓ Continue: In doubt  [-0-9]{10} [:0-9]{5}", d.text())
+
+
+def test_the_command_line_opens_the_solution_unless_it_names_a_step(monkeypatch):
+    monkeypatch.setattr(launch, "_run_app", lambda app, _: app.opened.attempt.is_solved)
     leave_after(*SOLUTION)
-    for _ in range(4):
-        OpenSession.open("px_happy", 1).close()
-    assert len(journal.list_journals(Path(TASK))) == 1
-    assert reopen().attempt.is_solved
-
-
-def test_visits_without_a_move_leave_one_journal():
-    for _ in range(3):
-        reopen()
-    assert len(journal.list_journals(Path(TASK))) == 1
+    assert launch.run(TASK) and not launch.run(TASK, until=1)
 
 
 def test_a_claim_is_resumed_unless_there_is_a_solution():

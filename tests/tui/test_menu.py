@@ -79,13 +79,13 @@ async def test_a_session_is_left_for_the_menu_and_continued() -> None:
         await d.type("dueling")
         await d.press("enter")
         await d.pilot.pause()
+        await d.press("m")
+        assert d.where == "Menu" and "Continue: " not in d.text()
+        await d.press("escape")
+        assert d.step == 7
         await d.press("space", "m")
-        await d.pilot.pause()
-        assert d.where == "Menu"
         assert "Continue: Dueling leaders" in d.text()
         await d.press("escape")
-        await d.pilot.pause()
-        assert d.where == "Play"
         assert d.step == 8 and " · 2 of 11" in d.text()
         await d.press("space")
         assert " · 3 of 11" in d.text()

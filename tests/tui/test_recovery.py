@@ -298,6 +298,7 @@ async def test_a_long_run_that_raises_ends_and_leaves_a_true_journal(
         await d.command("run fifo 5000")
         await d.until(lambda: d.where == "Play" and shows_notice(d))
         assert "was stopped by an internal error" in d.notices()
+        await d.press("s")
         assert journal.resume(d.play.opened.journal.path).session.state == d.session.state
     assert_one_error(home)
 

@@ -9,7 +9,6 @@ import pytest
 from playground.catalog.catalog import load
 from playground.session.journal import journal
 from playground.session.journal.journal import Journal, begin_resume
-from playground.session.journal.last_session import LastSession
 from playground.session.journal.last_session import find_latest as last_left
 from playground.session.session import Session
 from playground.tui.app import Playground
@@ -22,6 +21,7 @@ LONG = "seed 7 random 100000"
 def left(short_parts: None) -> Path:
     """Write the journal of a long session directly, without running it."""
     log = Journal.begin(Session(load("detectors/heartbeat")), None, past=["step", LONG, "step"])
+    log.store()
     log.close()
     return log.path
 
@@ -44,7 +44,6 @@ def test_esc_stops_resuming_at_the_steps_replayed_so_far(left: Path) -> None:
             await d.press("escape")
             await d.until(lambda: d.where == "Play")
             assert f"stopped at event {d.step:,}" in d.notices() and 1 < d.step < 100_001
-            assert str(left) in d.notices()
             await d.press("s")
 
     stop()
@@ -87,7 +86,7 @@ async def test_a_short_session_is_resumed_without_a_progress_dialog() -> None:
         assert d.step == 0
         d.play.gestures.act("redo 60")
         await d.press("s")
-    assert steps(log.path) == 61
+    assert steps(last_left().path) == 61
 
 
 @pytest.mark.usefixtures("short_parts")
@@ -108,4 +107,4 @@ def test_a_fully_resumed_session_has_its_former_state() -> None:
             await d.press("s")
 
     resume()
-    assert last_left() == LastSession(log.path, one.protocol.title, 5)
+    assert (last_left().title, last_left().steps) == (one.protocol.title, 5)

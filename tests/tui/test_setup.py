@@ -5,6 +5,7 @@ import pytest
 from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.given_settings import flatten_setup
 from playground.cli.opening import open_screen
+from playground.folders import data_folder
 from playground.text.errors import BadInput
 from playground.tui.app import Playground, resume_latest
 from playground.tui.forms.setup_form import read_setup, setup_form
@@ -75,8 +76,9 @@ async def test_a_replaced_run_can_be_continued_from_the_menu():
 
 @on_screen
 async def test_a_run_without_a_journal_is_not_replaced_unannounced():
+    data_folder().mkdir(parents=True, exist_ok=True)
+    (data_folder() / "journals").write_text("no folder")
     async with playing("raft") as d:
-        d.play.opened.journal.close()
         await d.press("s")
         await d.command("setup n=5")
         assert "would be lost" in d.notices() and len(d.session.nodes) == 3

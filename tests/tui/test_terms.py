@@ -63,7 +63,7 @@ async def test_help_leads_from_a_lecture_to_an_example_and_back() -> None:
 @on_screen
 async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed() -> None:
     async with playing(until=1) as d:
-        await d.press("r", "question_mark", *"ballot", "enter")
+        await d.press("s", "r", "question_mark", *"ballot", "enter")
         await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
         assert not d.play.gestures.auto.running
         await d.press("space", "N")

@@ -139,7 +139,7 @@ async def test_a_lesson_that_opens_in_the_middle_offers_its_start(name):
 
 def test_a_journal_resumes_within_a_step(tmp_path):
     opened = OpenSession.open(write(tmp_path), "1a")
-    opened.close()
+    opened.journal.store()
     playback = resume(opened.journal.path).playback
     assert playback.place == "1a of 2" and playback.next().step.say == "The acceptors accept."
 

@@ -91,7 +91,7 @@ def test_links_runs_and_files_survive_a_second_folder(course: Class) -> None:
     assert first.session.title == solved.title and f"this is {TASK}" in first.problem
     for run in (solved, free, continued):
         again = course.open("", run.journal.path.name)
-        assert not again.problem and not again.session.journal.problem
+        assert not again.problem and not again.session.warning
         assert again.session.session.state.step == run.session.state.step
     for name in ("mine.toml", course.host.upload("again.toml", download.read_bytes())):
         assert scenario.load(Path(name)).scenario.protocol == "week1/relay.py"
@@ -115,7 +115,8 @@ def test_a_reload_keeps_the_steps_if_only_the_wording_or_goal_was_corrected(
 ) -> None:
     course.correct("[challenge]", '[[step]]\nsay = "A hint."\n[challenge]')
     course.publish(TASK)
-    run = open_link(links.parse("?open=task&until=2&do=crash+a"), course.host).session
+    run = open_link(links.parse("?open=task&until=2"), course.host).session
+    run.session.say("crash a")
     if not in_use:
         run.close()
     course.correct('[[step]]\nsay = "A hint."\n', "")
@@ -142,7 +143,7 @@ def test_a_reload_starts_again_if_the_script_was_corrected(course: Class) -> Non
     resuming.finish()
     old = OpenSession.from_journal(resuming)
     old.close()
-    assert "old version of the challenge; reload the page" in old.journal.problem
+    assert "old version of the challenge; reload the page" in old.warning
     saved = scenario.load(old.begin_save("mine").finish()).scenario
     assert "initial state" in old.attempt.find_fault(saved)
 
@@ -155,3 +156,19 @@ def test_a_link_to_a_courses_challenge_opens_its_task_and_later_the_attempt(cour
     assert course.open(link).session.attempt.is_solved
     assert course.open(f"{link}&lecture=1").session.session.state.step == 1
     assert not course.open(f"{link}&until=1&do=deliver+m1").session.attempt.is_solved
+
+
+@pytest.mark.parametrize("link", ["?open=task", LINK])
+def test_a_challenges_own_link_opens_the_solution(course: Class, link: str) -> None:
+    course.play(LINK, *SOLUTION)
+    assert course.open(link).session.attempt.is_solved
+    assert not course.open(f"{link}&lecture=1").session.attempt.is_solved
+
+
+def test_a_reload_finds_a_run_that_another_tab_has_continued(course: Class) -> None:
+    name = course.play("?open=relay.py", "crash a").journal.path.name
+    other = open_link(links.parse(""), course.host, name).session
+    other.session.say("crash b")
+    assert course.open("?open=relay.py", name).session.session.world.down == {"a", "b"}
+    other.journal.path.unlink()
+    assert "starts again" in course.open("?open=relay.py", name).problem

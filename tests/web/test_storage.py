@@ -58,3 +58,23 @@ def test_a_full_storage_takes_progress_first_and_the_rest_once_there_is_room() -
     """
     assert run_tabs(full) == {"data/completed.txt": "done\n"}
     assert run_tabs(f"{full} quota = 20; a.store({{}});")["data/1.journal"] == "0123456789"
+
+
+def test_a_journal_stays_until_the_one_that_replaces_it_is_stored() -> None:
+    full = """
+        a.store({"data/1.journal": "old", "data/2.journal": "other"});
+        quota = 9;
+        try { a.store({"data/1.journal": null, "data/3_1.journal": "old+"}); } catch {}
+    """
+    assert run_tabs(full) == {"data/1.journal": "old", "data/2.journal": "other"}
+    assert run_tabs(full + 'a.store({"data/2.journal": null});') == {"data/3_1.journal": "old+"}
+
+
+def test_a_tab_learns_once_what_another_has_stored_or_deleted() -> None:
+    stored = run_tabs("""
+        a.store({"data/1.journal": "one"});
+        b.load();
+        a.store({"data/1.journal": null, "data/2_1.journal": "two"});
+        b.store({news: JSON.stringify([b.takeNews(), b.takeNews()])});
+    """)
+    assert json.loads(stored["news"]) == [{"data/1.journal": None, "data/2_1.journal": "two"}, {}]

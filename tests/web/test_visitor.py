@@ -18,6 +18,7 @@ from playground.catalog.part_names import RECORD
 from playground.cli.run import run
 from playground.config import Config
 from playground.protocol.role import variables
+from playground.session.journal.last_session import find_latest
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -102,7 +103,7 @@ def test_a_copied_link_leads_to_the_same_state(browser: Browser, start: str, lin
     opened = browser.open(start).session
     for line in lines:
         opened.session.say(line)
-    again = browser.open(link_to_run(opened, browser.host).suffix())
+    again = browser.open(link_to_run(opened, browser.host.own_files()).suffix())
     assert not again.problem and state(again.session.session) == state(opened.session)
 
 
@@ -118,7 +119,7 @@ def test_a_link_takes_names_as_people_type_them(browser: Browser) -> None:
 def test_a_link_to_a_file_of_ones_own_names_its_protocol(browser: Browser) -> None:
     browser.host.upload("mine.toml", scenarios.find("wv_weights").read_bytes())
     opened = browser.open("?open=mine.toml").session
-    link = link_to_run(opened, browser.host)
+    link = link_to_run(opened, browser.host.own_files())
     assert link.open == "registers/weighted_voting"
     assert browser.open(link.suffix()).session.session.world == opened.session.world
 
@@ -232,7 +233,9 @@ def rewrite_course(*parts: str) -> None:
 
 
 def test_a_copied_link_names_its_lesson_and_survives_changes_to_the_course(browser: Browser):
-    link = link_to_run(browser.open("?open=week1&part=2&until=1").session, browser.host).suffix()
+    link = link_to_run(
+        browser.open("?open=week1&part=2&until=1").session, browser.host.own_files()
+    ).suffix()
     assert link == "?open=week1.toml&part=labs/task.toml&until=1"
     rewrite_course("px_happy", "px_duel", "labs/task.toml")
     assert browser.open(link).session.place.number == 2
@@ -340,6 +343,16 @@ def test_every_released_link_to_the_semester_opens_its_lesson(
 def test_a_link_keeps_the_names_of_the_nodes(browser: Browser) -> None:
     opened = browser.open("?open=paxos&set=names%3DAlice+Bob+0+1+2").session
     opened.session.say("crash 0")
-    again = browser.open(link_to_run(opened, browser.host).suffix()).session
+    again = browser.open(link_to_run(opened, browser.host.own_files()).suffix()).session
     assert again.session.world == opened.session.world
     assert again.session.world.down == {"0"}
+
+
+@pytest.mark.parametrize("link", ["?open=px_duel&until=4&do=drop+m7", "?open=raft&set=n=5"])
+@on_screen
+async def test_a_link_leaves_no_journal_and_a_reload_shows_it_again(browser: Browser, link: str):
+    async with browser.visiting(link) as d:
+        before = state(d.session)
+    assert find_latest() is None
+    async with browser.reloading() as d:
+        assert state(d.session) == before and not d.notices()

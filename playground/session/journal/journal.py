@@ -1,24 +1,25 @@
-"""The journal: every command goes to disk at once, so a killed terminal loses nothing.
+"""The journal: every move goes to disk at once, so a killed terminal loses nothing.
 
 A journal is a text file with a JSON header that describes the session, followed by one command per
-line. Two kinds of line are no commands: they record the position in a script, and that several
-steps are one command of the user (see SCRIPT_PREFIX and JOIN_PREFIX). Resuming executes the lines
-again. A line that a crash truncated is ignored.
+line. Lines with "#" are no commands; see `last_session.py`. Resuming executes the lines again. A
+line that a crash truncated is ignored.
+
+A session creates its file at the user's first move, and appends to no other file. So a resumed run
+is written anew. That file replaces the earlier one only if it has all of its lines.
 """
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import re
-from collections.abc import Iterable, Sequence
-from contextlib import suppress
-from datetime import datetime
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
 import msgspec
-import tomli
 
 from playground.catalog import catalog, scenario, stored_names
 from playground.catalog.program_names import is_program, restore_setup
@@ -28,9 +29,12 @@ from playground.session.journal.last_session import (
     DAMAGED_BYTES,
     JOIN_PREFIX,
     SCRIPT_PREFIX,
+    SOLVED_LINE,
+    choose_name,
     folder,
     is_alive,
     read,
+    read_headers,
 )
 from playground.session.long_run import Cancelled, LongTask, Slices, execute_all
 from playground.session.playback.playback import Playback
@@ -44,23 +48,25 @@ from playground.text.writing import write_text
 FORMAT = 2
 """The version of the header. The first had no number, and named an included lesson by its path."""
 
-MAX_JOURNALS = 20
-"""The number of journals to keep. Starting a new one deletes older ones that are not in use."""
-
-MAX_OLD_ATTEMPTS = 100
-"""The number of older journals to keep because they play a challenge, which may be homework."""
+NO_SPACE_ERRORS = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
 
 
 class Journal:
-    """Records a session's commands. After a disk error the session continues without a journal, and
-    `problem` gives the reason.
+    """Records a session's commands. Without a header, it records nothing.
+
+    path       the run's latest file, which need not exist before the first move
+    has_moves  whether the user has made a move since the session opened
+    error      why the last move could not be written; the next one tries again
     """
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, header: str = "", past: Iterable[str] = ()) -> None:
         self.path = path
-        self.problem: str | None = None
+        self.has_moves = False
+        self.error: OSError | None = None
+        self._header = header
+        self._lines = [*past]
         self._file: int | None = None
-        self._inherited_lines = 1  # the header, and the lines that another journal has too
+        self._is_opening = False
 
     @classmethod
     def begin(
@@ -71,136 +77,130 @@ class Journal:
         past: Iterable[str] = (),
     ) -> Journal:
         """Start a journal with the lines in `past`, in `where` or else the user's data folder."""
-        where = where or folder()
-        journal = cls(where / _new_name())
-        try:
-            where.mkdir(parents=True, exist_ok=True)
-        except OSError as error:
-            journal._give_up(error)
-            return journal
-        journal._open()
-        journal._write(json.dumps(_build_header(session, playback)))
-        if journal.writing:
-            _delete_oldest(where)
-        else:  # an empty file would count among the journals to keep, and displace a real one
-            with suppress(OSError):
-                journal.path.unlink()
-        for line in past:
-            journal._write(line)
-        session.listeners.append(journal._write)
+        path = (where or folder()) / choose_name()
+        journal = cls(path, json.dumps(_build_header(session, playback)), past)
+        session.listeners.append(journal._record)
         return journal
 
     @classmethod
     def resume(cls, resumed: ResumedSession) -> Journal:
-        """Continue the journal of a resumed session. Start a new one if the old one was only partly
-        replayed or another session is using it.
-        """
-        journal = cls(resumed.path)
-        if not resumed.problem and journal._open():
-            journal._cut_torn_line()
-            resumed.session.listeners.append(journal._write)
-            return journal
-        new = cls.begin(resumed.session, resumed.playback, resumed.path.parent, resumed.lines)
-        new._inherited_lines += len(resumed.lines)
-        return new
+        journal = cls.begin(resumed.session, resumed.playback, past=resumed.lines)
+        journal.path = resumed.path
+        return journal
+
+    @contextmanager
+    def opening(self) -> Iterator[None]:
+        """Record what is executed for the user as a session opens, without counting it as moves."""
+        self._is_opening = True
+        try:
+            yield
+        finally:
+            self._is_opening = False
 
     def record_script(self, done: int, first: int) -> None:
         """Record that `done` script steps have run; the last began after session step `first`."""
-        self._write(f"{SCRIPT_PREFIX}{done} {first}")
+        self._record(f"{SCRIPT_PREFIX}{done} {first}")
 
     def join(self, first: int) -> None:
         """Record that all steps after `first` belong to one user command."""
-        self._write(f"{JOIN_PREFIX}{first}")
+        self._record(f"{JOIN_PREFIX}{first}")
+
+    def mark_solved(self) -> None:
+        if SOLVED_LINE not in self._lines:
+            self._add(SOLVED_LINE)
 
     @property
     def writing(self) -> bool:
         return self._file is not None
 
-    def renew(self) -> None:
-        """Make this the newest journal, which `--resume` continues."""
-        others = self.path.parent.glob("*.journal")  # their names are times, so they sort by age
-        if self._file is not None and any(other > self.path for other in others):
-            self._close_file()  # Windows does not rename an open file
+    @property
+    def is_full(self) -> bool:
+        """Whether the last move could not be written for lack of space."""
+        return self.error is not None and self.error.errno in NO_SPACE_ERRORS
+
+    def store(self) -> None:
+        """Make sure that the whole run is in a file of this session, or else set `error`."""
+        if not self._header or self._has_own_file():
+            return
+        self.close()
+        earlier = self.path
+        replaces = self._continues(earlier) and not is_alive(earlier)
+        path = earlier.with_name(choose_name(earlier if replaces else None))
+        try:
+            self._file = _create(path, [self._header, *self._lines])
+        except OSError as error:
+            self.error = error
+            return
+        self.path = path
+        self.error = None
+        if replaces:
             with suppress(OSError):
-                self.path = self.path.rename(self.path.with_name(_new_name()))
-            self._open()
+                earlier.unlink()
 
     def discard(self) -> None:
         """Close and delete a journal that another one replaces."""
-        if self.writing:
-            self.close()
+        self.close()
+        if self._continues(self.path) and not is_alive(self.path):
             with suppress(OSError):
                 self.path.unlink()
 
     def close(self) -> None:
-        """Close the journal, and delete it if it has no commands of its own."""
-        if self.writing:
-            self._close_file()
-            with suppress(OSError):  # another process may have deleted it
-                if self.path.read_bytes().count(b"\n") <= self._inherited_lines:
-                    self.path.unlink()
-
-    def _open(self) -> bool:
-        """Open and lock the file, and return whether that succeeded."""
-        try:
-            flags = os.O_WRONLY | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0)
-            self._file = os.open(self.path, flags, 0o600)
-            if not try_lock(self._file):
-                raise OSError(0, "another session is using it")
-        except OSError as error:
-            self._give_up(error)
-            return False
-        return True
-
-    def _cut_torn_line(self) -> None:
-        """Remove a truncated last line, which would corrupt the next one."""
-        assert self._file is not None
-        try:
-            if self.path.is_file():
-                os.ftruncate(self._file, self.path.read_bytes().rfind(b"\n") + 1)
-        except OSError as error:
-            self._give_up(error)
-
-    def _write(self, line: str) -> None:
-        if self._file is None:
-            return
-        data = line.encode(errors="backslashreplace") + b"\n"
-        try:
-            if os.write(self._file, data) < len(data):
-                raise OSError(0, "no space is left")
-        except OSError as error:
-            self._give_up(error)
-
-    def _close_file(self) -> None:
         if self._file is not None:
             os.close(self._file)
             self._file = None
 
-    def _give_up(self, error: OSError) -> None:
-        self._close_file()
-        reason = error.strerror
-        self.problem = f"the journal {self.path} can't be written ({reason}); play continues"
+    def _record(self, line: str) -> None:
+        self.has_moves |= not self._is_opening
+        self._add(line)
+
+    def _add(self, line: str) -> None:
+        self._lines.append(line)
+        if self._file is not None and self._has_own_file():
+            try:
+                _append(self._file, [line])
+            except OSError as error:
+                self.close()
+                self.error = error
+        elif self.has_moves:
+            self.store()
+
+    def _has_own_file(self) -> bool:
+        """Check that the open file is still in place. Another tab may have continued the run."""
+        if self._file is None:
+            return False
+        try:
+            return os.path.samestat(os.fstat(self._file), self.path.stat())
+        except OSError:
+            return False
+
+    def _continues(self, path: Path) -> bool:
+        """Check whether this run begins with all lines of a file."""
+        try:
+            _, lines = read(path)
+        except (OSError, ValueError):
+            return False
+        return self._lines[: len(lines)] == lines
 
 
-def _delete_oldest(where: Path) -> None:
-    older = sorted(where.glob("*.journal"))[:-MAX_JOURNALS]
-    attempts = [path for path in older if _plays_challenge(path)]
-    for old in set(older) - set(attempts[-MAX_OLD_ATTEMPTS:]):
-        with suppress(OSError):  # already deleted or, on Windows, open elsewhere
-            if not is_alive(old):
-                old.unlink()
-
-
-def _plays_challenge(path: Path) -> bool:
+def _create(path: Path, lines: Sequence[str]) -> int:
+    """Write a new file whole or not at all, and return it open and locked. Raises OSError."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
+    file = os.open(path, flags, 0o600)
     try:
-        header, _ = read(path)
-        return "challenge" in tomli.loads(header["source"])
-    except (OSError, ValueError, KeyError, TypeError):  # free play has no source
-        return False
+        try_lock(file)
+        _append(file, lines)
+    except OSError:
+        os.close(file)
+        path.unlink()
+        raise
+    return file
 
 
-def _new_name() -> str:
-    return f"{datetime.now():%Y%m%d-%H%M%S-%f}.journal"
+def _append(file: int, lines: Sequence[str]) -> None:
+    data = "".join(f"{line}\n" for line in lines).encode(errors="backslashreplace")
+    if os.write(file, data) < len(data):
+        raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
 
 def rewrite(path: Path, header: dict[str, Any], lines: Sequence[str]) -> Path:
@@ -209,7 +209,7 @@ def rewrite(path: Path, header: dict[str, Any], lines: Sequence[str]) -> Path:
     Raises BadInput.
     """
     if is_alive(path):
-        path = path.with_name(_new_name())
+        path = path.with_name(choose_name())
         with suppress(OSError):  # writing reports it
             path.touch(0o600)
     write_text("".join(f"{line}\n" for line in (json.dumps(header), *lines)), path)
@@ -261,6 +261,8 @@ def _replay_lines(
             elif joined := re.fullmatch(f"{JOIN_PREFIX}([0-9]{{1,9}})", line):
                 session.history.branch.join(int(joined[1]), session.state.step)
                 replayed.append(line)
+            elif line == SOLVED_LINE:
+                replayed.append(line)
             else:
                 yield from execute_all(session, [parse(line)], _refuse, done)
             done += _estimate_steps(line)
@@ -268,10 +270,7 @@ def _replay_lines(
     except BadInput as error:
         problem = f"{left} of {len(lines)} lines can't be replayed: {error}"
     except Cancelled:
-        problem = (
-            f"stopped at event {session.state.step:,}; the rest stays in {path}, and if "
-            "you quit without a new event, you can resume all of it later"
-        )
+        problem = f"stopped at event {session.state.step:,}; the whole run stays in the menu"
     session.listeners.remove(replayed.append)
     return ResumedSession(path, session, playback, replayed, problem)
 
@@ -290,7 +289,7 @@ def _restore_script_position(playback: Playback | None, line: str) -> None:
 
 def _estimate_steps(line: str) -> int:
     """Estimate the steps of a line for the progress bar, without the cost of parsing it."""
-    if line.startswith((SCRIPT_PREFIX, JOIN_PREFIX)):
+    if line.startswith("#"):
         return 0
     run = re.search(r"(?:fifo|live|random|bivalent) (\d{1,18})$", line)
     return int(run.group(1)) if run else 1
@@ -357,13 +356,13 @@ def find_script(header: dict[str, Any]) -> Path:
 
 def list_journals(script: Path) -> list[Path]:
     """Return the journals that play a scenario's file, newest first."""
+    wanted = script.resolve()
     found = []
-    for path in sorted(folder().glob("*.journal"), reverse=True):
+    for header, paths in read_headers():
         with suppress(OSError, ValueError, KeyError, TypeError):  # damaged, or free play
-            header, _ = read(path)
-            if find_script(header).resolve() == script.resolve():
-                found.append(path)
-    return found
+            if find_script(header).resolve() == wanted:
+                found += paths
+    return sorted(found, reverse=True)
 
 
 def _open_session(header: dict[str, Any]) -> tuple[Session, Playback | None]:

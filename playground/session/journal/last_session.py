@@ -1,14 +1,24 @@
-"""Lists the journals of earlier sessions without importing the engine, to keep the menu fast."""
+"""Lists the journals of earlier sessions without importing the engine, to keep the menu fast.
+
+A journal's name is the time of its session's first move, so names sort by age. One that replaces
+another adds "_" and the name of the run's first journal, by which the run is found again.
+"""
 
 from __future__ import annotations
 
 import json
+import os
 import re
+from collections import defaultdict
 from collections.abc import Iterator
+from contextlib import suppress
+from datetime import datetime
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
 from playground.catalog.settings import format_settings
+from playground.catalog.skimming import find_values
 from playground.folders import data_folder
 from playground.text.locks import try_lock
 from playground.values import Record
@@ -21,6 +31,9 @@ the last of them began.
 JOIN_PREFIX = "# join "
 """The prefix of a line that joins all steps after the given one into one user command."""
 
+SOLVED_LINE = "# solved"
+"""The line that marks a run that has solved its challenge, or made a claim for grading."""
+
 DAMAGED_BYTES = re.compile("[\udc80-\udcff]")
 """Matches the surrogates that stand for bytes that are not valid UTF-8."""
 
@@ -29,13 +42,58 @@ def folder() -> Path:
     return data_folder() / "journals"
 
 
+def choose_name(replaced: Path | None = None) -> str:
+    now = f"{datetime.now():%Y%m%d-%H%M%S-%f}"
+    return f"{now}_{identify_run(replaced.name)}" if replaced else f"{now}.journal"
+
+
+def identify_run(name: str) -> str:
+    """Return the name that the run in a journal of this name had first."""
+    return name.rpartition("_")[2]
+
+
+def list_names(where: Path) -> list[str]:
+    """Return the names of a folder's journals, newest first. Paths would take much longer."""
+    try:
+        names = os.listdir(where)  # noqa: PTH208
+    except OSError:
+        return []
+    return sorted((name for name in names if name.endswith(".journal")), reverse=True)
+
+
+def find_run(name: str) -> Path | None:
+    """Return the journal of this name or, if the run was continued, the one that replaced it."""
+    names = list_names(folder())
+    later = (each for each in names if identify_run(each) == identify_run(name))
+    found = name if name in names else next(later, None)
+    return folder() / found if found else None
+
+
 class LastSession(Record):
-    """A summary of an earlier session's journal."""
+    """A summary of an earlier session's journal.
+
+    subject  the name of its scenario or protocol
+    source   the text of its scenario, or ""
+    """
 
     path: Path
     title: str
     steps: int
-    setup: str = ""
+    setup: str
+    subject: str
+    source: str
+    is_solution: bool
+
+    @property
+    def is_attempt(self) -> bool:
+        """Whether it plays a challenge, or continues a saved attempt."""
+        return bool(find_values(self.source, "challenge") or find_values(self.source, "solves"))
+
+    @property
+    def date(self) -> str:
+        """When the run was last played, or "" if its journal was renamed."""
+        time = re.match(r"(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)", self.path.name)
+        return time.expand(r"\1-\2-\3 \4:\5") if time else ""
 
 
 def find_latest(where: Path | None = None) -> LastSession | None:
@@ -44,18 +102,45 @@ def find_latest(where: Path | None = None) -> LastSession | None:
 
 
 def find_all(where: Path | None = None) -> Iterator[LastSession]:
-    """Yield the journals of earlier sessions, newest first."""
-    for path in sorted((where or folder()).glob("*.journal"), reverse=True):
+    """Yield the journals of earlier sessions, newest first. Each is read when it is asked for."""
+    where = where or folder()
+    for name in list_names(where):
+        path = where / name
         try:
             about, lines = read(path)
-            steps = sum(1 for line in lines if not line.startswith((SCRIPT_PREFIX, JOIN_PREFIX)))
+            steps = sum(1 for line in lines if not line.startswith("#"))
             title = about["title"]
             settings = {} if about.get("scenario") else about.get("setup", {})
             setup = ", ".join(format_settings(settings))
-        except (OSError, ValueError, KeyError, AttributeError):
+            subject = Path(about.get("scenario") or about["protocol"]).name
+        except (OSError, ValueError, KeyError, AttributeError, TypeError):
             continue
-        if steps and not is_alive(path):
-            yield LastSession(path, title, steps, setup)
+        if lines and not is_alive(path):
+            source = str(about.get("source") or "")
+            yield LastSession(path, title, steps, setup, subject, source, SOLVED_LINE in lines)
+
+
+def list_deletable(current: Path, most: int) -> list[LastSession]:
+    """Return the oldest runs other than `current`. A run of a challenge may be homework, so none is
+    among them.
+    """
+    runs = reversed([*find_all(current.parent)])
+    return [*islice((run for run in runs if run.path != current and not run.is_attempt), most)]
+
+
+def read_headers() -> Iterator[tuple[dict[str, Any], list[Path]]]:
+    """Yield each different header with its journals. The runs of one lesson share theirs."""
+    where = folder()
+    journals = defaultdict(list)
+    for name in list_names(where):
+        with suppress(OSError), (where / name).open("rb") as file:
+            journals[file.readline()].append(where / name)
+    for paths in journals.values():
+        try:
+            header, _ = read(paths[0])
+        except (OSError, ValueError):
+            continue
+        yield header, paths
 
 
 def read(path: Path) -> tuple[dict[str, Any], list[str]]:

@@ -53,10 +53,7 @@ class Restarted(Message):
 
 
 class RestartGestures(GesturePart):
-    """The actions that restart with another set-up or reload edited files.
-
-    The old session's journal is kept unless the new journal contains all its commands.
-    """
+    """The actions that restart with another set-up or reload edited files."""
 
     has_edits = False
     """Whether the files of the run have changed since they were loaded."""
@@ -97,9 +94,9 @@ class RestartGestures(GesturePart):
         opened = self.opened
         self._pause()
         remark = "Starts a new run, without the script." if opened.playback else "Starts a new run."
-        if self._at_risk:
+        if self.opened.is_unsaved:
             remark += f" This one has no journal and is lost unless you save it ({key_of('save')})."
-        elif opened.played:
+        elif opened.journal.path.is_file():
             remark += f" This one {EARLIER_RUN_NOTE}."
         try:
             session = opened.session
@@ -109,14 +106,9 @@ class RestartGestures(GesturePart):
         else:
             self.screen.app.push_screen(form)
 
-    @property
-    def _at_risk(self) -> bool:
-        """Whether the run has commands of the user's that no journal keeps."""
-        return self.opened.played and not self.opened.journal.writing
-
     def set_up(self, command: str) -> str | None:
         """Execute `setup NAME=VALUE ...` and return the error message, if any."""
-        if self._at_risk:
+        if self.opened.is_unsaved:
             keys = f"{key_of('save')} saves it, {key_of('setup')} replaces it"
             return f"this run has no journal and would be lost; {keys}"
         return self._start(command)
@@ -128,9 +120,7 @@ class RestartGestures(GesturePart):
         except BadInput as error:
             return error.brief
         self._pause()
-        if not old.played:
-            old.journal.discard()
-        notice = f"the previous run {EARLIER_RUN_NOTE}" if old.journal.writing else ""
+        notice = f"the previous run {EARLIER_RUN_NOTE}" if old.journal.path.is_file() else ""
         self.screen.post_message(Restarted(opened, notice))
         return None
 
@@ -156,9 +146,6 @@ class RestartGestures(GesturePart):
             self.play.notice("stopped; nothing was reloaded", wrong=False)
             return
         old = self.opened
-        # The journal stays only if it is the first to hold moves that could not be replayed.
-        if old.unreplayed or not replay.problems:
-            old.journal.discard()
         details = self._describe_problems(replay) if replay.problems else []
         details += [f"The script {each.describe_failure()}." for each in replay.unmet]
         notice = f"reloaded and replayed to event {replay.session.state.step:,}"
@@ -166,7 +153,7 @@ class RestartGestures(GesturePart):
 
     def _describe_problems(self, replay: reload.ReloadedSession) -> list[str]:
         what = "The run" if replay.stopped else "Another branch of the run"
-        is_kept = self.opened.unreplayed or self.opened.journal.writing
+        is_kept = self.opened.unreplayed or self.opened.journal.path.is_file()
         kept = f" It also {EARLIER_RUN_NOTE}." if is_kept else ""
         return [
             f"{what} no longer replays in full:",

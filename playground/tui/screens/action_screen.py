@@ -69,4 +69,4 @@ class ActionScreen(Screen[None]):
         self.app.call_later(self.app.run_action, "menu")
 
     def action_quit(self) -> None:
-        self.app.exit(0)
+        self.app.call_later(self.app.run_action, "quit")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import events, on
@@ -21,7 +21,7 @@ from playground.text.terms import TERMS, explain_term, term_of
 from playground.tui.keys.actions import MENU_ACTIONS, make_bindings
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
-from playground.tui.screens.menu_entries import START_FAMILY, all_entries, preview
+from playground.tui.screens.menu_entries import START_FAMILY, all_entries, list_older_runs, preview
 from playground.tui.screens.menu_list import EntryList, is_head
 from playground.tui.timers import TimerSlot
 from playground.tui.widgets.bars import KeyBar, SplitBar, fit_terminal
@@ -164,7 +164,7 @@ class Menu(ActionScreen):
         that the words name follow, and then the rest by rank.
         """
         entries = [entry for entry in self._entries if not _is_shortcut(entry)]
-        matches = entry_search.search(entries, words)
+        matches = entry_search.search([*entries, *self._older_runs], words)
         self._slides = {match.entry: match.slide for match in matches if match.slide}
         named = [match.entry for match in matches if match.rank == entry_search.MatchRank.RESOLVED]
         found = named if len(named) == 1 else []
@@ -173,6 +173,10 @@ class Menu(ActionScreen):
         found += self._find_weeks(words.strip().lower())
         found += [match.entry for match in matches]
         return [*dict.fromkeys(found)]
+
+    @cached_property
+    def _older_runs(self) -> list[Entry]:
+        return list_older_runs()
 
     def _find_weeks(self, start: str) -> list[Entry]:
         if not start.startswith("week"):

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import cache
+from itertools import islice
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from playground.catalog import comparisons, course, courses, entries, scenarios
@@ -13,7 +15,7 @@ from playground.catalog.parts import Numbering, StepPart
 from playground.session.journal.last_session import LastSession, find_all
 from playground.text.english import format_count
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, clip, line, make_visible, style_prose
+from playground.text.styled_text import Line, line, make_visible, style_prose
 from playground.tui import host
 from playground.tui.lazy import lazy_import
 from playground.tui.session.answers import AnswerRecord
@@ -22,6 +24,7 @@ from playground.tui.session.first_lessons import (
     find_unfinished,
     read_completed,
     read_semester,
+    record_name,
 )
 from playground.tui.session.scores import ScorePage, find_score_page, list_score_pages
 
@@ -53,16 +56,16 @@ FIRST_PROTOCOLS = (
 )
 """The protocols whose free play is offered below the first lessons."""
 
-MAX_RUN_TITLE_COLUMNS = 45
-"""The width of an earlier run's title, which must leave room for its number of commands."""
+LATEST_RUNS = 20
+"""The runs that the menu lists. Only its filter reads the other journals."""
 
 
 def all_entries() -> list[Entry]:
     """Return all entries: the run and the lesson to continue with, the missed questions, local
-    scenarios, first lessons, the weeks, each family's protocols with their scenarios, and earlier
-    runs.
+    scenarios, first lessons, the weeks, each family's protocols with their scenarios, and the
+    latest runs.
     """
-    journals = [*find_all()]
+    journals = [*islice(find_all(), LATEST_RUNS)]
     done = read_completed()
     packaged = {entry.name: entry for entry in entries.list_installed()}
     for name in packaged.keys() & done:
@@ -73,12 +76,17 @@ def all_entries() -> list[Entry]:
         *map(_resume_entry, journals[:1]),
         *(_next_lesson_entry(packaged) if done else ()),
         *_missed_entry(),
-        *_local_entries(),
+        *(entry._replace(done=record_name(Path(entry.name)) in done) for entry in _local_entries()),
         *(packaged[name]._replace(family=START_FAMILY) for name in FIRST_LESSONS + FIRST_PROTOCOLS),
         *weeks,
         *(entry for entry in packaged.values() if entry.name not in deeper),
         *map(_earlier_entry, journals[1:]),
     ]
+
+
+def list_older_runs() -> list[Entry]:
+    """Return the runs that `all_entries` leaves out."""
+    return [*map(_earlier_entry, islice(find_all(), LATEST_RUNS, None))]
 
 
 def _list_weeks(packaged: dict[str, Entry]) -> Iterator[Entry]:
@@ -125,15 +133,22 @@ def _next_lesson_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
 
 
 def _resume_entry(journal: LastSession) -> Entry:
-    steps = f"{format_count(journal.steps, 'command')} so far"
-    return Entry("continue", RESUME_ENTRY, "", f"Continue: {_title(journal)}", steps)
+    title = f"Continue: {_title(journal)}"
+    return _earlier_entry(journal)._replace(name=RESUME_ENTRY, family="", title=title)
 
 
 def _earlier_entry(journal: LastSession) -> Entry:
-    name = str(journal.path)
-    title = clip(_title(journal), MAX_RUN_TITLE_COLUMNS)
-    entry = _resume_entry(journal)
-    return entry._replace(name=name, family=EARLIER_FAMILY, title=title, more=EARLIER_FAMILY)
+    commands = format_count(journal.steps, "command")
+    return Entry(
+        "continue",
+        journal.path.name,
+        EARLIER_FAMILY,
+        _title(journal),
+        about=f"{commands} and a solution" if journal.is_solution else commands,
+        more=journal.date,
+        aliases=(EARLIER_FAMILY, journal.subject),
+        done=journal.is_solution,
+    )
 
 
 def _title(journal: LastSession) -> str:
@@ -157,7 +172,8 @@ def preview(entry: Entry) -> tuple[Line, ...]:
     """Return the description shown beside the list."""
     if entry.kind == "continue":
         title = line((make_visible(entry.title), "strong"))
-        return title, (), line(f"This run has {entry.about}. Continue where it stopped.")
+        about = line(f"This run has {entry.about}. Continue where it stopped.")
+        return title, line((entry.more, "dim")), (), about
     describe = {
         "answers": _describe_answers,
         "protocol": _describe_protocol,
@@ -251,7 +267,7 @@ def _describe_course(entry: Entry) -> list[Line]:
 def _describe_scenario(entry: Entry) -> list[Line]:
     found = scenario.load(scenarios.find(entry.name)).scenario
     lines = [line((make_visible(found.title), "strong")), line((entry.name, "dim"))]
-    lines += [(), *_conclude(entry, found.lesson)]
+    lines += [(), *([] if found.hides_answer else _conclude(entry, found.lesson))]
     lines.append(line(("protocol ", "dim"), make_visible(found.protocol.rpartition("/")[2])))
     counts = {
         "step": 0 if found.exercise or found.challenge else _count_steps(found.step),

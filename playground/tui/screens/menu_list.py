@@ -15,6 +15,9 @@ from playground.tui.widgets.lines import CursorLines
 TITLE_COLUMNS = 24
 """The width to which a protocol's or a week's title is padded."""
 
+MARK_COLUMNS = 2
+"""The width of the cursor's mark."""
+
 
 def is_head(entry: Entry) -> bool:
     return entry.is_week or (entry.kind == "protocol" and entry.family != START_FAMILY)
@@ -148,7 +151,7 @@ class EntryList(CursorLines, can_focus=False):
     def _describe(self, row: Entry) -> Line:
         title = make_visible(row.title)
         if row.kind == "continue":
-            return line((title, "now"), (f"  {make_visible(row.about)}", "dim"))
+            return self._describe_run(row, title)
         if row.kind == "answers":
             return line("  " if row.week else "", (title, "now"))
         if row.kind == "protocol":
@@ -161,6 +164,12 @@ class EntryList(CursorLines, can_focus=False):
         if _is_next_lesson(row):
             return line((title, "now"))
         return self._describe_lesson(row, title)
+
+    def _describe_run(self, row: Entry, title: str) -> Line:
+        """A long title gives way to the date."""
+        start = line(("✓ " if row.done else "", "good"), (title, "now"))
+        date = f"  {row.more}"
+        return line(*clip_line(start, self.columns - len(date) - MARK_COLUMNS), (date, "dim"))
 
     def _describe_course(self, row: Entry, title: str) -> Line:
         kind = "course, " if self._words and not row.is_index else ""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -11,7 +10,6 @@ from playground.catalog import scenario, scenarios
 from playground.catalog.parts import Until
 from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import begin_resume, list_journals
-from playground.session.journal.last_session import is_alive
 from playground.text.commands import GoToCommand
 from playground.text.errors import BadInput
 from playground.tui.keys.actions import key_of
@@ -43,10 +41,7 @@ def open_or_resume(name: str, until: Until | None) -> OpenSession:
 
 
 def _choose_journal(script: Path) -> tuple[Path | None, str]:
-    """Return the journal to resume, if any, and what has changed since it was written.
-
-    Those without a move are deleted, or merely looking at challenges would displace solutions.
-    """
+    """Return the journal to resume, if any, and what has changed since it was written."""
     claimed = []
     begun = []
     obstacle = ""
@@ -61,9 +56,6 @@ def _choose_journal(script: Path) -> tuple[Path | None, str]:
             claimed.append((journal, news))
         elif attempt.has_begun:
             begun.append((journal, news))
-        elif not is_alive(stored):
-            with suppress(OSError):
-                stored.unlink()
     return next(chain(claimed, begun), (None, obstacle))
 
 
@@ -92,7 +84,8 @@ def _resume(journal: Path) -> OpenSession:
     solution = opened.attempt.find_solution() if opened.attempt else None
     if solution and solution != (history.branch, history.step):
         branch, step = solution
-        opened.session.do(GoToCommand(f"b{branch.number}.{step}"))
+        with opened.journal.opening():
+            opened.session.do(GoToCommand(f"b{branch.number}.{step}"))
     again = f"; {key_of('return')} starts over" if opened.has_left_script else ""
     opened.notice = f"resumed your earlier attempt{again}"
     return opened

@@ -42,6 +42,8 @@ def publish_run(
             last_events = (events.stop - 1 for events, _ in script.executed)
             done = sum(1 for last in last_events if last <= left)
         place = place._replace(step=done, diverged=left is not None)
+    if narrator.lectured and (script is None or place.diverged):
+        opened.journal.store()  # even before a move, since no script leads followers here
     if opened.journal.writing:
         with suppress(OSError):
             journal = opened.journal.path

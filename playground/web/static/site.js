@@ -79,13 +79,16 @@ function acceptUploads(send) {
   return () => picker.click();
 }
 
-/** Returns what `use` returns, or warns that the browser keeps nothing. */
-function withStorage(use) {
+/** Returns what `use` returns. If the browser keeps nothing, warns, and calls `whenFull` if that is why. */
+function withStorage(use, whenFull) {
   try {
+    shell.warn("");
     return use();
   } catch (error) {
-    const why = error.name === "QuotaExceededError" ? "is full" : "is switched off";
+    const isFull = error.name === "QuotaExceededError";
+    const why = isFull ? "is full" : "is switched off";
     shell.warn(`This browser's storage ${why}, so a reload loses your run. Download it to keep it.`);
+    if (isFull) whenFull?.();
   }
 }
 
@@ -129,7 +132,13 @@ async function start() {
       terminal.write(data, shell.uncover);
     },
     place: (now) => ((place = now), remember()),
-    store: (changes) => (withStorage(() => storage.store(changes)), place && remember()),
+    store(changes) {
+      withStorage(
+        () => storage.store(changes),
+        () => send("full", ""),
+      );
+      if (place) remember();
+    },
     keys: shell.showKeys,
     copy: shell.copy,
     link: shell.copyLink,
@@ -144,6 +153,10 @@ async function start() {
   };
   const arrival = { width: terminal.cols, height: terminal.rows, ...shell.arrival() };
   app.postMessage({ ...downloads, start: { arrival, stored: withStorage(() => storage.load()) ?? {} } });
+  const passNews = () => send("stored", storage.takeNews());
+  addEventListener("storage", passNews);
+  addEventListener("pageshow", (event) => event.persisted && passNews()); // it got no events meanwhile
+  addEventListener("beforeunload", (event) => storage.hasUnsaved && event.preventDefault());
   terminal.onData((data) => send("stdin", data));
   terminal.onResize(({ cols, rows }) => send("resize", { width: cols, height: rows }));
 }

@@ -15,8 +15,13 @@ const MERGES = {
   "data/typed.txt": (stored, own) => [...stored.filter((line) => !own.includes(line)), ...own].slice(-MAX_TYPED_LINES),
 };
 
-/** Deletions make room, and progress gets it before runs do. */
-const rank = (file, text) => (text === null ? 0 : MERGES[file] ? 1 : 2);
+/** A journal that replaces another has the same last part in its name. */
+const runOf = (file) => file.split(/[/_]/).at(-1);
+
+function readAll() {
+  const keys = Object.keys(localStorage).filter((key) => key.startsWith(PREFIX));
+  return new Map(keys.map((key) => [key.slice(PREFIX.length), localStorage.getItem(key)]));
+}
 
 export class Storage {
   #seen = new Map(); // what this tab last read or wrote, by its name in the storage
@@ -25,10 +30,25 @@ export class Storage {
 
   /** Returns all stored files by name. Throws if the browser allows no storage. */
   load() {
-    for (const key of Object.keys(localStorage).filter((key) => key.startsWith(PREFIX))) {
-      this.#seen.set(key.slice(PREFIX.length), localStorage.getItem(key));
-    }
+    this.#seen = readAll();
     return Object.fromEntries(this.#seen);
+  }
+
+  /** Returns the journals and the progress that other tabs have changed; null for a deleted file. */
+  takeNews() {
+    const stored = readAll();
+    const news = {};
+    for (const name of new Set([...stored.keys(), ...this.#seen.keys()])) {
+      const isChanged = stored.get(name) !== this.#seen.get(name);
+      if (!isChanged || !name.startsWith("data/") || name in this.#unsaved || this.#moved.has(name)) continue;
+      news[name] = stored.get(name) ?? null;
+      this.#seen.set(name, stored.get(name));
+    }
+    return news;
+  }
+
+  get hasUnsaved() {
+    return Object.keys(this.#unsaved).length > 0;
   }
 
   /** Returns the name under which a file is stored. */
@@ -43,7 +63,13 @@ export class Storage {
   store(changes) {
     let failure;
     Object.assign(this.#unsaved, changes);
+    // Deletions make room, and progress gets it before runs do. But a run's earlier journal stays
+    // until the one that replaces it is stored.
+    const isReplaced = (file) =>
+      Object.entries(this.#unsaved).some(([other, text]) => text !== null && runOf(other) === runOf(file));
+    const rank = (file, text) => (text === null ? (isReplaced(file) ? 3 : 0) : MERGES[file] ? 1 : 2);
     for (const [file, text] of Object.entries(this.#unsaved).sort((a, b) => rank(...a) - rank(...b))) {
+      if (text === null && isReplaced(file)) continue;
       try {
         this.#write(file, text);
         delete this.#unsaved[file];

@@ -25,7 +25,7 @@ from playground.web import links
 from playground.web.links import Link
 from playground.web.visitor.driver import FromPage, PageDriver
 from playground.web.visitor.host import VisitorHost
-from playground.web.visitor.locating import link_to_run, link_to_screens, link_to_start
+from playground.web.visitor.locating import link_to_run, link_to_screens, locate_run
 from playground.web.visitor.opening import FirstScreen, open_link
 from playground.web.visitor.page import WebPage
 from playground.web.visitor.touch import KEY_PREFIX, list_touch_keys, press_touch_key
@@ -60,8 +60,8 @@ class VisitorApp(Playground):
         self.driver_class = partial(PageDriver, page)  # type: ignore[assignment]
         self._place: dict[str, str] = {}
         self._keys: list[Hint] = []
-        self._linked_session: object = None
-        self._start_link = Link()  # of that session; kept, because every frame needs it
+        self._located: object = None  # a session with its journal's path
+        self._location = Link(), ""  # of that session; kept, because every frame needs it
 
     def on_mount(self) -> None:
         if self._initial.problem:
@@ -93,15 +93,14 @@ class VisitorApp(Playground):
         journal = ""
         if opened is None:
             link = link_to_screens(self.screen_stack)
-        elif not opened.journal.writing and self._place:
+        elif opened.is_example and self._place:
             # An example is open on top of the visitor's session, which a reload should resume.
             return self._place
         else:
-            if self._linked_session is not opened:
-                self._start_link = link_to_start(opened)
-                self._linked_session = opened
-            link = self._start_link
-            journal = opened.journal.path.name
+            if self._located != (opened, opened.journal.path):
+                self._located = opened, opened.journal.path
+                self._location = locate_run(opened)
+            link, journal = self._location
         address = replace(link, until=None, do=()).suffix()
         if link.open and self._lecture is not None:
             link = replace(link, lecture=1)
@@ -117,9 +116,11 @@ class VisitorApp(Playground):
     # ---- actions
 
     async def on_from_page(self, event: FromPage) -> None:
-        """Handle an upload, a touch key, or a button of the toolbar: link, menu or save."""
+        """Handle an upload, full storage, a touch key, or a button: link, menu or save."""
         if event.kind == "upload":
             self._upload(event.value["name"], b64decode(event.value["base64"]))
+        elif event.kind == "full":
+            self.action_report_unsaved(is_page_full=True)
         elif event.value.startswith(KEY_PREFIX):
             press_touch_key(self.screen, event.value.removeprefix(KEY_PREFIX))
         elif self.screen.is_modal:
@@ -143,7 +144,7 @@ class VisitorApp(Playground):
     def action_link(self) -> None:
         try:
             if self.opened is not None:
-                link = link_to_run(self.opened, self._host)
+                link = link_to_run(self.opened, self._host.own_files())
             else:
                 link = link_to_screens(self.screen_stack)
                 if link.open in self._host.own_files():

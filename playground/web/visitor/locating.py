@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -27,7 +28,6 @@ from playground.text.errors import BadInput
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 from playground.web.links import MAX_COMMANDS, Link
-from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.opening import NEXT_COMMAND, NEXT_PART_COMMAND
 
 if TYPE_CHECKING:
@@ -64,6 +64,15 @@ def _link_to_comparison(screen: compare.Compare) -> Link:
     return replace(script, until=lanes.numbering.until(done), do=turns)
 
 
+def locate_run(opened: OpenSession) -> tuple[Link, str]:
+    """Return what a reload opens: a link, and the name of the journal if there is one."""
+    if opened.journal.path.is_file():
+        return link_to_start(opened), opened.journal.path.name
+    with suppress(BadInput):
+        return link_to_run(opened), ""
+    return link_to_start(opened), ""
+
+
 def link_to_start(opened: OpenSession) -> Link:
     """Return the link to what this session plays, without its run."""
     if opened.playback is not None:
@@ -71,14 +80,14 @@ def link_to_start(opened: OpenSession) -> Link:
     return _link_to_protocol(opened.session)
 
 
-def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
-    """Return a link that leads anybody to the present state.  Raises BadInput."""
+def link_to_run(opened: OpenSession, private: Sequence[str] = ()) -> Link:
+    """Return a link to the present state that names no `private` file.  Raises BadInput."""
     from playground.session.playback.save import script_lines
 
     session = opened.session
     playback = opened.playback
     link = link_to_start(opened)
-    if playback is None or link.open in host.own_files():  # nobody else has that file
+    if playback is None or link.open in private:
         link = replace(_link_to_protocol(session), until=0)
         scripted_events = 0
     else:

@@ -43,7 +43,7 @@ from playground.catalog.settings import create_nodes, parse_settings
 from playground.session.demo import start_free_play
 from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import Journal, begin_resume
-from playground.session.journal.last_session import folder
+from playground.session.journal.last_session import find_run
 from playground.session.long_run import LongTask, estimate_steps, execute_all
 from playground.session.session import Session
 from playground.text import commands as c
@@ -147,19 +147,23 @@ def _open_exact(name: str, link: Link, part: CoursePlace | None = None) -> First
     if comparisons.exists(name):
         return _open_comparison(name, part, link)
     is_scenario = scenarios.exists(name)
-    opened = _open_scenario(name, link, part) if is_scenario else _open_protocol(name, link)
+    opened = _open_scenario(name, link) if is_scenario else _open_protocol(name, link)
     opened.place = part
     session = opened.session
-    problem = _replay(link.do, partial(_run_command, session), lambda: session.state.step)
+    with opened.journal.opening():
+        problem = _replay(link.do, partial(_run_command, session), lambda: session.state.step)
     numbering = opened.playback.numbering if opened.playback else Numbering(())
     return FirstScreen(opened, problem=problem or _warn_if_short(link, numbering))
 
 
 def _resume(journal: str, host: VisitorHost) -> tuple[OpenSession | None, str]:
     """Return a journal's session if it can be continued, and what has changed since."""
-    if not re.fullmatch(r"[0-9-]{1,40}\.journal", journal) or not (folder() / journal).exists():
+    if not journal:
         return None, ""
-    path, news = adopt_correction(folder() / journal, host.own_files())
+    stored = find_run(journal)
+    if stored is None:
+        return None, "Your run is no longer stored, so it starts again."
+    path, news = adopt_correction(stored, host.own_files())
     if path is None:
         return None, news
     task = begin_resume(path)
@@ -279,14 +283,14 @@ def _warn_if_short(link: Link, numbering: Numbering) -> str:
     return f"The script has only {numbering.steps} steps." if numbering.exceeds(link.until) else ""
 
 
-def _open_scenario(name: str, link: Link, part: CoursePlace | None) -> OpenSession:
+def _open_scenario(name: str, link: Link) -> OpenSession:
     _refuse_keys(link, name, "set", "model")
     if link.do:  # its commands follow `until` or `start`, even in a challenge
         start = scenario.load(scenarios.find(name)).scenario.start
         return OpenSession.open(name, start if link.until is None else link.until)
-    if part and link.until == part.part.start and not link.lecture:
-        return open_or_resume(name, link.until)
-    return OpenSession.open(name, link.until).open_task()
+    if link.lecture:  # a class must not see its lecturer's solution
+        return OpenSession.open(name, link.until).open_task()
+    return open_or_resume(name, link.until)
 
 
 def _open_protocol(name: str, link: Link) -> OpenSession:

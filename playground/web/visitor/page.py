@@ -1,6 +1,6 @@
 """The connection to the page that shows the app.
 
-Both sides send `[kind, value]`.  The page sends stdin, resize, action and upload; the
+Both sides send `[kind, value]`.  The page sends stdin, resize, action, upload and full; the
 app sends output, place, keys, copy, link, download and ended.
 """
 

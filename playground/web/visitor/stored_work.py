@@ -16,7 +16,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from playground.session.journal.journal import find_script, rewrite
-from playground.session.journal.last_session import folder, is_alive, read
+from playground.session.journal.last_session import is_alive, read, read_headers
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.text.writing import write_text
@@ -62,12 +62,13 @@ def relocate_all(own: Sequence[str], shared: Sequence[str]) -> None:
         if new != old:
             with suppress(BadInput):
                 write_text(new, path)
-    for path in folder().glob("*.journal"):
+    for header, journals in read_headers():
+        # Opening a damaged journal reports it.
         with suppress(OSError, ValueError, KeyError, TypeError, AttributeError, BadInput):
-            header, lines = read(path)  # opening a damaged one reports it
             moved = _relocate_header(header, own, shared)
-            if moved != header and not is_alive(path):
-                rewrite(path, moved, lines)
+            for path in journals if moved != header else ():
+                if not is_alive(path):
+                    rewrite(path, moved, read(path)[1])
 
 
 def _relocate_header(

@@ -62,6 +62,8 @@ async def main(start: str, post: Callable[[str], None], listen: Callable[[Any], 
         kind, value = json.loads(message)
         if kind == "searched":
             host.searches.receive(value)
+        elif kind == "stored":
+            storage.adopt(value)
         else:
             page.inbox.put_nowait((kind, value))
 

@@ -24,12 +24,21 @@ class Storage:
             path = home / name
             while path.exists():  # the lecturer has since added a file of this name
                 path = path.with_stem(f"{path.stem}_yours")
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(text.encode(BYTE_ENCODING, "replace"))
+            _restore(path, text)
         # A file's stamp is its size and time. These are the stamps of what the storage holds.
         self._seen = {name: stamp for name, stamp in self._file_stamps() if name in stored}
         # A file that had to be renamed is then reported as deleted under its old name.
         self._seen |= dict.fromkeys(self._shared & stored.keys(), (0, 0))
+
+    def adopt(self, changes: Mapping[str, str | None]) -> None:
+        """Apply what another tab has stored; None deletes a file."""
+        for name, text in changes.items():
+            path = self._home / name
+            path.unlink(missing_ok=True)  # a session that has it open must notice
+            self._seen.pop(name, None)
+            if text is not None:
+                _restore(path, text)
+                self._seen[name] = _stamp(path.stat())
 
     def changes(self) -> dict[str, str | None]:
         """Return the files that have changed since the last call; None for a deleted one."""
@@ -54,5 +63,13 @@ class Storage:
                 if entry.is_dir():
                     waiting.append(entry.path)
                 elif entry.name.lower().endswith(SUFFIXES):
-                    status = entry.stat()
-                    yield entry.path[prefix:], (status.st_size, status.st_mtime_ns)
+                    yield entry.path[prefix:], _stamp(entry.stat())
+
+
+def _restore(path: Path, text: str) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(text.encode(BYTE_ENCODING, "replace"))
+
+
+def _stamp(status: os.stat_result) -> tuple[int, int]:
+    return status.st_size, status.st_mtime_ns

@@ -11,11 +11,11 @@ import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.journal import Journal
-from playground.session.journal.last_session import find_latest, is_alive
+from playground.session.journal.last_session import find_latest, find_run
 from playground.text.errors import BadInput
 from tests.catalog.samples import DUEL
 from tests.helpers import ROOT, playback, session
-from tests.systems import linux_only, posix_only
+from tests.systems import posix_only
 
 LINES = ["ask p1 Propose value=A", "deliver Prepare p1>a1", "hold m2", "undo 2", "drop m3"]
 
@@ -31,32 +31,6 @@ def test_a_resumed_session_is_where_it_was(tmp_path: Path) -> None:
     assert len(two.history.branches) == len(one.history.branches) == 2
 
 
-@posix_only  # Windows cannot delete an open file
-def test_a_journal_that_is_gone_is_closed(tmp_path: Path) -> None:
-    one = session()
-    book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
-    book.path.unlink()
-    book.close()
-    assert not book.writing
-
-
-@pytest.mark.skipif(sys.platform == "win32", reason="there are no such locks")
-def test_the_journal_of_a_session_that_goes_on_is_kept_however_many_come_after(
-    tmp_path: Path,
-) -> None:
-    one = session()
-    book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
-    for _ in range(2 * journal.MAX_JOURNALS):
-        two = session()
-        later = Journal.begin(two, None, tmp_path)
-        two.say(LINES[0])
-        later.close()
-    assert book.path.exists() and len(list(tmp_path.iterdir())) <= journal.MAX_JOURNALS + 1
-    book.close()
-
-
 def test_the_place_in_the_script_is_resumed(tmp_path: Path) -> None:
     duel = playback(DUEL)
     book = Journal.begin(duel.session, duel, tmp_path)
@@ -68,20 +42,6 @@ def test_the_place_in_the_script_is_resumed(tmp_path: Path) -> None:
     again = journal.resume(book.path).playback
     assert again is not None and again.done == 2
     assert again.executed == duel.executed and again.left == duel.left == 4
-
-
-def test_a_resumed_session_goes_on_in_the_same_journal(tmp_path: Path) -> None:
-    one = session()
-    book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
-    book.close()
-    resumed = journal.resume(book.path)
-    two = resumed.session
-    more = Journal.resume(resumed)
-    two.say(LINES[1])
-    more.close()
-    three = journal.resume(book.path).session
-    assert three.state == two.state and three.state.step == 2
 
 
 @posix_only
@@ -142,48 +102,6 @@ def test_a_place_in_the_script_that_is_no_number_costs_only_what_came_after(tmp_
     )
 
 
-def test_a_session_in_which_nothing_was_done_leaves_no_journal(tmp_path: Path) -> None:
-    book = Journal.begin(session(), None, tmp_path)
-    book.close()
-    assert list(tmp_path.iterdir()) == []
-
-
-def test_only_the_newest_journals_are_kept(tmp_path: Path) -> None:
-    for _ in range(journal.MAX_JOURNALS + 3):
-        one = session()
-        book = Journal.begin(one, None, tmp_path)
-        one.say(LINES[0])
-        book.close()
-    assert len(list(tmp_path.iterdir())) == journal.MAX_JOURNALS
-
-
-@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no such locks")
-def test_a_journal_that_is_being_written_is_kept_however_old_it_is(tmp_path: Path) -> None:
-    one = session()
-    book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
-    for _ in range(journal.MAX_JOURNALS + 3):
-        newer = session()
-        log = Journal.begin(newer, None, tmp_path)
-        newer.say(LINES[0])
-        log.close()
-    book.close()
-    assert journal.resume(book.path).session.state.step == 1
-    Journal.begin(session(), None, tmp_path)
-    assert not book.path.exists()
-
-
-@posix_only  # Windows cannot delete an open file
-def test_a_deleted_journal_still_closes(tmp_path: Path) -> None:
-    one = session()
-    book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
-    book.path.unlink()
-    book.close()
-    assert not book.writing
-    assert not book.path.exists()
-
-
 def test_a_folder_that_can_not_be_made_leaves_the_session_playing(tmp_path: Path) -> None:
     blocked = tmp_path / "file"
     blocked.write_text("not a folder")
@@ -191,19 +109,7 @@ def test_a_folder_that_can_not_be_made_leaves_the_session_playing(tmp_path: Path
     book = Journal.begin(one, None, blocked)
     one.say(LINES[0])
     assert one.state.step == 1
-    assert book.problem is not None and "can't be written" in book.problem
-
-
-@linux_only
-def test_a_full_disk_leaves_the_session_playing(tmp_path: Path) -> None:
-    one = session()
-    book = Journal.begin(one, None, tmp_path)
-    full = Journal.resume(journal.ResumedSession(Path("/dev/full"), one, None, [], None))
-    one.say(LINES[0])
-    assert one.state.step == 1
-    assert full.problem is not None and "No space left" in full.problem
-    assert book.problem is None
-    book.close()
+    assert book.error is not None and not book.is_full
 
 
 @pytest.mark.parametrize(
@@ -221,6 +127,7 @@ def test_a_file_that_is_no_journal_is_reported(tmp_path: Path, content: str) -> 
 def test_journals_are_for_their_owner_only(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
+    one.say(LINES[0])
     assert book.path.stat().st_mode & 0o077 == 0
 
 
@@ -241,6 +148,7 @@ def test_a_line_that_can_not_be_replayed_loses_only_later_lines(
     more.close()
     again = journal.resume(more.path)
     assert again.problem is None and again.session.state == resumed.session.state
+    assert book.path.exists()
 
 
 def test_a_protocol_from_a_file_is_found_from_any_folder(
@@ -267,9 +175,9 @@ def test_what_follows_a_torn_line_is_not_lost(tmp_path: Path) -> None:
         file.write(b"deliver Prep\0\0")
     for step, line in enumerate(LINES[1:3], 2):
         resumed = journal.resume(book.path)
-        more = Journal.resume(resumed)
+        book = Journal.resume(resumed)
         resumed.session.say(line)
-        more.close()
+        book.close()
         again = journal.resume(book.path)
         assert again.session.state.step == step and again.problem is None
 
@@ -282,12 +190,11 @@ def test_two_sessions_that_go_on_with_one_journal_do_not_share_it(tmp_path: Path
     book.close()
     both = [journal.resume(book.path), journal.resume(book.path)]
     books = [Journal.resume(each) for each in both]
-    assert books[0].path == book.path != books[1].path
     for resumed, line in zip(both, ("deliver m1", "drop m2"), strict=True):
         resumed.session.say(line)
     for each, resumed in zip(books, both, strict=True):
         each.close()
-        assert each.problem is None
+        assert each.error is None
         assert journal.resume(each.path).session.state == resumed.session.state
 
 
@@ -304,20 +211,66 @@ def test_a_damaged_byte_costs_no_more_than_what_follows_it(tmp_path: Path) -> No
     assert again.session.state.step == 2 and "damaged" in (again.problem or "")
 
 
-def test_a_journal_is_renewed_where_open_files_can_not_be_renamed(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def rename_as_windows_does(path: Path, target: Path) -> Path:
-        if is_alive(path):
-            raise PermissionError(13, "the file is being used by another process")
-        return path.replace(target)
+def play(*lines, where=None):
+    one = session()
+    book = Journal.begin(one, None, where)
+    for line in lines:
+        one.say(line)
+    book.close()
+    return book.path
 
-    monkeypatch.setattr(Path, "rename", rename_as_windows_does)
-    runs = [session(), session()]
-    books = [Journal.begin(run, None, tmp_path, LINES[:1]) for run in runs]
-    books[1].close()
-    books[0].renew()
-    assert is_alive(books[0].path)
-    runs[0].say("crash a1")
-    books[0].close()
-    assert find_latest(tmp_path).path.read_text().endswith("crash a1\n")
+
+def continue_run(path, *lines):
+    resumed = journal.resume(path)
+    book = Journal.resume(resumed)
+    for line in lines:
+        resumed.session.say(line)
+    book.close()
+    return book.path
+
+
+def test_no_journal_is_deleted_however_many_follow(tmp_path):
+    played = [play(LINES[0], where=tmp_path) for _ in range(130)]
+    assert sorted(tmp_path.iterdir()) == played
+
+
+def test_a_session_has_no_file_before_the_first_move(tmp_path):
+    one = session()
+    book = Journal.begin(one, None, tmp_path)
+    with book.opening():
+        one.say(LINES[0])
+    assert list(tmp_path.iterdir()) == []
+    one.say(LINES[1])
+    assert journal.resume(book.path).session.state == one.state
+
+
+def test_a_resumed_run_becomes_the_latest_only_with_a_move_and_is_found_by_its_old_names():
+    first = play(LINES[0])
+    other = play(LINES[0])
+    assert continue_run(first) == first and find_latest().path == other
+    second = continue_run(first, LINES[1])
+    third = continue_run(second, LINES[2])
+    assert sorted(first.parent.iterdir()) == [other, third] and find_latest().steps == 3
+    assert find_run(first.name) == find_run(second.name) == third
+
+
+def test_a_run_that_another_window_has_continued_meanwhile_is_not_replaced(tmp_path):
+    one = session()
+    book = Journal.begin(one, None, tmp_path)
+    one.say(LINES[0])
+    resumed = journal.resume(book.path)
+    one.say("drop m2")
+    book.close()
+    Journal.resume(resumed)
+    resumed.session.say("drop m1")
+    assert journal.resume(book.path).session.state == one.state
+
+
+@posix_only  # Windows cannot delete an open file
+def test_a_journal_that_was_deleted_is_written_again_with_the_next_move(tmp_path):
+    one = session()
+    book = Journal.begin(one, None, tmp_path)
+    one.say(LINES[0])
+    book.path.unlink()
+    one.say(LINES[1])
+    assert journal.resume(book.path).session.state == one.state

@@ -10,13 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from playground.catalog import catalog, courses, plugins, protocol_index, scenario, scenarios
+from playground.catalog import catalog, courses, plugins, protocol_index, scenarios
 from playground.catalog.stored_names import locate_script, name_script
 from playground.folders import DATA_VARIABLE, data_folder
 from playground.session.journal import command_history, journal, last_session
 from playground.session.journal.journal import Journal
 from playground.session.playback import save
-from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.teaching.lecture import place as lecture
 from playground.tui.session.first_lessons import read_completed, record_completed
@@ -50,6 +49,7 @@ def limit_files(size: int) -> Iterator[None]:
 def play(name: str) -> Path:
     """Play the start of a scenario, and return its journal."""
     opened = OpenSession.open(name, 2)
+    opened.session.say("crash a1")
     opened.close()
     return opened.journal.path
 
@@ -97,14 +97,20 @@ def test_the_command_history_survives_a_failed_write_and_a_damaged_line() -> Non
     assert {path.name for path in data_folder().iterdir()} == {"completed.txt", "typed.txt"}
 
 
-def test_sessions_that_cannot_write_a_journal_delete_no_earlier_one(monkeypatch) -> None:
-    monkeypatch.setattr(journal, "MAX_JOURNALS", 2)
-    kept = [play("px_happy"), play("px_happy")]
-    playback = Playback(scenario.load(scenarios.find("px_happy")))
-    with limit_files(0):
-        for _ in range(3):
-            Journal.begin(playback.session, playback).close()
-    assert sorted(last_session.folder().iterdir()) == kept
+def test_a_full_disk_costs_no_earlier_journal_and_the_next_move_catches_up() -> None:
+    earlier = play("px_happy")
+    resumed = journal.resume(earlier)
+    book = Journal.resume(resumed)
+    with limit_files(10):
+        resumed.session.say("crash a2")
+    assert book.is_full and [*last_session.folder().iterdir()] == [earlier]
+    resumed.session.say("crash a3")
+    with limit_files(book.path.stat().st_size + 3):
+        resumed.session.say("recover a1")
+    assert book.is_full
+    resumed.session.say("recover a2")
+    [whole] = last_session.folder().iterdir()
+    assert book.error is None and journal.resume(whole).session.world.down == {"a3"}
 
 
 def test_nothing_stored_says_where_the_playground_is_installed() -> None:
@@ -112,7 +118,8 @@ def test_nothing_stored_says_where_the_playground_is_installed() -> None:
     play(str(script))
     record_completed(script)
     session = Session(catalog.load(str(protocol_index.files()["consensus/paxos"])), {})
-    Journal.begin(session, None, past=["crash a1"]).close()
+    Journal.begin(session, None)
+    session.say("crash a1")
     save.write(save.as_scenario(session, "Mine"), data_folder() / "saved.toml")
     here = lecture.LecturePlace(str(script), course=str(courses.find("semester")), part=3)
     lecture.publish(here)
@@ -146,6 +153,7 @@ def test_a_released_journal_of_another_installation_plays_the_included_lesson(
 
 def test_a_released_journal_finds_an_included_protocol_that_was_opened_by_path(tmp_path) -> None:
     opened = OpenSession.open("paxos")
+    opened.session.say("step")
     opened.close()
     gone = tmp_path / "old" / "protocols" / "consensus" / "paxos.py"
     store_as_released(opened.journal.path, protocol=str(gone))
