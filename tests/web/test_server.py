@@ -195,7 +195,8 @@ async def test_a_reload_resumes_a_visitors_run_which_nobody_else_gets() -> None:
         await tab.sees("in flight")
         await tab.type("x")
         await tab.sees("was lost")
-        place = {"resumed": "1", **await tab.gets("place")}
+        await tab.until(lambda: tab.sent["place"]["journal"])
+        place = {"resumed": "1", **tab.sent["place"]}
         await tab.socket.close()
         await (await served.tab(visitor="ann", **place)).sees("was lost")
         other = await served.tab(visitor="bob", **place)

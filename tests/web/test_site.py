@@ -173,6 +173,44 @@ def test_two_tabs_that_continue_one_run_keep_their_own(site: Site, new_tab: NewT
         assert tab.link().endswith(f"do=crash+{node}")
 
 
+def test_an_open_tab_finds_what_another_has_solved_and_continued(
+    site: Site, new_tab: NewTab
+) -> None:
+    waiting = new_tab()
+    waiting.open(site.address, "start here")
+    first = new_tab(beside=waiting)
+    first.open(f"{site.address}?open=task")
+    first.command("forge Note a>b text=bye")
+    first.command("deliver m2")
+    first.sees("Solved in")
+    waiting.page.bring_to_front()
+    waiting.page.keyboard.type("labs/task.toml\n")
+    waiting.sees("Solved in")
+    waiting.command("bookmark later")
+    waiting.has_done("bookmark later")
+    first.page.bring_to_front()
+    first.reload("Solved in")
+    first.has_done("bookmark later")
+
+
+def test_full_storage_is_offered_a_remedy(site: Site, new_tab: NewTab) -> None:
+    tab = new_tab()
+    for node in "ab":
+        tab.open(f"{site.address}?open=relay")
+        tab.command(f"crash {node}")
+        tab.has_done(f"crash {node}")
+        tab.page.goto("about:blank")
+    tab.open(f"{site.address}?open=relay")
+    tab.page.evaluate("""() => {
+        for (let size = 1 << 23, n = 0; size; )
+            try { localStorage.setItem(n++, "x".repeat(size)) } catch { size >>= 1 }
+    }""")
+    tab.command("duplicate m1")
+    tab.click("Delete 2 oldest runs")
+    tab.has_done("duplicate m1")
+    assert not tab.page.inner_text("#warning")
+
+
 def open_before_last_part(tab: Tab, site: Site, name: str) -> None:
     numbering = Numbering(scenario.load(scenarios.find(name)).scenario.step)
     done = numbering.last - 1
