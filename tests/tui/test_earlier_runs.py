@@ -80,7 +80,7 @@ async def test_leaving_asks_first_if_the_run_is_not_saved(disk, key):
     async with playing("px_happy") as d:
         opened = d.app.opened
         await d.command("crash a1")
-        await d.press("y", "enter", "s")  # keys that were typed ahead; it says so only once
+        await d.press("y", "space", "s")  # keys that were typed ahead; it says so only once
         assert d.where == "Play"
         await d.press(key)
         assert "and lose this run" in d.text()

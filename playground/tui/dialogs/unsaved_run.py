@@ -14,7 +14,7 @@ from playground.tui.keys.actions import key_of
 class UnsavedRun(PickScreen):
     """Returns "delete" for the `oldest` runs, or "leave" for what `leaving` names, such as "Quit".
 
-    The choices have no shortcuts, because keys that were typed ahead must not lose anything.
+    These have no shortcuts, because keys that were typed ahead must not lose anything.
     """
 
     def __init__(self, reason: str, oldest: Sequence[LastSession], leaving: str) -> None:
@@ -26,4 +26,5 @@ class UnsavedRun(PickScreen):
             items.append(Item(line((choice, "warn")), "delete"))
         if leaving:
             items.append(Item(line((f"{leaving}, and lose this run", "bad")), "leave"))
-        super().__init__("this run is not saved", items, at="stay")
+        remote = dict.fromkeys(("space", "pagedown"), "stay")  # a lecturer may have no other keys
+        super().__init__("this run is not saved", items, keys=remote, at="stay")
