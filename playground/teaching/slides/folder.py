@@ -14,14 +14,15 @@ from string import Template
 
 from playground.teaching.slides.compose import compose
 from playground.teaching.slides.page import Page
-from playground.teaching.slides.signed_files import write_signed
+from playground.teaching.slides.signed_files import find_users, write_signed
 from playground.teaching.slides.svg import render
 from playground.text.styled_text import make_visible, plain_text
 
 INDEX_NAME = "index.html"
 NOTES_NAME = "speaker-notes.txt"
 
-_OWN_NAMES = re.compile(rf"slide-\d{{3,}}\.svg|{re.escape(NOTES_NAME)}")
+_SLIDE_NAMES = re.compile(r"slide-\d{3,}\.svg")
+_OWN_NAMES = re.compile(rf"{_SLIDE_NAMES.pattern}|{re.escape(NOTES_NAME)}")
 
 
 def write_slides(pages: Sequence[Page], folder: Path, force: bool = False) -> None:
@@ -36,7 +37,7 @@ def write_slides(pages: Sequence[Page], folder: Path, force: bool = False) -> No
     contents[INDEX_NAME] = _render_index(pages[0].title, pictures)
     if notes := "".join(_render_notes(pages)):
         contents[NOTES_NAME] = notes
-    write_signed(folder, contents, _OWN_NAMES, force)
+    write_signed(folder, contents, _OWN_NAMES, find_users(folder, _SLIDE_NAMES), force)
 
 
 def _render_index(title: str, pictures: Sequence[str]) -> str:

@@ -17,12 +17,31 @@ from playground.text.writing import has_content, write_folder
 
 _SIGNATURE = Signature("<!-- playground slides", " -->")
 _REMEDY = "choose another folder, or pass --force"
+_MARKDOWN_SUFFIXES = (".md", ".markdown", ".qmd", ".rmd")
 _IMAGE_NAME = re.compile(r"image-[0-9a-f]{16}\.\w+")
 
 
 def name_image(data: bytes, suffix: str) -> str:
     """Return the name that signs an image."""
     return f"image-{compute_checksum(data)}{suffix}"
+
+
+def find_users(folder: Path, names: re.Pattern[str], own: Collection[str] = ()) -> dict[str, Path]:
+    """Map each of the `names` that a Markdown file mentions to that file, unless it is one of the
+    export's `own`. Raises BadInput.
+    """
+    users: dict[str, Path] = {}
+    try:
+        for path in (folder / name for name in _list_names(folder) if name not in own):
+            if path.suffix.lower() in _MARKDOWN_SUFFIXES and path.is_file():
+                # The names are ASCII, so this finds them in any encoding, also in UTF-16.
+                text = path.read_bytes().replace(b"\0", b"").decode("latin-1")
+                up = "" if path.parent == folder else r"\.\./"
+                found = re.finditer(f"{up}({names.pattern})", text)
+                users |= {each[1]: path for each in found}
+    except OSError as error:
+        raise BadInput(f"{error.filename} can't be read: {error.strerror}") from None
+    return users
 
 
 def is_changed_by(path: Path, content: str | bytes) -> bool:
@@ -38,11 +57,11 @@ def write_signed(
     folder: Path,
     files: Mapping[str, str | bytes],
     own_names: re.Pattern[str],
+    users: Mapping[str, Path],
     force: bool,
-    kept: Collection[str] = (),
 ) -> None:
     """Write texts and images, and delete the signed files with `own_names` that are left over,
-    except those that are to be `kept`.
+    except those that have `users`.
 
     Names are relative to `folder`, and at most one folder deep. Raises BadInput, and changes
     nothing, if writing fails or, without `force`, would destroy the user's work.
@@ -50,7 +69,12 @@ def write_signed(
     try:
         if folder.exists() and not folder.is_dir():
             raise BadInput(f"{folder} is not a folder; slides need one, such as -o slides")
-        stale = _list_stale(folder, {*files, *kept}, own_names)
+        stale = _list_stale(folder, {*files, *users}, own_names)
+        for name in [] if force else sorted(files.keys() & users.keys()):
+            if is_changed_by(folder / name, files[name]):
+                raise BadInput(
+                    f"{folder / name} would change, and {users[name]} uses it; {_REMEDY}"
+                )
         for path in [*(folder / name for name in files), *stale]:
             _check_replaceable(path, force)
         write_folder(folder, {name: _encode(each) for name, each in files.items()}, stale)

@@ -10,6 +10,7 @@ from xml.etree import ElementTree
 import pytest
 
 from playground.catalog import comparisons
+from playground.teaching.slides.folder import write_slides
 from playground.teaching.slides.markdown import write_markdown
 from playground.teaching.slides.page import Image, Page, Paragraph, Table
 from playground.teaching.slides.slide import Figure, Text
@@ -215,14 +216,16 @@ def test_a_renamed_deck_keeps_its_pictures(tmp_path: Path, name: str, encoding: 
     assert [path.name for path in tmp_path.glob("fig/*")] == ["01-title-01.svg"]
 
 
-def test_force_spares_an_edited_image_of_another_deck(tmp_path: Path) -> None:
-    write_markdown([COVER, make_text_page(IMAGE)], tmp_path)
-    [image] = tmp_path.glob("fig/*")
-    image.write_bytes(b"Mine")
+def test_slides_that_a_markdown_file_uses_are_kept(tmp_path: Path) -> None:
+    write_slides([COVER, *map(make_figure_page, "ab")], tmp_path)
     (tmp_path / "old").mkdir()
-    (tmp_path / "old/monday.md").write_text(f"![](../fig/{image.name})")
+    (tmp_path / "old/monday.md").write_text("![](../slide-003.svg)")
+    used = (tmp_path / "slide-003.svg").read_bytes()
     with pytest.raises(BadInput, match=r"monday\.md uses it"):
-        write_markdown([COVER, make_text_page(IMAGE)], tmp_path, force=True)
+        write_slides([COVER, *map(make_figure_page, "ac")], tmp_path)
+    write_slides([COVER], tmp_path)
+    assert (tmp_path / "slide-003.svg").read_bytes() == used
+    assert not (tmp_path / "slide-002.svg").exists()
 
 
 def test_a_failed_export_leaves_the_old_one_whole(
