@@ -29,11 +29,10 @@ from playground.cli.out import (
     print_text,
     print_warning,
 )
-from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.text.shell import join, quote
 from playground.text.signing import check_replaceable, is_replaceable
-from playground.text.writing import has_content, write_text
+from playground.text.writing import write_text
 
 if TYPE_CHECKING:
     from playground.checking.model_checker.result import Bound, Bounds, Progress
@@ -51,14 +50,10 @@ LONGER = 5
 
 
 class Destination(NamedTuple):
-    """Where to save a run. A file there is replaced only if it still has this modification time."""
+    """Where to save a run, and whether the user has passed --force."""
 
     path: Path
-    modified: int | None
-
-
-def _read_modification_time(path: Path) -> int | None:
-    return path.stat().st_mtime_ns if has_content(path) or path.is_dir() else None
+    force: bool
 
 
 def check_options(
@@ -78,13 +73,11 @@ def check_options(
         raise BadInput(f"--save takes a .toml or .py file, not {save}")
     if not save.absolute().parent.is_dir():
         raise BadInput(f"{save} can't be written: there is no folder {save.parent}")
-    if is_default and (save.is_dir() or not (force or is_replaceable(save, SIGNATURE))):
-        return Destination(save, modified=None)
     if save.is_dir() or not os.access(save.absolute().parent, os.W_OK):
         raise BadInput(f"{save} can't be written; choose another file")
-    if not force:
+    if not (force or is_default):
         check_replaceable(save, SIGNATURE)
-    return Destination(save, _read_modification_time(save))
+    return Destination(save, force)
 
 
 class StartingPoint(NamedTuple):
@@ -363,9 +356,9 @@ def try_saving(format_file: Callable[[Path], str], save: Destination | None) -> 
     try:
         with redirect_stdout(sys.stderr):
             content = SIGNATURE.sign(format_file(path))
-        if _read_modification_time(path) not in (None, save.modified):
-            names = (save.path.with_stem(f"{save.path.stem}_{n}") for n in count(2))
-            path = next(n for n in names if not os.path.lexists(n) or try_read_text(n) == content)
+        others = (save.path.with_stem(f"{save.path.stem}_{n}") for n in count(2))
+        while not (save.force or is_replaceable(path, SIGNATURE)):  # it may have been edited since
+            path = next(others)
         write_text(content, path)
     except BadInput as bad:
         print_error(str(bad))

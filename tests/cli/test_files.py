@@ -46,8 +46,7 @@ def test_an_edited_run_is_refused_before_the_search(cli, name):
     assert ran.status == 2 and "was edited" in ran.err and not ran.out
 
 
-@pytest.mark.parametrize("force", [[], ["--force"]])
-def test_a_file_written_during_a_search_is_kept_and_so_is_the_run(cli, monkeypatch, force):
+def test_a_file_written_during_a_search_is_kept_and_so_is_the_run(cli, monkeypatch):
     start = search_shared.starting_point
 
     def write_and_start(*arguments):
@@ -55,7 +54,7 @@ def test_a_file_written_during_a_search_is_kept_and_so_is_the_run(cli, monkeypat
         return start(*arguments)
 
     monkeypatch.setattr(search_shared, "starting_point", write_and_start)
-    ran = cli(*SEARCH, "--save", "bug.toml", *force)
+    ran = cli(*SEARCH, "--save", "bug.toml")
     assert ran.status == 1 and "Saved as bug_2.toml" in ran.out
     assert Path("bug.toml").read_text() == "mine"
     assert cli("check", "bug_2.toml").status == 0
