@@ -19,6 +19,8 @@ class Storage:
         """
         self._home = home
         self._folders = folders
+        self._listings: dict[str, list[os.DirEntry[str]]] = {}
+        self._written: set[str] = set()  # by this tab
         self._shared = {name for name, _ in self._file_stamps()}
         for name, text in stored.items():
             path = home / name
@@ -48,6 +50,7 @@ class Storage:
         for name, stamp in self._seen.items():
             if before.get(name) != stamp:
                 changed[name] = (self._home / name).read_bytes().decode(BYTE_ENCODING)
+        self._written |= changed.keys()
         return changed
 
     def _file_stamps(self) -> Iterator[tuple[str, tuple[int, int]]]:
@@ -55,15 +58,26 @@ class Storage:
         waiting = [str(folder) for folder in self._folders]
         prefix = len(str(self._home)) + 1  # the characters before a path's relative part
         while waiting:
-            try:
-                entries = list(os.scandir(waiting.pop()))
-            except FileNotFoundError:
-                continue
-            for entry in entries:
-                if entry.is_dir():
+            for entry in self._list_folder(waiting.pop()):
+                name = entry.path[prefix:]
+                # An entry caches its status. That is enough for thousands of journals, since a
+                # session appends only to one that it has created.
+                if name.endswith(".journal") and name not in self._written:
+                    yield name, _stamp(entry.stat())
+                elif entry.is_dir():
                     waiting.append(entry.path)
-                elif entry.name.lower().endswith(SUFFIXES):
-                    yield entry.path[prefix:], _stamp(entry.stat())
+                elif name.lower().endswith(SUFFIXES):
+                    yield name, _stamp(os.stat(entry))  # noqa: PTH116
+
+    def _list_folder(self, folder: str) -> list[os.DirEntry[str]]:
+        """List a folder anew only if its time is no longer 0, to which each listing sets it."""
+        try:
+            if folder not in self._listings or os.stat(folder).st_mtime_ns:  # noqa: PTH116
+                os.utime(folder, (0, 0))
+                self._listings[folder] = [*os.scandir(folder)]
+        except FileNotFoundError:
+            return []
+        return self._listings[folder]
 
 
 def _restore(path: Path, text: str) -> None:
