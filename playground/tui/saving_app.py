@@ -72,7 +72,8 @@ class SavingApp(BaseApp):
                 journal.error = None
                 leave()
             elif choice == "delete":
-                self._make_room(journal, oldest)
+                delete = partial(self._make_room, journal, oldest)
+                self.push_screen(unsaved_run.confirm_deletion(len(oldest), delete))
 
         if not isinstance(self.screen, unsaved_run.UnsavedRun):
             reason = "Storage is full." if is_full else _describe_error(journal)

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import errno
+from pathlib import Path
 
 import pytest
 
 from playground.session.journal import journal, last_session
 from playground.session.journal.last_session import find_all, folder
+from playground.teaching.lecture import place as lecture_place
 from playground.tui.app import Playground
 from playground.tui.screens.menu_entries import LATEST_RUNS, all_entries
 from playground.tui.session.open_session import OpenSession
@@ -31,10 +33,10 @@ def disk(monkeypatch):
     disk = {"room": 0}
     append = journal._append
 
-    def append_if_room(file, lines):
+    def append_if_room(file, text):
         if len([*folder().iterdir()]) > disk["room"]:
             raise OSError(errno.ENOSPC, "No space left on device")
-        append(file, lines)
+        append(file, text)
 
     monkeypatch.setattr(journal, "_append", append_if_room)
     return disk
@@ -69,7 +71,9 @@ async def test_full_storage_offers_the_oldest_runs_but_none_of_a_challenge(disk)
     async with playing("paxos") as d:
         await d.press("x")
         assert "Storage is full" in d.text() and "50 oldest runs, up to 2019-03-01" in d.text()
-        await d.press("down", "enter")
+        await d.press("down", "enter", "enter", "down", "enter")  # as in play
+        assert len([*find_all()]) == 61
+        await d.press(*"delete", "enter")
         assert d.where == "Play" and d.app.opened.journal.error is None
     assert [run.subject for run in find_all()] == ["paxos", *["px_happy"] * 10, "one_forged_yes"]
 
@@ -98,3 +102,14 @@ async def test_quitting_saves_the_run_if_there_is_room_by_then(disk):
         await d.press("q")
         assert d.app.return_value == 0
     assert [run.subject for run in find_all()] == ["paxos"]
+
+
+@on_screen
+async def test_a_lecture_without_a_move_can_be_followed_but_leaves_no_journal():
+    async with playing("paxos") as d:
+        await d.press("L")
+        here, _ = lecture_place.read()
+        follower = journal.JournalFollower(Path(here.journal))
+        follower.replay(here.size)
+        assert follower.session.state == d.session.state
+    assert [*find_all()] == []

@@ -207,6 +207,8 @@ def test_full_storage_is_offered_a_remedy(site: Site, new_tab: NewTab) -> None:
     }""")
     tab.command("duplicate m1")
     tab.click("Delete 2 oldest runs")
+    tab.sees("type delete")
+    tab.page.keyboard.type("delete\n")
     tab.has_done("duplicate m1")
     assert not tab.page.inner_text("#warning")
 

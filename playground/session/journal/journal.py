@@ -114,6 +114,11 @@ class Journal:
         return self._file is not None
 
     @property
+    def text(self) -> str:
+        """What the file holds once it is written, or "" if the journal records nothing."""
+        return _join_lines([self._header, *self._lines]) if self._header else ""
+
+    @property
     def is_full(self) -> bool:
         """Whether the last move could not be written for lack of space."""
         return self.error is not None and self.error.errno in NO_SPACE_ERRORS
@@ -127,7 +132,7 @@ class Journal:
         replaces = self._continues(earlier) and not is_alive(earlier)
         path = earlier.with_name(choose_name(earlier if replaces else None))
         try:
-            self._file = _create(path, [self._header, *self._lines])
+            self._file = _create(path, self.text)
         except OSError as error:
             self.error = error
             return
@@ -157,7 +162,7 @@ class Journal:
         self._lines.append(line)
         if self._file is not None and self._has_own_file():
             try:
-                _append(self._file, [line])
+                _append(self._file, f"{line}\n")
             except OSError as error:
                 self.close()
                 self.error = error
@@ -182,14 +187,14 @@ class Journal:
         return self._lines[: len(lines)] == lines
 
 
-def _create(path: Path, lines: Sequence[str]) -> int:
+def _create(path: Path, text: str) -> int:
     """Write a new file whole or not at all, and return it open and locked. Raises OSError."""
     path.parent.mkdir(parents=True, exist_ok=True)
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
     file = os.open(path, flags, 0o600)
     try:
         try_lock(file)
-        _append(file, lines)
+        _append(file, text)
     except OSError:
         os.close(file)
         path.unlink()
@@ -197,8 +202,12 @@ def _create(path: Path, lines: Sequence[str]) -> int:
     return file
 
 
-def _append(file: int, lines: Sequence[str]) -> None:
-    data = "".join(f"{line}\n" for line in lines).encode(errors="backslashreplace")
+def _join_lines(lines: Iterable[str]) -> str:
+    return "".join(f"{line}\n" for line in lines)
+
+
+def _append(file: int, text: str) -> None:
+    data = text.encode(errors="backslashreplace")
     if os.write(file, data) < len(data):
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
@@ -212,7 +221,7 @@ def rewrite(path: Path, header: dict[str, Any], lines: Sequence[str]) -> Path:
         path = path.with_name(choose_name())
         with suppress(OSError):  # writing reports it
             path.touch(0o600)
-    write_text("".join(f"{line}\n" for line in (json.dumps(header), *lines)), path)
+    write_text(_join_lines([json.dumps(header), *lines]), path)
     return path
 
 

@@ -10,8 +10,13 @@ from contextlib import suppress
 from pathlib import Path
 
 from playground.catalog.course import CoursePlace
+from playground.folders import data_folder
+from playground.session.journal.journal import Journal
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.place import DisplaySettings, LecturePlace, publish
+from playground.text.errors import BadInput
+from playground.text.signing import compute_checksum
+from playground.text.writing import has_content, write_text
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.rule_pages import RulesNarrator
@@ -42,13 +47,28 @@ def publish_run(
             last_events = (events.stop - 1 for events, _ in script.executed)
             done = sum(1 for last in last_events if last <= left)
         place = place._replace(step=done, diverged=left is not None)
-    if narrator.lectured and (script is None or place.diverged):
-        opened.journal.store()  # even before a move, since no script leads followers here
-    if opened.journal.writing:
-        with suppress(OSError):
-            journal = opened.journal.path
+    with suppress(OSError, BadInput):
+        if journal := _share_journal(opened.journal):
             place = place._replace(journal=str(journal), size=journal.stat().st_size)
     publish(place._replace(since=since, look=look))
+
+
+def _share_journal(journal: Journal) -> Path | None:
+    """Return the file for followers to replay. Before the first move, that is a copy, whose name
+    changes with its content. Raises OSError and BadInput.
+    """
+    if journal.writing:
+        return journal.path
+    if not (text := journal.text):
+        return None
+    copy = data_folder() / f"lecture-{compute_checksum(text.encode(errors='replace'))}.run"
+    if not has_content(copy):
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        for earlier in copy.parent.glob("lecture-*.run"):
+            earlier.unlink()
+        copy.touch(0o600)  # as private as a journal
+        write_text(text, copy)
+    return copy
 
 
 def publish_lanes(

@@ -244,7 +244,10 @@ def test_a_session_has_no_file_before_the_first_move(tmp_path):
     assert journal.resume(book.path).session.state == one.state
 
 
-def test_a_resumed_run_becomes_the_latest_only_with_a_move_and_is_found_by_its_old_names():
+def test_a_resumed_run_becomes_the_latest_only_with_a_move_and_is_found_by_its_old_names(
+    tmp_path, monkeypatch
+):
+    monkeypatch.setenv("PLAYGROUND_DATA", str(tmp_path))
     first = play(LINES[0])
     other = play(LINES[0])
     assert continue_run(first) == first and find_latest().path == other
