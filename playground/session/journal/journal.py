@@ -31,6 +31,7 @@ from playground.session.journal.last_session import (
     SCRIPT_PREFIX,
     SOLVED_LINE,
     choose_name,
+    find_run,
     folder,
     is_alive,
     read,
@@ -248,6 +249,14 @@ def begin_resume(path: Path) -> LongTask[ResumedSession]:
     session, playback = _open_session(header)
     parts = _replay_lines(path, session, playback, lines)
     return LongTask(str(header.get("title")), sum(map(_estimate_steps, lines)), parts)
+
+
+def begin_resume_named(name: str) -> LongTask[ResumedSession]:
+    """Work like `begin_resume`, for a run that another window may have continued since."""
+    path = find_run(name)
+    if path is None:
+        raise BadInput("this run has been deleted")
+    return begin_resume(path)
 
 
 def _replay_lines(
