@@ -27,7 +27,7 @@ def grade_class(cli, counted, left_out, *options):
     write({f"in/{name}": text for name, text in (counted | left_out).items()})
     ran = cli("grade", "--json", "--challenge", "task.toml", *options, "in")
     assert {Path(row["file"]) for row in ran.json["results"]} == {Path("in", n) for n in counted}
-    assert len(ran.json["warnings"]) == len(left_out)
+    assert sum(each.startswith("left out") for each in ran.json["warnings"]) == len(left_out)
     for name in left_out:
         assert f"left out {Path('in', name)} (" in ran.err
     return ran
@@ -76,7 +76,19 @@ def test_the_best_of_several_attempts_counts(cli):
         "Lab_c_attempt_2026-03-02-10-00-00_s.toml",
         "1-9 - D - Mar 2, 2026 1000 AM - s.toml",
     ]
-    assert grade_class(cli, counted, dict.fromkeys(others, UNFINISHED)).status == 0
+    ran = grade_class(cli, counted, dict.fromkeys(others, UNFINISHED))
+    assert ran.status == 0 and len(ran.json["warnings"]) == len(others)
+
+
+@pytest.mark.parametrize("prefix", ["lab_1", "cs_425"])
+@pytest.mark.parametrize("endings", [("ann", "bob"), ("team-1", "team-2")])
+def test_answers_whose_names_end_differently_have_a_row_each(cli, prefix, endings):
+    first, second = (f"{prefix}_{1001 + n}_{each}.toml" for n, each in enumerate(endings))
+    ran = grade_class(cli, {first: GOOD, second: UNFINISHED, "doe_77_900_s.toml": GOOD}, {})
+    name = prefix.partition("_")[0]
+    assert [row["student"] for row in ran.json["results"]].count(name) == 2
+    [warning] = ran.json["warnings"]
+    assert all(word in warning for word in (first, second, "Canvas", repr(name)))
 
 
 def test_a_student_has_a_row_for_each_challenge(cli):

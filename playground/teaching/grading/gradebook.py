@@ -1,19 +1,23 @@
-"""Chooses the rows of a gradebook: at most one for each student and challenge.
+"""Chooses the rows of a gradebook: usually one for each student and challenge.
 
 Of a student's files for one challenge, the best counts. A file that counts for no challenge, such
 as an attachment, has a row only if the student has no other, so that nobody is missing. A file
 without a student, or one that Ctrl-C has kept from being graded, always has a row. So has a
 solution whose student is doubtful, since leaving it out might cost another student the grade.
+
+A label of Canvas may always be a naming convention, as in "lab_1_1001_ann.toml". So answers whose
+names end differently after such a label do not replace each other.
 """
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from playground.teaching.grading.rows import GradeRow
-from playground.teaching.grading.students import Student, is_toml
+from playground.teaching.grading.students import Student, find_ending, is_toml
 from playground.text.english import join_words
 
 
@@ -21,7 +25,8 @@ def choose_rows(
     rows: Sequence[GradeRow], challenges: Sequence[str] = ()
 ) -> tuple[list[GradeRow], list[str]]:
     """Return the rows that count, in their order, and a warning for each of the others. It names
-    those of the `challenges` for which the student has no row.
+    those of the `challenges` for which the student has no row. A student with several rows for one
+    challenge gets a warning too.
     """
     by_student: dict[Student, list[GradeRow]] = defaultdict(list)
     for row in rows:
@@ -30,17 +35,45 @@ def choose_rows(
     warnings: dict[GradeRow, str] = {}
     for own_rows in by_student.values():
         warnings |= _find_omissions(own_rows, challenges)
-    return [row for row in rows if row not in warnings], list(warnings.values())
+    chosen = [row for row in rows if row not in warnings]
+    return chosen, [*_explain_repeats(chosen), *warnings.values()]
+
+
+def _explain_repeats(rows: Sequence[GradeRow]) -> Iterator[str]:
+    """Say how the names were read, for each student with several rows for one challenge."""
+    answers: dict[tuple[Student, str], list[str]] = defaultdict(list)
+    for row in filter(_is_attempt, rows):
+        if row.student:
+            answers[row.student, row.judged_by].append(row.file)
+    for (student, challenge), files in answers.items():
+        if len(files) > 1:
+            yield (
+                f"{len(files)} answers to {challenge}, such as {files[0]} and {files[1]}, are "
+                f"named like Canvas's files of one student, {student.name!r}; each has a row, "
+                "so count only one if they are by one student"
+            )
+
+
+def _name_answers(rows: Sequence[GradeRow]) -> dict[GradeRow, tuple[str, str]]:
+    """Return each attempt's challenge and ending. Canvas adds "-1" to a name that is used again."""
+    endings = {row: find_ending(Path(row.file)) for row in rows if _is_attempt(row)}
+    used = {*endings.values()}
+    names = {}
+    for row, ending in endings.items():
+        original = re.sub(r"-\d+$", "", ending)
+        names[row] = row.judged_by, original if original in used else ending
+    return names
 
 
 def _find_omissions(rows: Sequence[GradeRow], challenges: Sequence[str]) -> dict[GradeRow, str]:
     """Return those of one student's rows that do not count, each with its warning."""
     # The sort is stable, so the last of equals counts: platforms number uploads in ascending order.
     ranked = sorted(rows, key=_rank)
-    best_attempts = {row.judged_by: row for row in ranked if _is_attempt(row)}
+    answers = _name_answers(rows)
+    best_attempts = {answers[row]: row for row in ranked if row in answers}
     omissions = {}
     for row in rows:
-        counted = best_attempts[row.judged_by] if _is_attempt(row) else ranked[-1]
+        counted = best_attempts[answers[row]] if row in answers else ranked[-1]
         if row != counted and not _always_has_row(row):
             omissions[row] = _explain_omission(row, counted)
     covered = {row.judged_by for row in rows if row not in omissions}

@@ -70,6 +70,14 @@ def find_student(file: Path) -> Student | None:
     return Student(fields["name"], fields.get("id", ""), fields.get("account", ""))
 
 
+def find_ending(file: Path) -> str:
+    """Return what follows a label of Canvas in a file's name, up to the suffix, or ""."""
+    label = _match_label(file)
+    if label is None or label.re not in _CANVAS_PATTERNS:
+        return ""
+    return file.name[label.end() :].lower().partition(".toml")[0]
+
+
 def is_ambiguous(file: Path) -> bool:
     """Check whether a person may have chosen what looks like a label, as in "lab_1_2026_a.toml"."""
     label = _match_label(file)
