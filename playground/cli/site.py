@@ -36,5 +36,7 @@ def command(
     size = build(Path(folder), shared, lambda step: print(step, flush=True))
     print_text(f"Wrote {folder} ({size / 1e6:.1f} MB).")
     if shared.files:
-        print_text(f"It publishes {', '.join(shared.files)}, with any notes and answers in them.")
+        print_text(
+            f"It publishes {', '.join(shared.files)}, with lessons and answers, but no notes."
+        )
     print_text(f"To try it: python -m http.server --bind 127.0.0.1 --directory {quote(folder)}")

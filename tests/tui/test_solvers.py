@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.catalog import scenarios
+from playground.catalog import scenario, scenarios
 from playground.checking.search.request import VERBS
 from playground.session.journal.journal import begin_resume
 from playground.tui.session.open_session import SOLVERS_OFF, OpenSession
@@ -83,3 +83,15 @@ async def test_saving_warns_exactly_if_the_run_is_no_solution():
             assert d.play.gestures.execute(line) is None
         await d.press()
         assert "done.toml" in d.notices() and "does not solve" not in d.notices()
+
+
+@pytest.mark.parametrize("solvers", ["true", "false"])
+def test_only_a_solved_challenge_is_saved_with_its_lesson_and_notes(solvers):
+    task = scenario.load(scenarios.find(CHALLENGE)).scenario
+    task.lesson = "GIVEAWAY"
+    task.step[0].notes = "GIVEAWAY"
+    task.challenge.solvers = solvers == "true"
+    Path("task.toml").write_text(scenario.dump(task))
+    for name, lines, count in (("a", (), 0), ("b", SOLUTION[:1], 0), ("c", SOLUTION, 2)):
+        saved = save(open_after("task.toml", *lines), name)
+        assert Path(saved).read_text().count("GIVEAWAY") == count

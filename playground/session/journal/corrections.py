@@ -25,7 +25,8 @@ def adopt_correction(journal: Path, own: Sequence[str] = ()) -> tuple[Path | Non
         now = scenario.load(path)
     except (OSError, ValueError, KeyError, TypeError, BadInput):  # free play, or nothing to adopt
         return journal, ""
-    if now.scenario == old or any(path == Path.cwd() / name for name in own):
+    is_same = scenario.omit_notes(now.scenario) == scenario.omit_notes(old)
+    if is_same or any(path == Path.cwd() / name for name in own):
         return journal, ""
     changed = f"This {'challenge' if now.scenario.challenge else 'scenario'} has been changed"
     if _describe_run(now.scenario) != _describe_run(old):

@@ -76,7 +76,8 @@ class Attempt:
         """Return the challenge's file if it has changed since this session read it."""
         with suppress(BadInput):
             now = scenario.load(self._file.path)
-            if now.scenario.challenge is not None and now.scenario != self._file.scenario:
+            is_same = scenario.omit_notes(now.scenario) == scenario.omit_notes(self._file.scenario)
+            if now.scenario.challenge is not None and not is_same:
                 return now
         return None
 

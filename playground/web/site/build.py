@@ -24,7 +24,7 @@ from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.text.signing import Signature, check_replaceable, compute_checksum
 from playground.text.writing import has_content, write_folder
-from playground.web.shared import SharedFiles
+from playground.web.shared import SharedFiles, read_without_notes
 from playground.web.site import runtime
 from playground.web.site.pack import compress, pack, with_bytecode
 from playground.web.wasm.paths import FILES_FOLDER, MANIFEST, PACKAGES, STANDARD_LIBRARY
@@ -110,7 +110,7 @@ def _python_files(shared: SharedFiles) -> Iterator[tuple[str, bytes]]:
     for package in ("playground", "protocols", "scenarios"):
         for path in (ROOT / package).rglob("*"):
             if path.suffix in (".py", ".toml", ".tcss", ".txt") and path.is_file():
-                yield f"{PACKAGES}/{path.relative_to(ROOT).as_posix()}", path.read_bytes()
+                yield f"{PACKAGES}/{path.relative_to(ROOT).as_posix()}", read_without_notes(path)
     for name in shared.files:
         yield f"{FILES_FOLDER}/{name}", shared.read(name)
     yield f"{FILES_FOLDER}/.keep", b""
