@@ -29,6 +29,8 @@ from traceback import extract_tb
 from types import CodeType, ModuleType
 from typing import Any, cast
 
+from playground import consent
+from playground.catalog import plugins
 from playground.catalog.packages import Member, find_member, find_rival, needs_package
 from playground.catalog.protocol_index import PROTOCOLS
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
@@ -182,7 +184,9 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     elif own_name in in_folder and not again:
         return sys.modules[own_name]
     _forget(name for name, file in files.items() if _hides_file_in(folder, name, file))
-    return _execute_file(path, own_name, is_protocol=True)
+    protocol = _execute_file(path, own_name, is_protocol=True)
+    consent.extend(path, list_sources(protocol))
+    return protocol
 
 
 def _is_in_python_package(name: str, module: ModuleType) -> bool:
@@ -210,6 +214,15 @@ def _check_file(path: Path) -> None:
         raise BadInput(f"there is no file {path}")
     if path.stem in sys.stdlib_module_names:
         raise BadInput(f"{path} has the name of a standard Python module; rename it")
+    if not _is_installed(path):
+        consent.require_file(path)
+
+
+def _is_installed(path: Path) -> bool:
+    """Check for a file of the playground's protocols, or one beside another package's scripts."""
+    folder = path.parent.resolve()
+    others = {script.parent.resolve() for script in plugins.find_scripts().values()}
+    return folder.is_relative_to(PROTOCOLS) or folder in others
 
 
 def find_imported(path: Path) -> ModuleType | None:

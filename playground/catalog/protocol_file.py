@@ -27,6 +27,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, TypeVar
 
+from playground import consent
 from playground.catalog.adopted_pictures import adopt_pictures, may_adopt
 from playground.catalog.arguments import convert_argument
 from playground.catalog.bugs import Bug
@@ -486,6 +487,8 @@ class ProtocolFile:
             return ProtocolFile(name_module(imported), imported)
         if is_program(str(layers)):  # only its setup() is used, so it needs no `ProgramFile`
             return ProtocolFile(*import_program(str(layers), folder))
+        if isinstance(layers, Layers) and (folder / str(layers)).is_file():  # a scenario has a str
+            consent.extend(Path(str(self.module.__file__)), [folder / str(layers)])
         return load_python_protocol(str(layers), folder, again=False)
 
     def over(self, nodes: Nodes, setup: Mapping[str, Any] = Map()) -> ProtocolFile:

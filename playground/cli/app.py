@@ -233,7 +233,7 @@ def playground(
         bool, typer.Option("--follow", help="Mirror that lecture, read-only.")
     ] = False,
     allow_programs: Annotated[  # `run` reads it, because it may follow any command
-        bool, typer.Option(FLAG, help="Start the programs that files name, without asking.")
+        bool, typer.Option(FLAG, help="Run the Python and the programs that files name, unasked.")
     ] = False,
     version: Annotated[
         bool,

@@ -170,7 +170,9 @@ def _check_script(name: str) -> _Checked:
     try:
         try:
             mask = _validate(name)
-        except NotAllowed:  # its protocol is a program
+        except NotAllowed as refusal:
+            if refusal.request:  # a Python file, since no user can agree to a program here
+                raise
             names_checked = False
             _validate_syntax(name)
     except BadInput as bad:

@@ -1,9 +1,12 @@
-"""Decides how a command line may get consent to start the programs that files name."""
+"""Decides how a command line gets consent for the programs and Python files that files name."""
 
 from __future__ import annotations
 
+import re
 import sys
 from contextlib import AbstractContextManager
+from functools import cache
+from pathlib import Path
 
 from playground import consent
 from playground.cli.out import escape_controls, is_in_browser
@@ -15,6 +18,12 @@ PROGRAM_COMMANDS = frozenset(
 )
 """The commands that may start an external program."""
 
+SCRIPT_COMMANDS = frozenset({"check", "play", "why", "export", "course", "grade"})
+"""The commands that take no Python file. One among their arguments has come from a pattern."""
+
+UNASKING_COMMANDS = frozenset({"grade", "serve", "site"})
+"""The commands that load only the user's own scripts. `grade` refuses the files of all others."""
+
 
 def remove_flag(arguments: list[str]) -> list[str]:
     """Return a command line without --allow-programs. Words after -- belong to a program."""
@@ -23,29 +32,41 @@ def remove_flag(arguments: list[str]) -> list[str]:
 
 
 def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
-    """Return a context manager that sets whether this command line may start external programs.
+    """Return a context manager that sets what this command line may run.
 
-    Raises BadInput if --allow-programs is given to a command that never starts programs.
+    Raises BadInput if --allow-programs is given to a command on which it has no effect.
     """
     first = next((word for word in arguments if not word.startswith("-")), "open")
     command = first if first in COMMANDS else "open"
     flagged = remove_flag(arguments) != arguments
-    if command not in PROGRAM_COMMANDS:
-        never = f"{command} never starts a program"
+    named = [] if command in SCRIPT_COMMANDS else _list_python_files(arguments)
+    never = f"{command} never starts a program"
+    ban = "" if command in PROGRAM_COMMANDS else f"{never}, but play and fuzz do"
+    if command in UNASKING_COMMANDS:
         if flagged:
             raise BadInput(f"{never}; leave out {consent.FLAG}")
-        return consent.set_policy(advice=f"{never}, but play and fuzz do")
+        return consent.set_policy(everything=True, ban=ban, named=named)
     if is_in_browser():
-        return consent.set_policy(advice="a session in a browser never starts one")
-    return consent.set_policy(flagged, _ask_consent, f"if you trust it, add {consent.FLAG}")
+        ban = "a session in a browser never starts one"
+        return consent.set_policy(flagged, ban=ban, named=named)
+    # With the cache, a refusal holds for all the scripts that name one file.
+    return consent.set_policy(flagged, cache(_ask_consent), ban, named)
 
 
-def _ask_consent(command: str) -> bool:
+def _list_python_files(arguments: list[str]) -> list[Path]:
+    """Return the paths that arguments may mean, also in values such as `--vary net=a.py,b.py`."""
+    words = [*arguments, *(part for word in arguments for part in re.split("[=,]", word))]
+    paths = {Path(word) for word in words if word.lower().endswith(".py")}
+    folders = {Path(), *(path.parent for path in paths)}  # a layer may lie beside its protocol
+    return [folder / path for folder in folders for path in paths]
+
+
+def _ask_consent(request: consent.ConsentRequest) -> bool:
     if not all(stream and stream.isatty() for stream in (sys.stdin, sys.stderr)):
         return False
     sys.stderr.write(
-        f"This would start the program {escape_controls(command)}, "
-        "with your permissions.\nStart it? [y/N] "
+        f"This would {escape_controls(request.action)}, with your permissions.\n"
+        "Allow it from now on? [y/N] "
     )
     sys.stderr.flush()
     return sys.stdin.readline().strip().lower() in ("y", "yes")

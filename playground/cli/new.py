@@ -13,6 +13,7 @@ from importlib.machinery import PathFinder
 from pathlib import Path
 from typing import Annotated
 
+from playground import consent
 from playground.catalog.program_names import is_program
 from playground.cli import names
 from playground.cli.options import argument, complete_among, option
@@ -75,6 +76,7 @@ def _create_protocol(path: Path) -> None:
         for file, template in ((path, "echo.py"), (test, "test_echo.py")):
             source = (SCAFFOLD / template).read_text("utf-8")
             write_text(re.sub(r"\b[Ee]cho\b", lambda m: words[m[0]], source), file)
+    consent.trust(path)
     print_text(f"Created {path} and its test {test}. Try these:")
     print_text(f"playground search {_quote_path(path)} --auto", indent=2)
     print_text(f"playground {_quote_path(path)}", indent=2)
@@ -108,6 +110,7 @@ def _create_change(path: Path, of: str, typed: list[str]) -> None:
     draft = ChangeDraft(protocol, path, chosen)
     with _create_all([path]):
         write_text(draft.write(), path)
+    consent.trust(path)
     copied = join_words(dict.fromkeys(each.title for each in chosen))
     print_text(f"Created {path} with a copy of {copied}. Edit it, then try these:")
     settings = " ".join(f"--set {quote(each)}" for each in draft.settings)
@@ -121,6 +124,8 @@ def _copy_programs(folder: Path) -> None:
             shutil.copytree(PROGRAMS, folder, ignore=shutil.ignore_patterns("__*"))
     except OSError as error:
         raise BadInput(f"{folder} can't be written: {_describe_copy_error(error)}") from None
+    for program in folder.iterdir():
+        consent.trust(program)
     print_text(f"Created {folder}, with example programs for Maelstrom's workloads. Try these:")
     correct = folder / "broadcast.py"
     faulty = folder / "broadcast_no_retry.py"

@@ -54,7 +54,7 @@ def resolve_program(
     if program.lower().endswith(".toml"):
         raise BadInput(f"{program} is not a program; a scenario names its own workload")
     program = _narrow_folder(program, workload)
-    consent.allow(Path(program), arguments)
+    consent.trust(Path(program), arguments)
     name = program_name(workload, program, arguments)
     if nodes is not None:
         sets = [*sets, f"nodes={nodes}"]

@@ -70,10 +70,29 @@ def test_the_flag_gives_consent_for_one_command(cli: Cli, line: str) -> None:
     assert cli("play", "run.toml").status == 2
 
 
-@pytest.mark.parametrize("command", ["check run.toml", "grade solution.toml", "serve run.toml"])
+@pytest.mark.parametrize("command", ["grade solution.toml", "serve run.toml"])
 def test_the_flag_is_refused_where_programs_never_start(cli: Cli, command: str) -> None:
     ran = cli(*command.split(), "--allow-programs")
     assert ran.status == 2 and "never starts a program" in ran.err
+
+
+def test_a_named_program_is_remembered_except_where_programs_never_start(cli: Cli) -> None:
+    cli("node", "node.py", "--workload", "echo")
+    STARTED.unlink()
+    assert "fine in form" in cli("check", "run.toml", "--allow-programs").out
+    assert cli("search", "run.toml").status == 2 and not STARTED.exists()
+    assert cli("play", "run.toml").status == 0 and STARTED.exists()
+
+
+def test_consent_to_arguments_holds_only_in_its_folder(monkeypatch: pytest.MonkeyPatch) -> None:
+    interpreter = Path(sys.executable)
+    consent.trust(interpreter, ["node.py"])
+    Path("other").mkdir()
+    with consent.set_policy():
+        consent.require(interpreter, ["node.py"])
+        monkeypatch.chdir("other")
+        with pytest.raises(consent.NotAllowed):
+            consent.require(interpreter, ["node.py"])
 
 
 def test_check_validates_the_form_without_the_program(cli: Cli) -> None:
@@ -131,7 +150,7 @@ def test_consent_covers_only_the_named_program() -> None:
 
 
 @pytest.mark.parametrize(("answer", "status"), [("", 2), ("y", 0)])
-def test_a_terminal_asks_first(answer: str, status: int) -> None:
+def test_a_terminal_asks_first_and_remembers(cli: Cli, answer: str, status: int) -> None:
     terminal = pexpect.spawn(
         sys.executable, ["-m", "playground", "play", "run.toml"], env=environment(), timeout=120
     )
@@ -141,6 +160,7 @@ def test_a_terminal_asks_first(answer: str, status: int) -> None:
     terminal.expect(pexpect.EOF)
     terminal.close()
     assert (terminal.exitstatus, STARTED.exists()) == (status, not status)
+    assert cli("play", "run.toml").status == status
 
 
 def test_other_commands_do_not_import_the_package() -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -22,10 +23,11 @@ from playground.tui.session.open_session import OpenSession
 if TYPE_CHECKING:
     from playground.session import simulate
     from playground.session.journal import reload
-    from playground.tui.dialogs import pick_screen, setup_screen
+    from playground.tui.dialogs import consent_screen, pick_screen, setup_screen
 else:
     simulate = lazy_import("playground.session.simulate")
     reload = lazy_import("playground.session.journal.reload")
+    consent_screen = lazy_import("playground.tui.dialogs.consent_screen")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
     setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
 
@@ -118,7 +120,9 @@ class RestartGestures(GesturePart):
         try:
             opened = OpenSession.set_up(old.session.protocol, command)
         except BadInput as error:
-            return error.brief
+            retry = partial(self._start, command)
+            is_asking = consent_screen.ask_if_refused(self.screen.app, error, retry)
+            return None if is_asking else error.brief
         self._pause()
         notice = f"the previous run {EARLIER_RUN_NOTE}" if old.journal.path.is_file() else ""
         self.screen.post_message(Restarted(opened, notice))

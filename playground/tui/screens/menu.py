@@ -31,12 +31,13 @@ from playground.tui.widgets.prose import Prose
 if TYPE_CHECKING:
     from playground.catalog import entry_search
     from playground.catalog.slides import IndexedSlide
-    from playground.tui.dialogs import setup_screen
+    from playground.tui.dialogs import consent_screen, setup_screen
     from playground.tui.screens import menu_preview
     from playground.tui.session import open_session
     from playground.tui.session.open_session import OpenSession
 else:
     open_session = lazy_import("playground.tui.session.open_session")
+    consent_screen = lazy_import("playground.tui.dialogs.consent_screen")
     setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
     menu_preview = lazy_import("playground.tui.screens.menu_preview")
     entry_search = lazy_import("playground.catalog.entry_search")
@@ -250,8 +251,13 @@ class Menu(ActionScreen):
             self.inform("highlight a protocol or a scenario to set it up")
             return
 
-        def start(command: str) -> None:
-            self.post_message(self.SetUp(open_session.OpenSession.set_up(protocol, command)))
+        def start(command: str) -> str | None:
+            try:
+                self.post_message(self.SetUp(open_session.OpenSession.set_up(protocol, command)))
+            except BadInput as error:
+                if not consent_screen.ask_if_refused(self.app, error, partial(start, command)):
+                    return error.sentence
+            return None
 
         try:
             protocol, setup = menu_preview.setup_of(entry)
@@ -259,7 +265,8 @@ class Menu(ActionScreen):
                 protocol, setup, start, "Starts a run without a script."
             )
         except BadInput as error:
-            self.notify(make_visible(error.brief), severity="warning", markup=False)
+            if not consent_screen.ask_if_refused(self.app, error, self.action_setup):
+                self.notify(make_visible(error.brief), severity="warning", markup=False)
         else:
             self.app.push_screen(form)
 

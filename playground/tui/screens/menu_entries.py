@@ -212,9 +212,9 @@ def _describe_protocol(entry: Entry) -> list[Line]:
 
 
 def _describe_comparison(entry: Entry) -> list[Line]:
-    from playground.teaching.compare.lanes import SideBySide
+    from playground.catalog.comparison import load
 
-    found = SideBySide(comparisons.find(entry.name)).comparison
+    found = load(comparisons.find(entry.name), []).comparison
     lines = [line((make_visible(found.title), "strong")), line((entry.name, "dim"))]
     lines += [(), *_conclude(entry, found.lesson), line(("Side by side:", "dim"))]
     for lane in found.lane:
