@@ -95,7 +95,8 @@ def test_an_unanswered_attempt_is_saved_without_the_conclusion():
 def test_feedback_needs_an_answer_and_keeps_it_on_a_web_page():
     source = scenario.load(scenarios.find("five_logs")).source
     Path("task.toml").write_text(source, newline="\n")
-    assert collect(["task.toml"]).read("task.toml").decode() == source
+    served = scenario.parse(collect(["task.toml"]).read("task.toml").decode(), Path("task.toml"))
+    assert served.scenario == scenario.omit_notes(scenario.load(Path("task.toml")).scenario)
     unanswered = source.replace("impossible = true", 'impossible = "?"')
     with pytest.raises(BadInput, match="feedback needs the answer"):
         Task(scenario.parse(unanswered, Path("task.toml")))

@@ -6,14 +6,17 @@ import pytest
 import tomli
 
 from playground.catalog import scenarios
+from playground.config import Config
 from playground.session.journal.corrections import adopt_correction
 from playground.text.errors import BadInput
 from playground.tui import host
 from playground.tui.session.open_session import OpenSession
 from playground.web import shared
 from playground.web.site import build, runtime
+from playground.web.visitor.app import VisitorApp
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.page import Arrival, WebPage
+from tests.tui.driver import on_screen, starting
 from tests.tui.saving import save
 
 NOTES = 'notes = "PRIVATE"\n'
@@ -63,6 +66,16 @@ def test_a_visitor_downloads_an_included_lesson_without_its_notes(course, monkey
     assert "\nnotes" in scenarios.find("px_duel").read_text(encoding="utf-8")
     saved = Path(save(OpenSession.open("px_duel", 99), "duel")).read_text(encoding="utf-8")
     assert "\nlesson" in saved and "\nnotes" not in saved
+
+
+@on_screen
+async def test_a_visitors_lecture_has_no_key_for_notes(course, monkeypatch):
+    page = WebPage(lambda *_: None, Arrival(100, 30, "?open=lesson.toml&until=1&lecture=1"))
+    visitor = VisitorHost(page, ["lesson.toml"], ["lesson.toml"])  # its file still has the notes
+    monkeypatch.setattr(host, "current", visitor)
+    async with starting(VisitorApp(page, visitor, Config())) as d:
+        await d.press("H")
+        assert "esc leave" in d.text() and "PRIVATE" not in d.text()
 
 
 def test_a_run_that_was_stored_with_notes_is_not_outdated_without_them(course):
