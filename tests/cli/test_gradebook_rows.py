@@ -72,6 +72,8 @@ def test_the_best_of_several_attempts_counts(cli):
     }
     others = [
         "a_1_502_s-1.toml",
+        "a_1_505_s_2.toml",
+        "a_1_506_s (1).toml",
         "b_2_503_s.toml",
         "Lab_c_attempt_2026-03-02-10-00-00_s.toml",
         "1-9 - D - Mar 2, 2026 1000 AM - s.toml",
@@ -82,9 +84,10 @@ def test_the_best_of_several_attempts_counts(cli):
 
 @pytest.mark.parametrize("prefix", ["lab_1", "cs_425"])
 @pytest.mark.parametrize("endings", [("ann", "bob"), ("team-1", "team-2")])
-def test_answers_whose_names_end_differently_have_a_row_each(cli, prefix, endings):
+@pytest.mark.parametrize("other", [UNFINISHED, "not TOML"], ids=["unfinished", "damaged"])
+def test_answers_whose_names_end_differently_have_a_row_each(cli, prefix, endings, other):
     first, second = (f"{prefix}_{1001 + n}_{each}.toml" for n, each in enumerate(endings))
-    ran = grade_class(cli, {first: GOOD, second: UNFINISHED, "doe_77_900_s.toml": GOOD}, {})
+    ran = grade_class(cli, {first: GOOD, second: other, "doe_77_900_s.toml": GOOD}, {})
     name = prefix.partition("_")[0]
     assert [row["student"] for row in ran.json["results"]].count(name) == 2
     [warning] = ran.json["warnings"]

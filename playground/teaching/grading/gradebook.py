@@ -20,6 +20,9 @@ from playground.teaching.grading.rows import GradeRow
 from playground.teaching.grading.students import Student, find_ending, is_toml
 from playground.text.english import join_words
 
+_COPY_NUMBER_PATTERN = re.compile(r"(?:-\d+|_\d| ?\(\d+\))$")
+"""Matches what Canvas, the key for saving and browsers add to a name that is used again."""
+
 
 def choose_rows(
     rows: Sequence[GradeRow], challenges: Sequence[str] = ()
@@ -42,7 +45,7 @@ def choose_rows(
 def _explain_repeats(rows: Sequence[GradeRow]) -> Iterator[str]:
     """Say how the names were read, for each student with several rows for one challenge."""
     answers: dict[tuple[Student, str], list[str]] = defaultdict(list)
-    for row in filter(_is_attempt, rows):
+    for row in filter(_is_answer, rows):
         if row.student:
             answers[row.student, row.judged_by].append(row.file)
     for (student, challenge), files in answers.items():
@@ -55,12 +58,12 @@ def _explain_repeats(rows: Sequence[GradeRow]) -> Iterator[str]:
 
 
 def _name_answers(rows: Sequence[GradeRow]) -> dict[GradeRow, tuple[str, str]]:
-    """Return each attempt's challenge and ending. Canvas adds "-1" to a name that is used again."""
-    endings = {row: find_ending(Path(row.file)) for row in rows if _is_attempt(row)}
+    """Return each answer's challenge and ending. That of a copy is the ending of its original."""
+    endings = {row: find_ending(Path(row.file)) for row in rows if _is_answer(row)}
     used = {*endings.values()}
     names = {}
     for row, ending in endings.items():
-        original = re.sub(r"-\d+$", "", ending)
+        original = _COPY_NUMBER_PATTERN.sub("", ending)
         names[row] = row.judged_by, original if original in used else ending
     return names
 
@@ -90,6 +93,12 @@ def _always_has_row(row: GradeRow) -> bool:
 def _is_attempt(row: GradeRow) -> bool:
     """Check whether the file was read and matched to a challenge."""
     return row.kind != "unreadable" and bool(row.judged_by)
+
+
+def _is_answer(row: GradeRow) -> bool:
+    """Check for an attempt, or for a damaged one whose name may be that of another student."""
+    file = Path(row.file)
+    return _is_attempt(row) or bool(row.judged_by and is_toml(file) and find_ending(file))
 
 
 def _rank(row: GradeRow) -> tuple[bool, bool, bool, bool, int, bool]:
