@@ -22,7 +22,7 @@ SCRIPT_COMMANDS = frozenset({"check", "play", "why", "export", "course", "grade"
 """The commands that take no Python file. One among their arguments has come from a pattern."""
 
 UNASKING_COMMANDS = frozenset({"grade", "serve", "site"})
-"""The commands that load only the user's own scripts. `grade` refuses the files of all others."""
+"""The commands that never ask. They load the user's own scripts, and `grade` guards the others."""
 
 
 def remove_flag(arguments: list[str]) -> list[str]:
@@ -56,9 +56,7 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
 def _list_python_files(arguments: list[str]) -> list[Path]:
     """Return the paths that arguments may mean, also in values such as `--vary net=a.py,b.py`."""
     words = [*arguments, *(part for word in arguments for part in re.split("[=,]", word))]
-    paths = {Path(word) for word in words if word.lower().endswith(".py")}
-    folders = {Path(), *(path.parent for path in paths)}  # a layer may lie beside its protocol
-    return [folder / path for folder in folders for path in paths]
+    return [Path(word) for word in words if word.lower().endswith(".py")]
 
 
 def _ask_consent(request: consent.ConsentRequest) -> bool:

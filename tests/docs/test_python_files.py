@@ -87,6 +87,15 @@ def test_the_users_own_script_needs_no_consent(line):
     assert try_line(line)[0]
 
 
+def test_a_solution_of_a_graded_challenge_opens_without_a_question():
+    task = 'challenge = { goal = "search", par = 1 }\n'
+    scenario = SCENARIO.format("own.py")
+    write({"own.py": PROTOCOL, "task.toml": scenario + task, "in/solution.toml": scenario})
+    assert is_refused("check in/solution.toml")
+    try_line("grade --challenge task.toml in")
+    assert "solution.toml: fine" in try_line("check in/solution.toml")[1]
+
+
 @pytest.mark.parametrize("line", SAFE)
 def test_another_command_neither_runs_it_nor_fails_early(line, monkeypatch):
     try_line("explain mine.py")
@@ -135,7 +144,7 @@ def test_imports_and_declared_layers_are_trusted_but_not_the_layers_of_a_scenari
         assert "t.toml: fine" in try_line("check t.toml")[1]
     write({"t.toml": SCENARIO.format("lab/top.py") + 'setup = { net = "../mine.py" }\n'})
     assert is_refused("check t.toml")
-    assert try_line("simulate lab/top.py --set net=../mine.py")[0]
+    assert try_line("simulate lab/top.py --set net=mine.py")[0]
 
 
 @pytest.mark.skipif(os.name != "posix", reason="links need privileges")

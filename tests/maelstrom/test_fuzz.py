@@ -24,8 +24,7 @@ def test_a_lost_broadcast_is_shrunk_saved_exported_and_rerun_after_the_fix(cli: 
     assert (ran.status, found["property"], found["bug"]) == (1, "converged", True)
     assert [line.split()[0] for line in found["trace"]] == ["ask", "deliver", "drop", "finish"]
 
-    assert "The facts that clash" in cli("why", saved, "--allow-programs").out
-    assert "add --allow-programs" in cli("why", saved).err
+    assert "The facts that clash" in cli("why", saved).out
     played = cli("play", saved, "--allow-programs", "--json")
     assert played.status == 0 and len(played.json["events"]) <= 15
     assert "gossip" in cli("export", saved, "--to", "mermaid", "--allow-programs").out

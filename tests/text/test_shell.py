@@ -149,7 +149,6 @@ UNQUOTED = {
     "cli/new_change.py": {"setting"},  # stored in the new file
     "cli/play_text.py": {"playback.seed"},
     "cli/search_way.py": {"line"},  # names the option that is wrong
-    "consent.py": {"FLAG"},
     "formats/jepsen/loading.py": {"right"},  # an included model
     "maelstrom/rust.py": {"binary.name", "','.join(binary.features)", "binary.manifest", "target"},
     "session/simulate_setups.py": {"name"},  # names the option that is wrong

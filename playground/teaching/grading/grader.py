@@ -23,8 +23,10 @@ from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path, PureWindowsPath
 
+from playground import consent
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.scenarios import CONTINUED_SUFFIX
+from playground.catalog.skimming import find_text
 from playground.teaching.grading import jobs
 from playground.teaching.grading.jobs import ChallengeRef, GradedParts
 from playground.teaching.grading.rows import GradeRow
@@ -60,6 +62,7 @@ def grade(
         grader = _Grader(worker, limits, chosen)
         for challenge in chosen:  # a mistake in one must raise now, and not fail each submission
             worker.run(partial(jobs.prepare, challenge), UNLIMITED)
+            _trust_protocol(challenge.path)
         graded = grader.grade_each(submissions) if submissions else map(grader.prove, chosen)
         for row in graded:
             rows[row.file] = row
@@ -69,6 +72,13 @@ def grade(
         if rows[each.file].kind != "challenge":
             rows[each.file] = rows[each.file]._replace(student=each.student)
     return list(rows.values())
+
+
+def _trust_protocol(challenge: Path) -> None:
+    """Remember the teacher's own Python file, because the solutions name it too."""
+    file = challenge.parent / find_text(try_read_text(challenge), "protocol")
+    if file.suffix.lower() == ".py" and file.is_file():
+        consent.trust(file)
 
 
 def find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
