@@ -34,7 +34,7 @@ def remove_flag(arguments: list[str]) -> list[str]:
 def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
     """Return a context manager that sets what this command line may run.
 
-    Raises BadInput if --allow-programs is given to a command on which it has no effect.
+    Raises BadInput if --allow-programs is given to a command that never asks.
     """
     first = next((word for word in arguments if not word.startswith("-")), "open")
     command = first if first in COMMANDS else "open"
