@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 
 from playground import consent
-from playground.cli.out import escape_controls, is_in_browser
+from playground.cli.out import escape_controls
 from playground.cli.table import COMMANDS
 from playground.text.errors import BadInput
 
@@ -46,9 +46,6 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
         if flagged:
             raise BadInput(f"{never}; leave out {consent.FLAG}")
         return consent.set_policy(everything=True, ban=ban, named=named)
-    if is_in_browser():
-        ban = "a session in a browser never starts one"
-        return consent.set_policy(flagged, ban=ban, named=named)
     # With the cache, a refusal holds for all the scripts that name one file.
     return consent.set_policy(flagged, cache(_ask_consent), ban, named)
 

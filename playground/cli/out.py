@@ -74,10 +74,6 @@ def is_dumb_terminal() -> bool:
     return os.environ["TERM"] in ("", "dumb", "unknown")
 
 
-def is_in_browser() -> bool:
-    return os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver")
-
-
 def colour_text(text: str, style: str, stream: TextIO | None = None) -> str:
     """Colour the text if the stream supports it. The text must be complete without the colour."""
     if style not in STYLES or os.environ.get("NO_COLOR") or not is_terminal(stream):

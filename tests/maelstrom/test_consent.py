@@ -109,13 +109,6 @@ def test_grade_starts_no_program_even_for_a_trusted_challenge(cli: Cli) -> None:
     assert not STARTED.exists()
 
 
-def test_a_visitor_of_serve_cannot_consent(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("TEXTUAL_DRIVER", "textual.drivers.web_driver:WebDriver")
-    for arguments in (["run.toml"], ["run.toml", "--allow-programs"]):
-        assert "a session in a browser never starts one" in cli(*arguments).err
-    assert not STARTED.exists()
-
-
 @pytest.mark.slow
 def test_the_process_of_a_visitor_refuses_a_listed_scenario() -> None:
     arrival = {"width": 80, "height": 24, "link": "?open=run.toml"}
