@@ -32,8 +32,6 @@ Source   Kaashoek and Tanenbaum, "Group Communication in the Amoeba Distributed 
 Aliases  fixed sequencer, sequencer-based total order, Amoeba
 """
 
-from typing_extensions import override
-
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered
@@ -147,7 +145,6 @@ class Uniform(Process):
         super().begin()
         self.acks, self.stable = Map(), frozenset()
 
-    @override
     def is_uniform(self) -> bool:
         return True
 

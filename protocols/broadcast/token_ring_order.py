@@ -34,8 +34,6 @@ Aliases  Totem, moving sequencer, token-based total order
 
 from typing import Annotated
 
-from typing_extensions import override
-
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
 from playground.protocol import always, broadcast, in_flight, pids, ranked, upon
 from playground.protocol.broadcast import Broadcast
@@ -136,7 +134,6 @@ class Process(Member):
 class Uniform(Process):
     """A process that delivers a message only when the token shows that all members have it."""
 
-    @override
     def is_uniform(self) -> bool:
         return True
 

@@ -31,7 +31,7 @@ def advise(monkeypatch):
 
 
 def test_every_extra_that_a_command_may_need_has_advice():
-    assert REQUIREMENTS.keys() == DECLARED.keys() - {"dev", "docs", "fast"}
+    assert REQUIREMENTS.keys() == DECLARED.keys() - {"dev", "docs"}
 
 
 @pytest.mark.parametrize("extra", REQUIREMENTS)

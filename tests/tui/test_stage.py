@@ -11,7 +11,6 @@ import pytest
 from textual import events
 
 from playground.config import Config
-from playground.folders import state_folder
 from playground.tui.app import Playground
 from playground.tui.session.open_session import OpenSession
 from tests.tui.clock import clock, run_ready_tasks
@@ -184,8 +183,6 @@ async def test_tab_shows_the_details_and_keeps_the_selection(size):
 
 @on_screen
 async def test_the_details_stay_open_until_the_app_ends():
-    state_folder().mkdir(parents=True, exist_ok=True)
-    (state_folder() / "details").touch()  # how earlier releases recorded the choice
     async with playing("paxos") as d:
         assert not d.pane("queue")
         await d.press("tab")
