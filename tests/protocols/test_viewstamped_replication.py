@@ -13,7 +13,7 @@ from playground.catalog.scenario import load as load_scenario
 from playground.protocol import Input
 from playground.protocol.logs import Submit
 from playground.search import Faults
-from playground.session.playback.outside import lists_former_breaches
+from playground.session.playback.former_breaches import lists_former_breaches
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
