@@ -11,9 +11,9 @@ from playground.cli.styled_out import StyledPrinter
 from playground.session.playback.expectations import Expectation
 from playground.session.verdicts import Status
 from playground.text.english import add_full_stop, join_words
-from playground.text.markdown import parse_line
+from playground.text.markdown import style_prose
 from playground.text.property_names import quote_full_title
-from playground.text.styled_text import line, plain_text, style_prose
+from playground.text.styled_text import line, plain_text
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.narration import spell_out
 from playground.views.rules import RuleSheet
@@ -54,7 +54,7 @@ def print_question(out: StyledPrinter, asked: Question, proof: int | None = None
     out.print_line(line(("Question:", "heading"), f" {plain_text(style_prose(asked.question))}"))
     out.print_sentence(f"Possible answers: {'; '.join(asked.choices)}.", indent=2)
     shown = f" See event {proof}." if proof else ""
-    why = f" {add_full_stop(plain_text(parse_line(asked.why)))}" if asked.why else ""
+    why = f" {add_full_stop(plain_text(style_prose(asked.why)))}" if asked.why else ""
     out.print_sentence(f"Answer: {asked.answer}.{why}{shown}", indent=2)
 
 

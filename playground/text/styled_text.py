@@ -266,24 +266,6 @@ def slice_line(cells: Line, start: int, end: int) -> Line:
     return tuple(cut)
 
 
-_MARKUP = re.compile(r"\*\*(.+?)\*\*|(?<![\w*])\*(?=\S)(.+?)(?<=\S)\*(?![\w*])|`([^`]+)`")
-"""The groups are the text of **strong emphasis**, of *emphasis* and of `code`."""
-
-
-def style_prose(paragraph: str) -> Line:
-    """Style a paragraph that marks *emphasis* and `code` as in Markdown."""
-    cells: list[Cell] = []
-    at = 0
-    clean = make_visible(" ".join(paragraph.split()))
-    for match in _MARKUP.finditer(clean):
-        code = match.group(3)
-        cells.append((clean[at : match.start()], ""))
-        cells.append((code, "code") if code else (match.group(1) or match.group(2), "strong"))
-        at = match.end()
-    cells.append((clean[at:], ""))
-    return line(*cells)
-
-
 def quote_code(sentence: str) -> str:
     """Put each `key` or `command` in quotation marks, for a place that has no styles."""
     return re.sub(r"`([^`\n]+)`", r"“\1”", sentence)

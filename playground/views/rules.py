@@ -23,7 +23,8 @@ from playground.protocol.role import kinds
 from playground.protocol.typed_values import choices_of, parameters_of
 from playground.session.session import Session
 from playground.text.english import add_full_stop, join_words
-from playground.text.styled_text import Line, line, make_visible, style_prose
+from playground.text.markdown import style_prose
+from playground.text.styled_text import Line, line, make_visible
 from playground.values import text
 
 MAX_NAMED_MEMBERS = 4

@@ -11,7 +11,8 @@ from playground.catalog import catalog, course, courses
 from playground.catalog.introductions import assign_introductions
 from playground.catalog.rules import read_rules
 from playground.session.session import Session
-from playground.text.styled_text import plain_text, style_prose
+from playground.text.markdown import style_prose
+from playground.text.styled_text import plain_text
 from playground.views.rules import collect_sheets
 from tests.cli.running import Cli
 

@@ -42,15 +42,15 @@ First.
 def files(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("course.toml").write_text(COURSE, newline="\r\n")
-    Path("lesson.toml").write_text(LESSON.format("See [it](a.pdf)."))
+    Path("lesson.toml").write_text(LESSON.format("See ![it](a.png)."))
 
 
 def test_check_warns_with_the_line_and_keeps_its_status(cli):
     result = cli("check", "course.toml", "lesson.toml")
     assert result.status == 0
-    image, link = result.err.splitlines()
+    image, other = result.err.splitlines()
     assert "course.toml:13: the image gone.png is not drawn" in image
-    assert "lesson.toml:7: a link other than [text](https://…) is not drawn in `say`" in link
+    assert "lesson.toml:7: an image is not drawn in `say`" in other
     assert "course.toml: fine, with 2 warnings" in result.out
 
 
@@ -76,7 +76,8 @@ def test_course_prints_a_page_without_its_source(cli):
     ("text", "line", "what"),
     [
         ("a | b\n--|--\n1 | 2", 7, "a table"),
-        ("[it][1]\n\n[1]: a.pdf", 7, "a link"),
+        ("[it](file:///a.pdf)", 7, "this link is only text"),
+        ("---", 7, "a horizontal rule"),
         ("![it](a.png)", 7, "an image"),
         ("- a\n\t- b", 8, "a nested list"),
         ("It sends\n$n^2$ messages.", 8, "a formula"),
@@ -96,18 +97,17 @@ def test_text_that_only_resembles_markdown_draws_no_warning(text):
     assert not check_narration(Path("lesson.toml"))
 
 
-def test_a_link_to_the_web_is_drawn_except_in_a_question():
-    link = '"See [it](https://a.b/c)."'
+def test_a_link_draws_no_warning():
+    link = '"See [it](https://a.b/c) and [that](a.pdf)."'
     Path("lesson.toml").write_text(f"lesson = {link}\n[[step]]\nask = {{ question = {link} }}\n")
-    [warning] = check_narration(Path("lesson.toml"))
-    assert warning.sentence.startswith("a link is not drawn in `question`")
+    assert not check_narration(Path("lesson.toml"))
 
 
 def test_each_kind_of_narration_is_checked_but_no_other_text():
-    link = '"[a](b)"'
+    image = '"![a](b)"'
     Path("lesson.toml").write_text(
-        f"lesson = {link}\nsetup = {{ say = {link} }}\n"
-        f"[[step]]\nnotes = {link}\nask = {{ question = 'Why?', why = {link} }}\n"
+        f"lesson = {image}\nsetup = {{ say = {image} }}\n"
+        f"[[step]]\nnotes = {image}\nask = {{ question = 'Why?', why = {image} }}\n"
     )
     assert [each.place.line for each in check_narration(Path("lesson.toml"))] == [1, 4, 5]
 

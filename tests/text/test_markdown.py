@@ -1,11 +1,11 @@
-"""The subset of Markdown that narration supports."""
+"""The Markdown of narration."""
 
 from __future__ import annotations
 
 import pytest
 
 from playground.text.blocks import split_tag
-from playground.text.markdown import parse_line, parse_paragraphs, read_paragraphs
+from playground.text.markdown import parse_paragraphs, read_paragraphs, style_prose
 from playground.text.styled_text import plain_text
 
 
@@ -72,11 +72,34 @@ def test_a_link_keeps_its_styles_and_a_terminal_shows_its_address() -> None:
     target = "https://a.b/c_(d)?%C3%A9=1"
     assert linked == [("the", "strong", target), (" ", "", target), ("log", "code", target)]
     assert told(text) == [f"See the log ({target}), twice."]
-    assert [parse_line(text)] == parse_paragraphs(text)
+    assert [style_prose(text)] == parse_paragraphs(text)
 
 
 @pytest.mark.parametrize(
-    "text", ["log[1](https://a.b)", "[a](b)", "![a](https://a.b)", "`[a](https://a.b)`"]
+    "text", ["log[1](https://a.b)", "`[a](https://a.b)`", ">= 3 agree", ">50% do", "[1]: Lamport"]
 )
-def test_what_only_resembles_a_link_to_the_web_stays_text(text: str) -> None:
+def test_what_only_resembles_markup_stays_text(text: str) -> None:
     assert told(text) == [text.strip("`")]
+
+
+def test_an_address_that_is_its_own_text_is_shown_once():
+    assert told("<https://a.b/c>") == ["https://a.b/c"]
+
+
+@pytest.mark.parametrize(
+    ("text", "cells"),
+    [
+        ("**node `c` leads**", (("node ", "strong"), ("c", "code"), (" leads", "strong"))),
+        ("_always_", (("always", "strong"),)),
+        ("***never***", (("never", "strong"),)),
+        ("``a`b``", (("a`b", "code"),)),
+        (r"\*p1\*", (("*p1*", ""),)),
+    ],
+)
+def test_narration_and_questions_show_no_signs_of_markup(text, cells):
+    assert parse_paragraphs(text) == [style_prose(text)] == [cells]
+
+
+def test_a_table_becomes_a_list_and_an_image_its_description():
+    assert told("a | b\n--|--\n1 | 2") == ["· a: 1", "· b: 2"]
+    assert told("![Two sides](a.png)") == ["[Image: Two sides (a.png)]"]

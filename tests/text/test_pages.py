@@ -2,7 +2,6 @@
 
 import pytest
 
-from playground.catalog import course, courses
 from playground.text.blocks import split_tag
 from playground.text.markdown import parse_paragraphs
 from playground.text.pages.reader import read_page
@@ -19,20 +18,12 @@ def show(text, columns=80):
 
 def list_warnings(text):
     findings = read_page(text).findings
-    return [*findings.foreign, *findings.warnings]
+    return [*findings.warnings, *findings.like_links]
 
 
 def list_targets(text):
     [paragraph] = read_page(text).blocks
     return [target for _, tag in paragraph.cells if (target := split_tag(tag)[1])]
-
-
-def test_the_included_pages_read_as_narration_does() -> None:
-    files = [course.parse(path) for path in courses.files().values()]
-    texts = [part.text for file in files for part in file.course.part if part.text]
-    assert texts
-    for text in texts:
-        assert format_page(text, 80) == parse_paragraphs(text)
 
 
 @pytest.mark.parametrize(
@@ -143,7 +134,6 @@ def test_what_is_not_drawn_stays_as_written_and_is_named(source: str, word: str)
         ("a | b\n--|--\n1 | 2\n1 | `x | y`", 3, "cells beyond"),
         ("a | b | c\n--|--\n1 | 2", 0, "this table is not drawn"),
         ("a | b\n--|--\n1 | ![it](a.png)", 2, "image in a table"),
-        ("Sources\n\n[1]: Lamport", 2, "not used"),
         ("a\n\n---\n\nb", 2, "horizontal rule"),
         ("```mermaid\na\n```", 0, "mermaid"),
         ("a\n[![it](a.png)](b.pdf)", 1, "not drawn as a link"),
@@ -153,6 +143,11 @@ def test_what_is_not_drawn_stays_as_written_and_is_named(source: str, word: str)
 def test_nothing_is_lost_without_a_warning(text: str, source_line: int, word: str) -> None:
     [warning] = list_warnings(text)
     assert warning.source_line == source_line and word in warning.sentence
+
+
+def test_a_definition_is_shown_unless_a_link_uses_it() -> None:
+    assert show("Sources\n\n[1]: Lamport\n\n- [x]: 5") == ["Sources", "[1]: Lamport", "· [x]: 5"]
+    assert show("See [it].\n\n[it]: a.pdf") == ["See it.", "it: a.pdf"]
 
 
 def test_control_characters_are_made_visible() -> None:

@@ -3,6 +3,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
+from playground.text.markdown import style_prose
 from playground.text.styled_text import (
     Line,
     clip,
@@ -14,7 +15,6 @@ from playground.text.styled_text import (
     make_visible,
     pad,
     plain_text,
-    style_prose,
     width,
     wrap,
 )

@@ -6,7 +6,7 @@ from playground.catalog.scenario import Question
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.notes import notes_at
 from playground.teaching.lecture.place import LecturePlace
-from playground.text.markdown import parse_line
+from playground.text.markdown import style_prose
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.session.comparison_narrator import ComparisonNarrator
@@ -27,7 +27,7 @@ def test_every_wrong_choice_is_followed_by_the_right_one_and_then_its_explanatio
     questions = [step.ask for name in files() for step in script_of(name).step if step.ask]
     assert len(questions) > 400
     for question in questions:
-        why = plain_text(parse_line(question.why))
+        why = plain_text(style_prose(question.why))
         explained = f'The answer is "{question.answer}". {why}'
         assert read(give_feedback(question)) == explained
         for choice in question.choices:

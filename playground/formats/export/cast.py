@@ -12,16 +12,8 @@ from playground.catalog.parts import Until
 from playground.catalog.scenario import Question
 from playground.session.playback.playback import Playback
 from playground.text.blocks import BULLET
-from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import (
-    Line,
-    clip_line,
-    line,
-    make_visible,
-    plain_text,
-    style_prose,
-    wrap,
-)
+from playground.text.markdown import parse_paragraphs, style_prose
+from playground.text.styled_text import Line, clip_line, line, make_visible, plain_text, wrap
 from playground.views.diagram import diagram_line
 from playground.views.lanes import Lanes
 from playground.views.step_log import StepLog

@@ -30,7 +30,8 @@ from playground.teaching.slides.page import (
 from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.text_page import make_text_pages
-from playground.text.styled_text import Line, line, style_prose
+from playground.text.markdown import style_prose
+from playground.text.styled_text import Line, line
 from playground.views.property_rows import PropertyRow
 
 _HYPOTHETICAL = re.compile(r"\b(why|can|would|could|should|what if)\b", re.IGNORECASE)

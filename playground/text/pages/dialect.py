@@ -1,8 +1,8 @@
-r"""The dialect of pages: CommonMark with tables, and with the conventions of narration.
+r"""The dialect of pages and narration: CommonMark with tables.
 
 It departs from CommonMark where that would misread a text about protocols. `log[1](x)`, `2*f*n` and
 `<put:x>` are plain text; indentation makes no code, because TOML strings are often indented; and a
-row that begins with `>` within a paragraph is a comparison, not a quotation.
+row that begins with `>` is a comparison, not a quotation, within a paragraph and in `>= 3`.
 
 What is recognised but not drawn, such as a formula, becomes a token of the type "undrawn". Its
 content is the source, which is shown as it is, and its `info` is a key of `UNDRAWN`.
@@ -66,6 +66,7 @@ LIKE_LINKS = ("checkbox", "address", "reference")
 
 _INDEXED = re.compile(r"(?<=[\w\])])\[", re.ASCII)  # the bracket in log[1]
 _PRODUCT = re.compile(r"(?<=[^\W_])\*(?=[^\W_])", re.ASCII)  # the star in 2*f
+_COMPARISON = re.compile(r">[=\d]")  # as in >= 3 and >50%
 _AUTOLINK = re.compile(r"<(?:https?://|mailto:|[\w.+-]+@[\w-]+\.[a-z])", re.IGNORECASE)
 
 
@@ -82,9 +83,10 @@ def make_parser() -> MarkdownIt:
     A rule of markdown-it returns whether it applies at the current position, and if so moves past
     what it has read. With `silent` it must add no token, because the parser is only looking ahead.
     """
-    parser = _Dialect("commonmark", {"html": False}).enable("table").disable("code")
+    options = {"html": False, "inline_definitions": True}
+    parser = _Dialect("commonmark", options).enable("table").disable("code")
     # `alt` lists the blocks that a quotation may interrupt, from which this omits paragraphs.
-    parser.block.ruler.at("blockquote", rules_block.blockquote, {"alt": ["blockquote", "list"]})
+    parser.block.ruler.at("blockquote", _read_quotation, {"alt": ["blockquote", "list"]})
     parser.block.ruler.at("reference", _read_definition)
     parser.inline.ruler.after("text", "undrawn", _read_undrawn)
     parser.inline.ruler.before("emphasis", "product", _read_product)
@@ -92,6 +94,11 @@ def make_parser() -> MarkdownIt:
     parser.inline.ruler.at("autolink", _read_autolink)
     parser.inline.ruler.after("image", "faulty_link", _read_faulty_link)
     return parser
+
+
+def _read_quotation(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    is_comparison = _COMPARISON.match(state.src, state.bMarks[start] + state.tShift[start])
+    return not is_comparison and rules_block.blockquote(state, start, end, silent)
 
 
 def _read_definition(state: StateBlock, start: int, end: int, silent: bool) -> bool:

@@ -15,6 +15,7 @@ from playground.text.pages.dialect import LIKE_LINKS, UNDRAWN
 from playground.text.styled_text import (
     Cell,
     Line,
+    line,
     make_visible,
     merge_cells,
     plain_text,
@@ -36,15 +37,13 @@ class LineRemark(NamedTuple):
 class TextExtras:
     """What a text contains beside its words.
 
-    foreign       warnings of another notation, such as HTML, which neither pages nor narration draw
-    warnings      the other things that a page does not draw
-    links         the line of each
+    warnings      what is not drawn, such as HTML
+    like_links    warnings of what may be a faulty link, but in narration is more likely a log
     nested_lists  the first line of each
     """
 
-    foreign: list[LineRemark] = field(default_factory=list)
     warnings: list[LineRemark] = field(default_factory=list)
-    links: list[int] = field(default_factory=list)
+    like_links: list[LineRemark] = field(default_factory=list)
     nested_lists: list[int] = field(default_factory=list)
 
 
@@ -92,6 +91,16 @@ class InlineReader:
             self._source_line += 1 if is_break else token.content.count("\n")
         yield from self._flush()
 
+    def read_line(self, tokens: Sequence[Token]) -> Line:
+        """Return the text as one line, in which an image is shown as its description."""
+        cells: Line = ()
+        for part in self.read(tokens):
+            if isinstance(part, ImageReference):
+                self._warn("an image in a table is shown as its description")
+                part = part.stand_in
+            cells = line(*cells, " " if cells else "", *part)
+        return cells
+
     def _read_text(self, token: Token) -> None:
         match token.type:
             case "em_open" | "strong_open" | "em_close" | "strong_close":
@@ -110,12 +119,12 @@ class InlineReader:
                 self._add(token.content)
 
     def _read_undrawn(self, token: Token) -> None:
-        remarks = self._findings.warnings if token.info in LIKE_LINKS else self._findings.foreign
+        findings = self._findings
+        remarks = findings.like_links if token.info in LIKE_LINKS else findings.warnings
         remarks.append(LineRemark(self._source_line, UNDRAWN[token.info].warning))
         self._add(token.content)
 
     def _open_link(self, target: str) -> None:
-        self._findings.links.append(self._source_line)
         if _LIVE_TARGET.match(target):
             self._target = target
         else:

@@ -5,9 +5,8 @@ from __future__ import annotations
 import re
 import textwrap
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from markdown_it.token import Token
 from markdown_it.tree import SyntaxTreeNode
 
 from playground.text.blocks import BULLET, Alignment, Form, Paragraph, Table, embolden
@@ -41,11 +40,12 @@ class _PageReader:
     def __init__(self, rows: list[str]) -> None:
         self._rows = rows
         self._findings = TextExtras()
+        self._addresses: set[object] = set()  # those of the text's links and images
 
     def read(self) -> PageText:
-        environment: dict[str, Any] = {}  # the parser stores the definitions of links here
-        tokens = make_parser().parse("\n".join(self._rows), environment)
-        self._check_definitions(tokens, environment.get("references", {}))
+        tokens = make_parser().parse("\n".join(self._rows))
+        inline = (child for token in tokens for child in token.children or ())
+        self._addresses = {token.attrs.get("href") or token.attrs.get("src") for token in inline}
         # Emphasis can nest more deeply than a tree can be built, so inline tokens stay a flat list.
         for token in tokens:
             token.meta["inline"] = token.children or []
@@ -67,9 +67,11 @@ class _PageReader:
                     yield from self._read_list(node, depth)
                 case "table":
                     yield self._read_table(node)
+                case "definition" if node.meta["url"] not in self._addresses:
+                    yield self._read_unused_definition(node, depth)
                 case "hr":
-                    self._warn(node, "a horizontal rule is not drawn; begin a new part instead")
-                case _:  # a quotation, which has no signs in narration either
+                    self._warn(node, "a horizontal rule is not drawn; begin a new part or step")
+                case _:  # a quotation, which is drawn without its signs
                     yield from self._read_children(node, depth)
 
     def _read_inline(self, node: SyntaxTreeNode, first: int) -> Iterator[Line | ImageReference]:
@@ -120,16 +122,8 @@ class _PageReader:
         return Table(rows, alignments, _find_line(node))
 
     def _read_row(self, row: SyntaxTreeNode) -> list[Line]:
-        return [self._read_cell(cell, row) for cell in row.children]
-
-    def _read_cell(self, cell: SyntaxTreeNode, row: SyntaxTreeNode) -> Line:
-        cells: Line = ()
-        for part in self._read_inline(cell, _find_line(row)):
-            if isinstance(part, ImageReference):
-                self._warn(row, "an image in a table is shown as its description")
-                part = part.stand_in
-            cells = line(*cells, " " if cells else "", *part)
-        return cells
+        reader = InlineReader(_find_line(row), self._findings)
+        return [reader.read_line(cell.children[0].meta["inline"]) for cell in row.children]
 
     def _check_for_faulty_table(self, paragraph: SyntaxTreeNode) -> None:
         """Warn of a paragraph that was meant as a table, but that the parser has rejected."""
@@ -137,14 +131,11 @@ class _PageReader:
             fix = "its heading and the row of dashes need the same number of cells"
             self._warn(paragraph, f"this table is not drawn; {fix}")
 
-    def _check_definitions(self, tokens: list[Token], definitions: dict[str, Any]) -> None:
-        """Warn of a row such as "[1]: Lamport", which is a link's definition and so not shown."""
-        inline = (child for token in tokens for child in token.children or ())
-        used = {token.attrs.get("href") or token.attrs.get("src") for token in inline}
-        for definition in definitions.values():
-            if definition["href"] not in used:
-                sentence = r"this line defines a link that is not used; to show it, begin with \["
-                self._findings.warnings.append(LineRemark(definition["map"][0], sentence))
+    def _read_unused_definition(self, node: SyntaxTreeNode, depth: int) -> Paragraph:
+        """Show a row such as "[1]: Lamport", which CommonMark takes for a link's definition."""
+        source = " ".join(self._rows[slice(*node.map or (0, 0))])
+        shown = " ".join(source[source.index("[") :].split())  # without the mark of a list item
+        return Paragraph(line(make_visible(shown)), depth=depth)
 
     def _warn(self, node: SyntaxTreeNode, sentence: str) -> None:
         self._findings.warnings.append(LineRemark(_find_line(node), sentence))

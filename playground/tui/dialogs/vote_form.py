@@ -6,7 +6,8 @@ from collections import Counter
 
 from playground.catalog.scenario import Question
 from playground.text.errors import BadInput
-from playground.text.styled_text import plain_text, style_prose
+from playground.text.markdown import style_prose
+from playground.text.styled_text import plain_text
 from playground.tui.forms.form import Form, Values, text_field
 
 MAX_DIGITS = 9

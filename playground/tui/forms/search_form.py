@@ -22,8 +22,9 @@ from playground.session.playback.conditions import example_conditions
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from playground.text.layer_names import name_field
+from playground.text.markdown import style_prose
 from playground.text.property_names import short_titles
-from playground.text.styled_text import Line, style_prose
+from playground.text.styled_text import Line
 from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field
 
 ANY_PROPERTY = "any"

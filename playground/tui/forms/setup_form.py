@@ -21,8 +21,9 @@ from playground.protocol.typed_values import parameters_of
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.layer_names import name_field
+from playground.text.markdown import style_prose
 from playground.text.property_names import short_titles
-from playground.text.styled_text import Line, line, make_visible, style_prose
+from playground.text.styled_text import Line, line, make_visible
 from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field, typed_field
 from playground.values import text
 

@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING
 from playground.catalog import scenarios
 from playground.catalog.experiments import find_lesson, quote_rules
 from playground.text.errors import BadInput
-from playground.text.styled_text import line, make_visible, style_prose
+from playground.text.markdown import style_prose
+from playground.text.styled_text import line, make_visible
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView

@@ -9,7 +9,8 @@ import pytest
 from playground.teaching.slides.instructions import KEY_VERBS
 from playground.teaching.slides.narration import parse_narration, reword_question
 from playground.teaching.slides.page import Page
-from playground.text.styled_text import plain_text, style_prose
+from playground.text.markdown import style_prose
+from playground.text.styled_text import plain_text
 from playground.tui.keys.actions import PLAY_ACTIONS
 from tests.teaching.slides.checks import make_deck, write_file
 
