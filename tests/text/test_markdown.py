@@ -76,10 +76,36 @@ def test_a_link_keeps_its_styles_and_a_terminal_shows_its_address() -> None:
 
 
 @pytest.mark.parametrize(
-    "text", ["log[1](https://a.b)", "`[a](https://a.b)`", ">= 3 agree", ">50% do", "[1]: Lamport"]
+    "text",
+    [
+        "log[1](https://a.b)",
+        "`[a](https://a.b)`",
+        ">= 3 agree",
+        ">n/2 agree",
+        "[1]: Lamport",
+        "Accept(_, v) or Accept(n,_)",
+        "(*,p) or (k,*)",
+        r"Q\{p1}",
+    ],
 )
 def test_what_only_resembles_markup_stays_text(text: str) -> None:
     assert told(text) == [text.strip("`")]
+
+
+@pytest.mark.parametrize("gap", ["", "\n"])
+@pytest.mark.parametrize("indent", ["", "  ", "    ", "\t", " " * 9])
+@pytest.mark.parametrize(
+    ("rows", "shown"),
+    [
+        (["- a", "  and b", "- c"], ["· a and b", "· c"]),
+        (["1. a", "2. b"], ["1. a", "2. b"]),
+        (["```", "if n:", "    go", "```"], ["if n:", "    go"]),
+        (["# Why"], ["Why"]),
+    ],
+)
+def test_a_block_may_be_indented_under_a_row_that_is_not(rows, shown, indent, gap):
+    block = "".join(f"{indent}{row}\n" for row in rows)
+    assert told(f"First:\n{gap}{block}\nThen.") == ["First:", *shown, "Then."]
 
 
 def test_an_address_that_is_its_own_text_is_shown_once():

@@ -1,8 +1,9 @@
 r"""The dialect of pages and narration: CommonMark with tables.
 
 It departs from CommonMark where that would misread a text about protocols. `log[1](x)`, `2*f*n` and
-`<put:x>` are plain text; indentation makes no code, because TOML strings are often indented; and a
-row that begins with `>` is a comparison, not a quotation, within a paragraph and in `>= 3`.
+`<put:x>` are plain text, and so are `Accept(_, v)` and `Q\{p}`. A row that begins with `>` is a
+comparison, not a quotation, within a paragraph and in `>n/2`. TOML strings are often indented, so
+indentation makes no code, and a list or a fence may be indented by any amount.
 
 What is recognised but not drawn, such as a formula, becomes a token of the type "undrawn". Its
 content is the source, which is shown as it is, and its `info` is a key of `UNDRAWN`.
@@ -64,9 +65,17 @@ UNDRAWN = {
 LIKE_LINKS = ("checkbox", "address", "reference")
 """These count only where there is no valid link, and may also be a list in brackets."""
 
+MAX_INDENT = 3
+"""In CommonMark, a row that is indented further begins no block."""
+
 _INDEXED = re.compile(r"(?<=[\w\])])\[", re.ASCII)  # the bracket in log[1]
-_PRODUCT = re.compile(r"(?<=[^\W_])\*(?=[^\W_])", re.ASCII)  # the star in 2*f
-_COMPARISON = re.compile(r">[=\d]")  # as in >= 3 and >50%
+_PLAIN_SIGN = re.compile(
+    r"(?<=[^\W_])\*(?=[^\W_])"  # the star in 2*f
+    r"|(?<=[(\[{<, ])[_*](?=[,)\]}>])"  # the wildcard in Accept(_, v)
+    r"|(?<=\w)\\(?=\{)",  # the backslash in Q\{p}
+    re.ASCII,
+)
+_COMPARISON = re.compile(r">[^\s>]")  # as in >= 3 and >n/2
 _AUTOLINK = re.compile(r"<(?:https?://|mailto:|[\w.+-]+@[\w-]+\.[a-z])", re.IGNORECASE)
 
 
@@ -87,9 +96,11 @@ def make_parser() -> MarkdownIt:
     parser = _Dialect("commonmark", options).enable("table").disable("code")
     # `alt` lists the blocks that a quotation may interrupt, from which this omits paragraphs.
     parser.block.ruler.at("blockquote", _read_quotation, {"alt": ["blockquote", "list"]})
+    parser.block.ruler.at("list", _read_list, {"alt": ["paragraph", "reference", "blockquote"]})
+    parser.block.ruler.at("paragraph", _read_paragraph)
     parser.block.ruler.at("reference", _read_definition)
     parser.inline.ruler.after("text", "undrawn", _read_undrawn)
-    parser.inline.ruler.before("emphasis", "product", _read_product)
+    parser.inline.ruler.before("escape", "plain_sign", _read_plain_sign)
     parser.inline.ruler.at("link", _read_link)
     parser.inline.ruler.at("autolink", _read_autolink)
     parser.inline.ruler.after("image", "faulty_link", _read_faulty_link)
@@ -99,6 +110,33 @@ def make_parser() -> MarkdownIt:
 def _read_quotation(state: StateBlock, start: int, end: int, silent: bool) -> bool:
     is_comparison = _COMPARISON.match(state.src, state.bMarks[start] + state.tShift[start])
     return not is_comparison and rules_block.blockquote(state, start, end, silent)
+
+
+def _read_list(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Read a list. If it is deeply indented, measure its items from its own margin."""
+    margin = state.blkIndent
+    if state.sCount[start] - margin > MAX_INDENT:
+        state.blkIndent = state.sCount[start]
+    is_list = rules_block.list_block(state, start, end, silent)
+    state.blkIndent = margin
+    return is_list
+
+
+def _read_paragraph(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Read a paragraph, which ends at another block even if that is deeply indented."""
+    rivals = state.md.block.ruler.getRules("paragraph")
+
+    def is_end(row: int) -> bool:
+        return state.isEmpty(row) or any(rule(state, row, end, True) for rule in rivals)
+
+    last = state.lineMax
+    parent = state.parentType
+    state.parentType = "paragraph"  # so that only the number 1 begins a list
+    state.lineMax = next(filter(is_end, range(start + 1, last)), last)
+    state.parentType = parent
+    rules_block.paragraph(state, start, end, silent)
+    state.lineMax = last
+    return True
 
 
 def _read_definition(state: StateBlock, start: int, end: int, silent: bool) -> bool:
@@ -115,11 +153,11 @@ def _read_autolink(state: StateInline, silent: bool) -> bool:
     return bool(_AUTOLINK.match(state.src, state.pos)) and rules_inline.autolink(state, silent)
 
 
-def _read_product(state: StateInline, silent: bool) -> bool:
-    if not _PRODUCT.match(state.src, state.pos):
+def _read_plain_sign(state: StateInline, silent: bool) -> bool:
+    if not _PLAIN_SIGN.match(state.src, state.pos):
         return False
     if not silent:
-        state.pending += "*"
+        state.pending += state.src[state.pos]
     state.pos += 1
     return True
 
