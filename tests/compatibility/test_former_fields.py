@@ -46,6 +46,13 @@ def test_a_scenario_may_expect_a_renamed_row():
     assert run(["play", write(source)]) == 0
 
 
+def test_a_file_that_extends_a_protocol_has_its_former_rows():
+    write('"""Mine."""\nfrom protocols.replication.raft_joint import *', "mine.py")
+    step = '[[step]]\nfields = ["config"]\nexpect."p1.config" = "{p1,p2,p3}"'
+    name = write(f'title = "T"\nprotocol = "./mine.py"\n{step}')
+    assert run(["export", name, "--to", "slides", "-o", "slides"]) == 0
+
+
 def write_ending(*lines):
     saved = ["outside = []", '"p1.r" = "1"', *lines]
     return write(f"{FLOOD}[end]\n" + "\n".join(saved))
