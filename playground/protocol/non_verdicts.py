@@ -2,17 +2,17 @@
 
 Python gives every value a truth, so `[True, False]` passes for a property that holds. A result that
 cannot be meant as a verdict is refused. Any other that counts as true gets a remark, because it may
-be meant, as in `return not done or node.log`. One that counts as false shows as a violation.
+be meant, as in `return not done or node.log`. Any other that counts as false shows as a violation.
 """
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterator, Sequence, Sized
+from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping, Sequence, Sized
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
-from inspect import isawaitable, iscoroutine, unwrap
+from inspect import iscoroutine, unwrap
 from numbers import Number
 from types import FrameType, FunctionType
 from typing import Any
@@ -25,6 +25,8 @@ from playground.protocol.containment import is_protocol_module, point_at, refuse
 from playground.protocol.remarks import Remark, note_remark
 
 _VERDICTS = 'True, False or a Clash("what is wrong")'
+
+_COLLECTION_REMEDY = 'return all(...) of its conditions, or bool(...) if "not empty" is meant'
 
 _remarked: WeakKeyDictionary[FunctionType, set[str]] = WeakKeyDictionary()
 """For each function, the properties that have had their remark."""
@@ -43,12 +45,13 @@ def mute_result_remarks() -> Iterator[None]:
 
 
 def review_result(
-    name: str, check: Callable[..., object], arguments: Sequence[Any], result: object
+    name: str, check: Callable[..., object], arguments: Sequence[Any], result: object, is_goal: bool
 ) -> None:
     """Raise TypeError or note a remark, if the result of the property `name` calls for that."""
-    if what := _describe_refused(result):
-        error = refuse_result(f"{what}; return {_VERDICTS}")
-        raise point_at(error, check, _find_return_line(check, arguments))
+    if problem := _describe_refused(result, is_goal):
+        if iscoroutine(result):
+            result.close()  # or Python would warn of it
+        raise point_at(refuse_result(problem), check, _find_return_line(check, arguments))
     function = find_function(check)
     if function is None or name in _remarked.get(function, ()) or _is_muted.get():
         return
@@ -71,18 +74,41 @@ def find_function(check: Callable[..., object]) -> FunctionType | None:
     return next((each for each in candidates if isinstance(each, FunctionType)), None)
 
 
-def _describe_refused(result: object) -> str:
-    """Name a result that would be true, or false, whatever the check has found; else return ""."""
+def _describe_refused(result: object, is_goal: bool) -> str:
+    """Name a result whose truth is not what the check has found, with the remedy; or return ""."""
+    remedy = f"return {_VERDICTS}"
     match result:
         case None:
-            return "None"
+            return f"None; {remedy}"
         case str() if result:
-            return f"the text {result!r}, which counts as true"
+            return f"the text {result!r}, which counts as true; {remedy}"
         case Iterator():
-            return "a generator, which counts as true without all() or any() around it"
-        case [bool() | Clash(), _] | [_, bool() | Clash()]:  # as in `return ok, "reason"`
-            return "a pair, which counts as true"
+            return f"a generator, which counts as true without all() or any() around it; {remedy}"
+        case (bool() | Clash(), str()) | (str(), bool()):  # as in `return ok, "reason"`
+            return f"a pair, which counts as true; {remedy}"
+        # No field is mutable, so the check has built this, and has had nothing to test yet.
+        # A goal may well be false then, as in `return leaders and all(...)`.
+        case list() | set() | dict() if not (result or is_goal):
+            return f"an empty {type(result).__name__}, which counts as false; {_COLLECTION_REMEDY}"
+        case Collection() if _holds_verdict(result):
+            what = f"{_name_type(result)} of verdicts, which counts as true whatever they are"
+            return f"{what}; {_COLLECTION_REMEDY}"
+        case Awaitable():
+            return "a coroutine, which counts as true without having run; define it without async"
+    if callable(result):
+        return f"{_name_type(result)}, which counts as true without being called; {remedy}"
     return ""
+
+
+def _holds_verdict(value: object) -> bool:
+    """Check for a Boolean or a Clash, also within nested collections."""
+    if isinstance(value, str) or not isinstance(value, Collection):
+        return isinstance(value, bool | Clash)
+    return any(map(_holds_verdict, value.values() if isinstance(value, Mapping) else value))
+
+
+def _name_type(result: object) -> str:
+    return add_article(type(result).__name__.replace("FixedSet", "frozenset"))
 
 
 def _merely_counts_as_true(result: object) -> bool:
@@ -96,16 +122,11 @@ def _merely_counts_as_true(result: object) -> bool:
 
 def _describe_true(result: object) -> tuple[str, str]:
     """Return what a true result is and why it is true, and the remedy."""
-    kind = add_article(type(result).__name__.replace("FixedSet", "frozenset"))
+    kind = _name_type(result)
     if isinstance(result, Number):
         return "a number, which counts as true unless it is 0", "compare it, as in count <= 1"
     if isinstance(result, Sized):
-        remedy = 'return all(...) of its conditions, or bool(...) if "not empty" is meant'
-        return f"{kind}, which counts as true whatever it holds", remedy
-    if isawaitable(result):
-        return f"{kind}, which counts as true without having run", "define it without async"
-    if callable(result):
-        return f"{kind}, which counts as true without being called", f"return {_VERDICTS}"
+        return f"{kind}, which counts as true whatever it holds", _COLLECTION_REMEDY
     return f"{kind}, which always counts as true", f"return {_VERDICTS}"
 
 

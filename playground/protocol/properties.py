@@ -188,7 +188,7 @@ class Property:
             raise
         result: object = verdict  # nothing enforces the check's annotation
         if result is not True and result is not False and not isinstance(result, Clash):
-            review_result(self.name, self.check, arguments, result)
+            review_result(self.name, self.check, arguments, result, self.kind == "eventually")
         return verdict
 
     def why(self, verdict: Verdict) -> str:

@@ -1,4 +1,4 @@
-"""A property's result that merely counts as true gets one remark."""
+"""A result that can't be a verdict is refused. One that merely counts as true gets one remark."""
 
 from fractions import Fraction
 from functools import partial, wraps
@@ -43,14 +43,13 @@ RETURN_LINE = returning.__code__.co_firstlineno + 3
 @pytest.mark.parametrize(
     ("result", "words"),
     [
-        ([False], "a list, which counts as true whatever it holds"),
-        ({False}, "a set, which"),
-        (Map({"a": False}), "a Map, which"),
-        ((False,), "a tuple, which"),
+        (["A"], "a list, which counts as true whatever it holds"),
+        ({"A"}, "a set, which"),
+        (Map({"a": 1}), "a Map, which"),
+        (("A",), "a tuple, which"),
         (range(3), "a range, which"),
         (1, "a number, which counts as true unless it is 0"),
         (Fraction(1, 2), "a number, which"),
-        (Clash, "a type, which counts as true without being called"),
         (Node("a"), "a Node, which always counts as true"),
     ],
 )
@@ -66,7 +65,7 @@ def test_a_true_result_is_remarked_on_once_and_passed_on(result, words, decorato
     assert (remark.kind, remark.line) == ("result", RETURN_LINE)
 
 
-@pytest.mark.parametrize("result", [True, False, Clash("why"), Judgement(), [], 0, ""])
+@pytest.mark.parametrize("result", [True, False, Clash("why"), Judgement(), (), 0, ""])
 def test_a_verdict_or_a_false_result_gets_no_remark(result):
     assert returning(result)(TwoNodes()) is result
     assert list_noted([__file__]) == []
@@ -76,6 +75,33 @@ def test_a_verdict_or_a_false_result_gets_no_remark(result):
 def test_a_result_that_cannot_be_a_verdict_is_refused(result):
     with pytest.raises(TypeError, match="it returned"):
         returning(result)(TwoNodes())
+
+
+@pytest.mark.parametrize(
+    "result",
+    [
+        [True, False, True],
+        [True],
+        (False,),
+        {False},
+        {"a": False},
+        Map({"a": False}).values(),
+        [[False]],
+        [("a", False)],
+        [Clash("why")],
+        Node("a").blank,
+    ],
+)
+@pytest.mark.parametrize("decorator", [always, eventually])
+def test_verdicts_in_a_collection_or_an_uncalled_function_are_refused(result, decorator):
+    with pytest.raises(TypeError, match="which counts as true"):
+        returning(result, decorator)(TwoNodes())
+
+
+def test_an_empty_list_misses_a_goal_but_is_no_violation():
+    assert not returning([], eventually)(TwoNodes())
+    with pytest.raises(TypeError, match="an empty list, which counts as false; return all"):
+        returning([])(TwoNodes())
 
 
 def test_the_remark_names_the_line_inside_wrappers():
@@ -93,17 +119,17 @@ def test_the_remark_names_the_line_inside_wrappers():
     assert remark.line == read_log.__code__.co_firstlineno + 1
 
 
-def test_an_asynchronous_check_is_remarked_on():
+def test_an_asynchronous_check_is_refused():
     @always()
     async def promise(system):
         return False
 
-    with pytest.warns(UserWarning, match="a coroutine, .*; define it without async"):
-        promise(TwoNodes()).close()
+    with pytest.raises(TypeError, match=r"a coroutine, .*; define it without async"):
+        promise(TwoNodes())
 
 
 def test_a_muted_result_is_still_remarked_on_later():
-    promise = returning([False])
+    promise = returning(["A"])
     with mute_result_remarks():
         promise(TwoNodes())
     assert list_noted([__file__]) == []

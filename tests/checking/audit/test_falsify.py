@@ -155,7 +155,7 @@ def test_a_property_that_mostly_raises_is_not_doubted(doubt, monkeypatch):
 
 
 def test_scrambled_states_cause_no_output_warning_or_remark(doubt, capsys):
-    body = "if desk.count < 0:\n    print('odd')\n    warnings.warn('odd')\n    return [False]\n"
+    body = "if desk.count < 0:\n    print('odd')\n    warnings.warn('odd')\n    return [0]\n"
     assert doubt(promising(body + "return True")) == ["promise"]
     assert capsys.readouterr() == ("", "")
 

@@ -53,7 +53,7 @@ NAMESAKE = "    @upon(Add)\n    def add(self): pass\n\n    @upon(Add)\n"
 SLIPS = {
     "state": ("def add(self):\n", "def add(self):\n        CALLS.append(1)\n", "CALLS"),
     "definition": ("    @upon(Add)\n", NAMESAKE, "add"),
-    "result": (CHECK, "[each.total < 3 for each in system.all(Counter)]", "small"),
+    "result": (CHECK, "[each.total for each in system.all(Counter)]", "small"),
     "never_false": ("total < 3", "total < 3 or 4", "small"),
 }
 COMMANDS = {
@@ -222,7 +222,7 @@ def test_a_property_that_a_test_adds_sees_only_the_states_of_the_search(tmp_path
     @always()
     def collect(system):
         seen.update(node.total for node in system.all(protocol.module.Counter))
-        return [True]
+        return [1]
 
     result = search(protocol, [collect], asks=[])
     assert seen == {0}
