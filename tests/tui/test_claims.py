@@ -9,8 +9,8 @@ from playground.session.journal.journal import begin_resume
 from playground.teaching.grading.challenge import Task
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
-from playground.tui.screens.menu_entries import _describe_scenario
-from playground.tui.session.first_lessons import read_completed
+from playground.tui.screens.menu_entries import _describe_scenario, all_entries
+from playground.tui.session.first_lessons import read_completed, read_marks, record_completed
 from playground.tui.session.open_session import OpenSession
 from playground.web.shared import collect
 from tests.cli.challenges import ELECTION, write_challenge
@@ -37,7 +37,11 @@ async def test_the_screen_and_the_saved_claim_are_the_same_for_both_answers():
     assert seen[0] == seen[1] and "SECRET" not in "".join(seen[0])
     assert "type :impossible" in asked and "no old messages" in asked
     assert "You claim: impossible" in claimed
-    assert read_completed() == [str(Path("task.toml").resolve())]
+    assert read_marks() == {str(Path("task.toml").resolve()): ("? ", "now")}
+    assert not any(entry.done for entry in all_entries())
+    assert [entry.name for entry in all_entries() if entry.is_claimed] == ["task.toml"]
+    record_completed(Path("task.toml"))
+    assert [*read_marks().values()] == [("✓ ", "good")]
 
 
 def test_a_claim_survives_resuming_and_saving_until_a_run_refutes_it():

@@ -39,7 +39,9 @@ def run_tabs(script: str) -> Any:
     return json.loads(ran.stdout)
 
 
-@pytest.mark.parametrize("name", ["data/completed.txt", "data/answers.txt", "data/typed.txt"])
+@pytest.mark.parametrize(
+    "name", ["data/completed.txt", "data/claimed.txt", "data/answers.txt", "data/typed.txt"]
+)
 def test_each_tab_adds_its_lines_to_those_of_the_others(name: str) -> None:
     stored = run_tabs(rf"""
         localStorage["playground:/:{name}"] = "torn";

@@ -32,7 +32,7 @@ JOIN_PREFIX = "# join "
 """The prefix of a line that joins all steps after the given one into one user command."""
 
 SOLVED_LINE = "# solved"
-"""The line that marks a run that has solved its challenge, or made a claim for grading."""
+"""The line that marks a run that has solved its challenge."""
 
 DAMAGED_BYTES = re.compile("[\udc80-\udcff]")
 """Matches the surrogates that stand for bytes that are not valid UTF-8."""

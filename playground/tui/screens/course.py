@@ -15,7 +15,7 @@ from playground.catalog.course import CoursePlace, load_script
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import Line, clip, line, make_visible, pad, width
+from playground.text.styled_text import Cell, Line, clip, line, make_visible, pad, width
 from playground.tui.keys.actions import (
     COURSE_ACTIONS,
     PLAY_ACTIONS,
@@ -28,7 +28,7 @@ from playground.tui.keys.actions import (
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.command_screen import CommandScreen
-from playground.tui.session.first_lessons import read_completed, record_name
+from playground.tui.session.first_lessons import read_completed, read_marks, record_name
 from playground.tui.session.scores import ScorePage, find_score_after, list_score_pages
 from playground.tui.widgets.backdrop import Backdrop, set_height
 from playground.tui.widgets.bars import KeyBar, SplitBar
@@ -221,8 +221,8 @@ class ContentsScreen(ListScreen):
         if file.is_index:
             lines = _format_slides(self._rows, columns)
         else:
-            done = read_completed()
-            lines = [_format_part(place, done, columns) for place in self._rows]
+            marks = read_marks()
+            lines = [_format_part(place, marks, columns) for place in self._rows]
         self.query_one(PartList).show(lines)
 
     @property
@@ -257,7 +257,7 @@ class ContentsScreen(ListScreen):
         self.post_message(self.Chosen(place, as_lecture))
 
 
-def _format_part(place: CoursePlace, done: list[str], columns: int) -> Line:
+def _format_part(place: CoursePlace, marks: dict[str, Cell], columns: int) -> Line:
     """Return a part's start time or its week and stage, then its title and duration."""
     if isinstance(place, ScorePage):
         return line(
@@ -265,11 +265,11 @@ def _format_part(place: CoursePlace, done: list[str], columns: int) -> Line:
             (str(place.score), "now"),
         )
     when = _format_week(place) if place.part.week else f"{place.began:3}′"
-    mark = "✓ " if place.script and record_name(place.script) in done else "  "
+    mark, style = marks.get(record_name(place.script) if place.script else "", ("  ", ""))
     room = columns - width(when) - len(mark) - len("999 min")
     title = pad(make_visible(place.title), max(min(MAX_TITLE_COLUMNS, room), 1))
     minutes = (f"{place.part.minutes:3} min", "dim")
-    return line((when, "dim"), (mark, "good"), (title, "strong" if place.script else ""), minutes)
+    return line((when, "dim"), (mark, style), (title, "strong" if place.script else ""), minutes)
 
 
 def _format_week(place: CoursePlace) -> str:

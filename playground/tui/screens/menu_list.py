@@ -10,6 +10,7 @@ from playground.catalog.entries import LOCAL_FAMILY, Entry, group_lessons
 from playground.text.english import format_count
 from playground.text.styled_text import Line, clip_line, line, make_visible
 from playground.tui.screens.menu_entries import START_FAMILY
+from playground.tui.session.first_lessons import CLAIMED_MARK, DONE_MARK
 from playground.tui.widgets.lines import CursorLines
 
 TITLE_COLUMNS = 24
@@ -180,7 +181,9 @@ class EntryList(CursorLines, can_focus=False):
         remark = self._choose_remark(row)
         remarks = f"  {remark}" if remark else ""
         if row.done:
-            return line(("✓ ", "good"), title, (f"{remarks}  done", "dim"))
+            return line(DONE_MARK, title, (f"{remarks}  done", "dim"))
+        if row.is_claimed:
+            return line(CLAIMED_MARK, title, (f"{remarks}  claimed impossible", "dim"))
         indent = "" if self._words else "  "  # a match is not below its protocol
         return line((indent, "good"), title, (remarks, "dim"))
 

@@ -10,6 +10,7 @@ from playground.catalog import course, courses, plugins
 from playground.catalog.stored_names import name_script, recognize_script
 from playground.folders import data_folder
 from playground.session.journal.line_file import append_line, read_lines
+from playground.text.styled_text import Cell
 
 FIRST_LESSONS = (
     "commit/tutorial",
@@ -20,6 +21,12 @@ FIRST_LESSONS = (
 """The tutorial and the three scenarios that show best what the playground does."""
 
 COMPLETED_FILE = "completed.txt"
+
+CLAIMED_FILE = "claimed.txt"
+"""The challenges with a claim of "impossible" that only grading checks."""
+
+DONE_MARK: Cell = ("✓ ", "good")
+CLAIMED_MARK: Cell = ("? ", "now")
 
 
 @cache
@@ -32,12 +39,12 @@ def lesson_name(script: Path) -> str:
     return "/".join(script.with_suffix("").parts[-2:])
 
 
-def read_completed() -> list[str]:
-    """Return the finished lessons and solved challenges, the latest last."""
+def read_completed(file: str = COMPLETED_FILE) -> list[str]:
+    """Return the finished lessons and solved challenges, or the claimed ones; the latest last."""
     # A stored line may name another package's lesson after its folder instead of its family, or
     # give an included lesson's path in another installation. Both become the lesson's name.
     renamed = {lesson_name(path): name for name, path in plugins.find_scripts().items()}
-    lines = read_lines(data_folder() / COMPLETED_FILE)
+    lines = read_lines(data_folder() / file)
     return [*dict.fromkeys(renamed.get(line) or recognize_script(line) for line in lines)]
 
 
@@ -49,12 +56,18 @@ def record_name(script: Path) -> str:
     return recognize_script(name_script(script))
 
 
-def record_completed(script: Path) -> None:
-    """Mark a lesson as done. If that can't be written, only this lesson lacks its mark."""
+def record_completed(script: Path, file: str = COMPLETED_FILE) -> None:
+    """Mark a lesson as done or claimed. If that can't be written, only it lacks its mark."""
     name = record_name(script)
-    if "\n" not in name and name not in read_completed():
+    if "\n" not in name and name not in read_completed(file):
         with suppress(OSError):
-            append_line(data_folder() / COMPLETED_FILE, name)
+            append_line(data_folder() / file, name)
+
+
+def read_marks() -> dict[str, Cell]:
+    """Return the mark of each script that has one. A claim's must not tell whether it is right."""
+    claimed = dict.fromkeys(read_completed(CLAIMED_FILE), CLAIMED_MARK)
+    return claimed | dict.fromkeys(read_completed(), DONE_MARK)
 
 
 def find_unfinished(week: int = 0) -> course.CoursePlace | None:

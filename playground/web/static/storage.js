@@ -11,6 +11,7 @@ const addNewLines = (stored, own) => [...new Set([...stored, ...own])];
 /** For each file that all tabs add to: how the stored lines and a tab's own are combined. */
 const MERGES = {
   "data/completed.txt": addNewLines,
+  "data/claimed.txt": addNewLines,
   "data/answers.txt": addNewLines,
   "data/typed.txt": (stored, own) => [...stored.filter((line) => !own.includes(line)), ...own].slice(-MAX_TYPED_LINES),
 };
