@@ -87,14 +87,8 @@ Porcupine = Annotated[
         "Porcupine's tests do. By default it is ignored, as in Jepsen.",
     ),
 ]
-StrictOption = Annotated[
-    bool,
-    typer.Option(
-        "--strict",
-        help="Check successful reads of nil, too. By default their result counts as unknown where "
-        "the object can't hold nil, as in Knossos.",
-    ),
-]
+StrictOption = Annotated[bool, typer.Option("--strict", hidden=True)]
+"""Accepted for scripts of earlier releases, in which it made a read of nil count."""
 Time = Annotated[float, option("--time S", "Time limit in seconds.", min=0.001)]
 
 
@@ -132,7 +126,7 @@ def command(
         timeline = read_timeline(source, model, init)
         holds = check_timeline(timeline, guarantee, time, guessed=model is None, as_json=as_json)
         return EXIT_STATUS[holds]
-    recording = load(source, model, init, porcupine, strict)
+    recording = load(source, model, init, porcupine)
     checked = check_recording(str(file), recording, guarantee, time)
     if not as_json:
         print_result(checked)

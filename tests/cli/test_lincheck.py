@@ -225,19 +225,24 @@ def sequential(tmp_path, *operations):
         ("--model unordered-queue", ("enqueue", "1"), ("dequeue", "nil")),
     ],
 )
-def test_a_read_of_nil_is_reported_and_fails_if_strict(cli, tmp_path, options, write, read):
+def test_a_read_of_nil_after_a_write_is_a_violation(cli, tmp_path, options, write, read):
     path = sequential(tmp_path, (*write, write[1]), (*read, read[1]))
-    command = ["lincheck", path, *options.split()]
-    ran = cli(*command)
-    assert ran.status == 0 and "1 read went unchecked (line 4)" in ran.out
-    assert cli(*command, "--json").json["unchecked_reads"] == 1
-    strict = cli(*command, "--strict")
-    assert strict.status == 1 and "unchecked" not in strict.out
+    assert cli("lincheck", path, *options.split()).status == 1
+    assert cli("lincheck", path, *options.split(), "--strict").status == 1
 
 
-def test_strict_accepts_nil_from_an_emptied_queue(cli, tmp_path):
+def test_an_emptied_queue_may_return_nil(cli, tmp_path):
     path = sequential(tmp_path, ("enqueue", 1, 1), ("dequeue", "nil", 1), ("dequeue", "nil", "nil"))
-    assert cli("lincheck", path, "--model", "unordered-queue", "--strict").status == 0
+    assert cli("lincheck", path, "--model", "unordered-queue").status == 0
+
+
+@pytest.mark.parametrize(("unanswered", "status"), [(1, 1), (2, 0)])
+def test_each_unanswered_dequeue_explains_one_missing_element(cli, tmp_path, unanswered, status):
+    lines = [f"{process} :invoke :dequeue nil" for process in range(1, 1 + unanswered)]
+    for call in (":enqueue 1", ":enqueue 2", ":enqueue 3", ":dequeue 1", ":dequeue nil"):
+        lines += [f"0 :invoke {call}", f"0 :ok {call}"]
+    (path := tmp_path / "bag.log").write_text("\n".join(lines))
+    assert cli("lincheck", path, "--model", "unordered-queue").status == status
 
 
 @pytest.mark.parametrize(("result", "model"), [("[0 1]", "counter"), ("[0 [1]]", "set")])

@@ -35,9 +35,7 @@ class SetModel(HistoryModel):
         return GrowingSet()
 
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
-        if entry.f != "read" or (entry.value is None and not self.strict):
-            return UNKNOWN
-        return _parse_elements(entry.value)
+        return _parse_elements(entry.value) if entry.f == "read" else UNKNOWN
 
 
 def _parse_elements(value: Hashable) -> frozenset[Hashable]:
@@ -63,7 +61,7 @@ class CounterModel(HistoryModel):
         return None if entry.f == "read" or entry.value is None else _require_integer(entry.value)
 
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
-        if entry.f != "read" or (entry.value is None and not self.strict):
+        if entry.f != "read":
             return UNKNOWN
         return 0 if entry.value is None else _require_integer(entry.value)
 
@@ -94,7 +92,7 @@ def _parse_list(init: Hashable) -> tuple[Hashable, ...]:
 
 
 class UnorderedQueueModel(HistoryModel):
-    """An unordered queue. A dequeue that finds it empty is checked only in strict mode.
+    """An unordered queue. A dequeue of nil has found it empty.
 
     Its specification takes the dequeued element as the argument, and returns whether that was
     present. So the argument comes from the `:ok` entry, and every result is True.
@@ -104,13 +102,10 @@ class UnorderedQueueModel(HistoryModel):
     calls = ("enqueue", "dequeue")
 
     def start(self, init: Hashable) -> UnorderedQueue:
-        return UnorderedQueue(Map(Counted(_parse_list(init))), self.strict)
+        return UnorderedQueue(Map(Counted(_parse_list(init))))
 
     def argument(self, entry: HistoryEntry) -> Hashable:
         return None if entry.f == "dequeue" and entry.type != "ok" else entry.value
 
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
         return True
-
-    def unchecked_reads(self, op: Operation) -> int:
-        return 1 if op.f == "dequeue" and op.value is None and not self.strict else 0

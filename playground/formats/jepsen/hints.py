@@ -1,6 +1,6 @@
 """Hints for users of `lincheck` about likely mistakes in a recorded history.
 
-They point out a wrong initial state, an operation wrongly marked as failed, and unchecked reads.
+They point out a wrong initial state, an operation wrongly marked as failed, and a lack of results.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.history import CheckResult, format_process, until
 from playground.protocol.consistency.linear import LinearizabilityResult, linearizable
 from playground.protocol.consistency.objects import Sequential
-from playground.text.english import format_count
 from playground.text.shell import quote
 from playground.values import Map
 
@@ -24,18 +23,9 @@ HINT_SECONDS = 1.0
 
 
 def find_hints(recording: Recording, judged: CheckResult, seconds: float) -> list[str]:
-    return [*_suggest_repairs(recording, judged, seconds), *_hint_at_unchecked(recording)]
-
-
-def _hint_at_unchecked(recording: Recording) -> Iterator[str]:
     if not recording.count_outcomes()["succeeded"]:
-        yield "No operation succeeded, so there was no result to check."
-    if lines := recording.unchecked:
-        where = f"line {lines[0]}" if len(lines) == 1 else f"the first in line {lines[0]}"
-        yield (
-            f"{format_count(len(lines), 'read')} went unchecked ({where}): a nil or missing :value "
-            "counts as unknown, as in Knossos. This can hide lost data; --strict checks such reads."
-        )
+        return ["No operation succeeded, so there was no result to check."]
+    return _suggest_repairs(recording, judged, seconds)
 
 
 def _suggest_repairs(recording: Recording, result: CheckResult, seconds: float) -> list[str]:

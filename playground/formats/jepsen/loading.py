@@ -47,7 +47,6 @@ class Recording:
     skipped     the lines that contain no operation
     order       the source of the order of entries
     untimely    the first line whose :time contradicts that order, if any
-    unchecked   the line of each successful read whose nil result is taken as unknown
     """
 
     operations: tuple[Operation, ...]
@@ -59,7 +58,6 @@ class Recording:
     skipped: tuple[int, ...]
     order: Order
     untimely: int | None
-    unchecked: tuple[int, ...] = ()
 
     def count_keys(self) -> int:
         """Count the keys, or return 0 for a history of one object without a key."""
@@ -81,18 +79,16 @@ def load(
     model: str | None = None,
     init: str | None = None,
     porcupine: bool = False,
-    strict: bool = False,
 ) -> Recording:
     """Load a history from a file or its text. Raises BadInput with the line and a suggestion.
 
     model      a model name, or a Python file
     porcupine  treat a failed `:cas` as a completed operation whose comparison failed
-    strict     always check reads that return nil
     """
     source = file if isinstance(file, SourceText) else open_source(file)
     notation, found, skipped = parse_history(source)
     model_class, found = _fit_model(found, model, source)
-    reader = model_class(found, init, strict)
+    reader = model_class(found, init)
     # An entry's position is its rank in real time, which may differ from its index in `entries`.
     order, entries, positions = order_entries(found, source, coarse=notation == "log")
     operations = _PairingPass(source, reader, order, porcupine).pair_all(entries, positions)
@@ -109,7 +105,6 @@ def load(
         skipped=skipped,
         order=order,
         untimely=source.line(reversal.at) if reversal else None,
-        unchecked=_locate_unchecked_reads(operations, lines, reader),
     )
 
 
@@ -125,17 +120,6 @@ def _fit_model(
         found = _normalise_calls(found, [call for each in MODELS.values() for call in each.calls])
         model = MODELS[_choose_model(found, wanted, source)]
     return model, split_keys(found) if model.keyed else found
-
-
-def _locate_unchecked_reads(
-    operations: Sequence[Operation], lines: Sequence[int], model: HistoryModel
-) -> tuple[int, ...]:
-    """Return the line of each read that constrains nothing. A transaction may have several."""
-    found = []
-    for op in operations:
-        if op.outcome == "ok":
-            found += [lines[op.responded or 0]] * model.unchecked_reads(op)
-    return tuple(sorted(found))
 
 
 def _normalise_calls(found: list[HistoryEntry], calls: Sequence[str]) -> list[HistoryEntry]:

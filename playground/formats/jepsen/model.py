@@ -24,12 +24,10 @@ class HistoryModel:
 
     entries  the whole history
     init     the initial state that the user gave, if any: one for all keys, or a map by key
-    strict   whether a read of nil is always checked
     """
 
     entries: Sequence[HistoryEntry]
     init: str | None = None
-    strict: bool = False
     obj: Sequential[Any] = field(init=False)
     name: ClassVar[str]
     calls: ClassVar[tuple[str, ...]]
@@ -60,10 +58,6 @@ class HistoryModel:
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
         """Return the result in an `:ok` entry."""
         return UNKNOWN
-
-    def unchecked_reads(self, op: Operation) -> int:
-        """Count the reads in a successful operation whose results constrain nothing."""
-        return 1 if op.f == "read" and op.result is UNKNOWN else 0
 
 
 def parse_initial_state(words: str) -> Hashable:

@@ -18,7 +18,6 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, replace
-from functools import cached_property
 from pathlib import Path
 from types import ModuleType
 from typing import Any, ClassVar
@@ -27,7 +26,7 @@ from playground.catalog.modules import import_file, report_errors
 from playground.formats.jepsen.edn import Keyword, Symbol
 from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.model import HistoryModel, parse_initial_state
-from playground.protocol.consistency.history import UNKNOWN, Invocation, Operation
+from playground.protocol.consistency.history import Invocation, Operation
 from playground.protocol.consistency.objects import Sequential
 from playground.text.errors import BadInput
 from playground.values import Map, text
@@ -85,21 +84,7 @@ class _OwnModel(HistoryModel):
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
         # A function that returns None answers with the call's value, but a history may have nil
         # there instead, as in `:invoke :push 1` and `:ok :push nil`.
-        has_no_echo = entry.value is None and op.value is not None
-        if has_no_echo:
-            return op.value if self.strict else UNKNOWN
-        return to_python(entry.value)
-
-    def unchecked_reads(self, op: Operation) -> int:
-        return 1 if op.result is UNKNOWN and op.f in self._queries else 0
-
-    @cached_property
-    def _queries(self) -> set[str]:
-        """The names of the operations that are treated as returning a result: `read`, `get`, and
-        any operation that has an `:ok` response with a value.
-        """
-        answered = (e.f for e in self.entries if e.type == "ok" and e.value is not None)
-        return {"read", "get", *answered}
+        return op.value if entry.value is None else to_python(entry.value)
 
 
 @dataclass(frozen=True)

@@ -1,7 +1,7 @@
 """Registers, stores and transactions in recorded histories.
 
-As in Knossos, a read of `nil` means "unknown result" if the object cannot hold nil. If the object
-starts as nil, or nil is written, it is an ordinary value. In strict mode it always is.
+A successful read of `nil` has returned nil. Knossos takes it for an unknown result, and so passes a
+register that has lost its value.
 
 Each class fills in the hooks of `HistoryModel`. `start` returns the object, which becomes `obj`;
 `argument` reads an entry's argument; and `result` reads the result of an `:ok` entry, or returns
@@ -11,7 +11,6 @@ UNKNOWN for one that constrains nothing. An entry's `f` is the name of its opera
 from __future__ import annotations
 
 from collections.abc import Hashable
-from functools import cached_property
 from typing import Any, ClassVar, TypeGuard
 
 from playground.formats.jepsen.entries import HistoryEntry, bare_name
@@ -30,23 +29,7 @@ class RegisterModel(HistoryModel):
         return Register(init)
 
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
-        if entry.f == "read" and (entry.value is not None or self._may_hold_nil(op.key)):
-            return entry.value
-        return UNKNOWN
-
-    def _may_hold_nil(self, key: Hashable) -> bool:
-        """Check whether a read of nil is a result, and does not just mean "unknown"."""
-        return self.strict or self._nil_written or self.obj.at(key).initial is None
-
-    @cached_property
-    def _nil_written(self) -> bool:
-        return any(
-            e.type == "invoke" and e.f != "read" and self._written_value(e) is None
-            for e in self.entries
-        )
-
-    def _written_value(self, entry: HistoryEntry) -> Hashable:
-        return entry.value
+        return entry.value if entry.f == "read" else UNKNOWN
 
 
 class CasRegisterModel(RegisterModel):
@@ -65,9 +48,6 @@ class CasRegisterModel(RegisterModel):
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
         # Only `:ok` entries get here, and such a cas has found the old value.
         return True if entry.f == "cas" else super().result(entry, op)
-
-    def _written_value(self, entry: HistoryEntry) -> Hashable:
-        return entry.value[-1] if entry.f == "cas" and _is_pair(entry.value) else entry.value
 
 
 class KeyValueModel(HistoryModel):
@@ -128,27 +108,7 @@ class MultiRegisterModel(HistoryModel):
         )
 
     def result(self, entry: HistoryEntry, op: Operation) -> Any:
-        return tuple(
-            UNKNOWN if f in WRITES or (value is None and not self._may_hold_nil(key)) else value
-            for f, key, value in _parse_transaction(entry)
-        )
-
-    def unchecked_reads(self, op: Operation) -> int:
-        parts = zip(op.value if isinstance(op.value, tuple) else (), op.result, strict=False)
-        return sum(1 for (f, _, _), result in parts if f in READS and result is UNKNOWN)
-
-    def _may_hold_nil(self, key: Hashable) -> bool:
-        initial = self.obj.initial.get(key, self.obj.default)
-        return self.strict or initial is None or key in self._nil_written
-
-    @cached_property
-    def _nil_written(self) -> set[Hashable]:
-        return {
-            key
-            for e in self.entries
-            for f, key, value in _try_parse_transaction(e)
-            if e.type == "invoke" and f in WRITES and value is None
-        }
+        return tuple(UNKNOWN if f in WRITES else value for f, _, value in _parse_transaction(entry))
 
 
 def _is_pair(value: Hashable) -> TypeGuard[tuple[Hashable, Hashable]]:

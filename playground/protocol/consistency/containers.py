@@ -261,12 +261,14 @@ def _find_predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
 
 @dataclass(frozen=True)
 class UnorderedQueue(Sequential[Map[Hashable, int]]):
-    """A bag: `enqueue v`, and `dequeue v`, which returns whether v was present. `dequeue None`
-    asserts that the bag is empty if `strict`, and is otherwise unconstrained.
+    """A bag: `enqueue v`, and `dequeue v`, which returns whether v was present.
+
+    `dequeue None` returns whether the bag was empty, and else removes some element, as a dequeue
+    without an answer may have. Which one does not matter: such a dequeue can be put off until just
+    before the bag is next found empty, when all elements must go.
     """
 
     initial: Map[Hashable, int] = Map()
-    strict: bool = False
     name = "unordered-queue"
     put = "enqueued"
     calls: ClassVar[tuple[str, ...]] = ("enqueue", "dequeue")
@@ -277,37 +279,34 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
             case "enqueue":
                 return state | {call.value: count + 1}, True
             case "dequeue" if call.value is None:
-                return state, not any(state.values())
+                return (_take(state, next(iter(state))), False) if state else (state, True)
             case "dequeue":
-                return (state | {call.value: count - 1}, True) if count else (state, False)
+                return (_take(state, call.value), True) if count else (state, False)
         raise self.unknown_call(call)
 
     def pure(self, call: Invocation, result: Any) -> bool:
-        return call.f == "dequeue" and call.value is None
+        return call.f == "dequeue" and call.value is None and result is True
 
     def parts(self, history: History) -> Iterable[tuple[Sequential[Any], History]]:
         """Split the history into one subhistory per element.
 
-        In strict mode, a dequeue that found the bag empty depends on all elements, so a history
-        with such a dequeue stays whole.
+        A dequeue that found the bag empty depends on all elements, so a history with one stays
+        whole. In any other, a dequeue without an answer explains nothing.
         """
-        # Only a dequeue without an element is pure: it found none, or its answer was lost.
-        blank_outcomes = {op.outcome for op in history if self.pure(op.call, op.result)}
-        if self.strict and "ok" in blank_outcomes:
-            if "info" in blank_outcomes:
-                raise BadHistory(
-                    "a dequeue without an answer may have removed any element, so empty results "
-                    "can't be checked; leave out --strict"
-                )
+        if any(self.pure(op.call, op.result) for op in history):
             return ((self, history),)
         found: dict[Hashable, list[Operation]] = {}
         for op in history:
-            if not self.pure(op.call, op.result):
+            if op.value is not None:
                 found.setdefault(op.value, []).append(op)
         return ((self, part) for part in found.values())
 
     def words(self, state: Map[Hashable, int]) -> str:
         return format_value(tuple(e for e, count in state.items() for _ in range(count)))
+
+
+def _take(bag: Map[Hashable, int], element: Hashable) -> Map[Hashable, int]:
+    return bag | {element: bag[element] - 1} if bag[element] > 1 else bag.without(element)
 
 
 def _effective_ops(history: History, f: str) -> list[Operation]:

@@ -175,14 +175,10 @@ def test_after_an_unknown_outcome_a_process_continues_under_any_name(read: Reade
 # ---- values
 
 
-def test_nil_is_a_value_where_the_register_may_hold_it(read: Reader) -> None:
+def test_nil_is_a_result_whatever_the_register_starts_with(read: Reader) -> None:
     text = "{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :read :value nil}"
     assert only(read(text)).result is None
-    assert only(read(text, init="0")).result is UNKNOWN, "Knossos: we don't know what it was"
-    wrote = "{:process 1 :type :invoke :f :write :value nil}"
-    assert read(text + wrote, init="0").operations[0].result is None
-    swapped = "{:process 1 :type :invoke :f :cas :value [0 nil]}"
-    assert read(text + swapped, init="0").operations[0].result is None
+    assert only(read(text, init="0")).result is None
 
 
 def test_a_stale_nil_is_not_linearizable(read: Reader) -> None:
@@ -249,7 +245,7 @@ def test_transactions_read_and_write_several_registers(read: Reader) -> None:
     assert verdict(read(history("1"), init="0")) is True, "a plain value is that of each register"
     assert verdict(read(history("0"), init="{:x 0 :y 0}")) is False
     assert verdict(read(history("1"))) is False, "y is nil at first"
-    assert verdict(read(history("nil"), init='{"x": 0, "y": 0}')) is True, "nil says nothing here"
+    assert verdict(read(history("nil"), init='{"x": 0, "y": 0}')) is False
 
 
 def test_a_transaction_in_json_has_short_names(read: Reader) -> None:
