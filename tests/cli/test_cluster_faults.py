@@ -17,7 +17,9 @@ from pathlib import Path
 import psutil
 import pytest
 
+from playground import testing
 from playground.checking.model_checker.cluster import connection
+from playground.checking.model_checker.errors import SearchError
 from tests.cli.installations import EDITS, edit, install
 from tests.cli.running import ROOT, environment, process
 from tests.systems import posix_only
@@ -270,3 +272,53 @@ def test_a_worker_with_other_code_is_refused_with_the_remedy(own_rig, tmp_path, 
     own_rig.start("two", PYTHONPATH=here)
     ran = process("search", *at, PYTHONPATH=here)
     assert ran.status == 0 and "Complete" in ran.out
+
+
+READS_LIMIT = """
+import json, pathlib
+from playground.protocol import Input, Model, Role, always, upon
+
+LIMIT = json.loads((pathlib.Path(__file__).parent / "limit.json").read_text())
+
+class Go(Input): pass
+
+class Node(Role):
+    count: int = 0
+
+    @upon(Go)
+    def go(self): self.count += 1
+
+@always(each=Node)
+def small(node): return node.count < LIMIT
+
+def setup(): return [Node("a")]
+def model(nodes): return Model()
+def workload(nodes): return [("a", Go())]
+"""
+
+
+@pytest.mark.slow
+def test_a_worker_with_another_data_file_is_refused(own_rig, tmp_path):
+    here, there = install(tmp_path / "here"), install(tmp_path / "there")
+    for folder, limit in (("here", 1), ("there", 2)):
+        (tmp_path / folder / "pick.py").write_text(READS_LIMIT)
+        (tmp_path / folder / "limit.json").write_text(str(limit))
+    own_rig.start("one", PYTHONPATH=there)
+    at = "mine/pick", "--cluster", own_rig.address, "--time", "100"
+    for command in (COMMANDS["search"], COMMANDS["walks"]):
+        ran = process(*command, *at, PYTHONPATH=here)
+        assert ran.status == 2 and "limit.json there" in ran.out + ran.err, ran
+    (tmp_path / "there" / "limit.json").write_text("1")
+    assert "small is violated" in process("search", *at, PYTHONPATH=here).out
+
+
+def test_a_data_file_that_was_edited_after_loading_gets_no_verdict(tmp_path, monkeypatch):
+    monkeypatch.syspath_prepend(tmp_path)
+    (tmp_path / "counts.py").write_text(READS_LIMIT)
+    (tmp_path / "limit.json").write_text("1")
+    protocol = testing.load(str(tmp_path / "counts.py"))
+    assert testing.search(protocol, cluster="local").violation
+    (tmp_path / "limit.json").write_text("2")
+    with pytest.raises(SearchError, match=r"limit\.json as it was before its last edit"):
+        testing.search(protocol, cluster="local")
+    assert testing.search(testing.load(str(tmp_path / "counts.py")), cluster="local").complete

@@ -11,4 +11,5 @@ walks, in a child process that lasts for one command. If a worker is lost, anoth
     relay       runs in a Dask worker, and passes messages to and from its child
     runner      is that child
     sources     compares its code with the client's
+    data_files  compares the files that its protocol reads
 """

@@ -25,6 +25,7 @@ from time import monotonic, sleep
 from typing import Any
 
 from playground.checking.model_checker.cluster import relay
+from playground.checking.model_checker.cluster.data_files import describe_other_data
 from playground.checking.model_checker.cluster.job import main_imports
 from playground.checking.model_checker.cluster.runner import Work
 from playground.checking.model_checker.cluster.schedulers import (
@@ -299,8 +300,9 @@ class Cluster:
             messages = []
             if replies is None:
                 raise ChildProcessError("lost its process, which was killed, suspended or crashed")
-            for python, sources, kind, data in replies:
-                if (difference := describe_difference(python, sources)) or kind == "failure":
+            for python, sources, data_files, kind, data in replies:
+                difference = describe_difference(python, sources) or describe_other_data(data_files)
+                if difference or kind == "failure":
                     raise _Refused(difference or data.decode())
                 task.worker = worker
                 if kind == "report":

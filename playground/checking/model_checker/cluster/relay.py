@@ -60,8 +60,8 @@ async def poll(name: str, messages: Sequence[object], seconds: float) -> list[An
         return None
 
 
-def _ends_task(reply: tuple[str, object, str, bytes]) -> bool:
-    _python, _sources, kind, _data = reply
+def _ends_task(reply: tuple[str, object, object, str, bytes]) -> bool:
+    _python, _sources, _data_files, kind, _data = reply
     return kind != "report"
 
 

@@ -1,8 +1,8 @@
 """The child process that runs a worker's tasks. It is new for each command, so no module is stale.
 
 It receives pickled tasks, and None, which cancels the running one. Each reply is a tuple of the
-Python version, the hashes of newly loaded modules, its kind and its data. With the first two, the
-client checks that the child runs the same code.
+Python version, the hashes of newly loaded modules and data files, its kind and its data. With the
+first three, the client checks that the child runs the same protocol.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import warnings
 from collections.abc import Callable
 from typing import Literal
 
+from playground.checking.model_checker.cluster.data_files import watch_data_files
 from playground.checking.model_checker.cluster.sources import (
     PYTHON,
     hash_new_modules,
@@ -37,10 +38,12 @@ def serve() -> None:
     warnings.simplefilter("ignore", UserWarning)  # the client has loaded the same, and has warned
     # Other modules that are loaded by now belong to the installation, not to a task.
     unsent = {name: source for name, source in hash_new_modules().items() if is_own_module(name)}
+    data_files = watch_data_files()
 
     def reply(kind: Literal["report", "answer", "failure"], data: bytes) -> None:
-        parent.send((PYTHON, {**unsent, **hash_new_modules()}, kind, data))
+        parent.send((PYTHON, {**unsent, **hash_new_modules()}, data_files, kind, data))
         unsent.clear()
+        data_files.clear()
 
     def send_report(report: bytes) -> bool:
         reply("report", report)

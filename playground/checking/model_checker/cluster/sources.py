@@ -56,7 +56,7 @@ def hash_new_modules() -> Sources:
         known = _hashed.get(name)
         if known is None or known.spec is not spec or known.file != file:
             source = getattr(names.get("__loader__"), "source", None)  # a protocol file keeps it
-            digest = _hash(file, source)
+            digest = hash_file(file, source)
             new[name] = file, digest
             _hashed[name] = _HashedModule(spec, file, digest)
             _outdated.pop(name, None)
@@ -78,9 +78,11 @@ def _list_modules() -> Iterator[tuple[str, dict[str, Any]]]:
                 yield name, names
 
 
-def _hash(file: str, source: bytes | None = None) -> bytes:
+def hash_file(file: str | Path, source: bytes | None = None) -> bytes:
+    """Return the hash of a file, or of its `source` if given; b"" if it can't be read."""
     try:
-        source = Path(file).read_bytes() if source is None else source
+        if source is None:  # a device has no size, and may have no end
+            source = Path(file).read_bytes() if Path(file).stat().st_size else b""
     except OSError:
         return b""
     return blake2b(source.replace(b"\r\n", b"\n"), digest_size=16).digest()
@@ -118,18 +120,18 @@ def describe_difference(python: str, theirs: Sources) -> str:
     if python != PYTHON:
         return f"runs {python}, but this command runs {PYTHON}; use the same on both"
     for name, (their_file, their_digest) in theirs.items():
-        own_file, own_digest = _find_own_source(name, their_file)
+        own_file, own_digest = find_own_source(name, their_file)
         if their_digest == own_digest:
             continue
         if is_own_module(name):
             return f"has another version of the playground ({name} differs); install this one there"
-        if _hash(own_file) != own_digest:
+        if hash_file(own_file) != own_digest:
             return f"can't load {own_file} as it was before its last edit; start again"
         return f"has another version of {own_file}; copy this one to {their_file} there"
     return ""
 
 
-def _find_own_source(name: str, their_file: str) -> tuple[str, bytes]:
+def find_own_source(name: str, their_file: str) -> tuple[str, bytes]:
     """Return the file and hash of a module as this process has loaded it, or would load it. The
     hash is empty if the loaded code is no longer that of the file.
     """
@@ -140,4 +142,4 @@ def _find_own_source(name: str, their_file: str) -> tuple[str, bytes]:
     file = their_file
     with suppress(ImportError, ValueError):
         file = getattr(find_spec(name), "origin", None) or their_file
-    return file, _hash(file)
+    return file, hash_file(file)
