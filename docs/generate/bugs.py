@@ -45,9 +45,9 @@ Some bugs [need other settings](#masked-bugs) than the defaults.
 
 | Column | Meaning |
 |---|---|
-| events | the length of the run, which is a shortest one |
+| events | the length of the run that the search finds |
 | 0 | the goal is unreachable from the start |
-| ~ | perhaps not a shortest run: a shrunk random walk, or a livelock, whose length can vary |
+| ~ | a shrunk random walk, or a livelock, whose length can vary |
 | ° | the model does not promise the property in this run, but the correct protocol satisfies it |
 | states | how many states the search had visited by then |
 
@@ -128,7 +128,7 @@ def searched(protocol: str, bug: str, broken: str, options: str) -> Row:
     violation = report["violation"]
     if violation is None or not (violation["bug"] or harmless(command)):
         return Row(protocol, bug, broken, options, None, report["states"])
-    shortest = violation["minimal"] == "shortest"
+    shortest = violation["minimal"] in ("shortest", "short")
     steps = violation["steps_before_padding"]
     outside = not violation["bug"]
     return Row(protocol, bug, broken, options, steps, report["states"], shortest, outside)

@@ -12,7 +12,7 @@ class DerivedRole(type):
     it, which are pickled in its place. The function is cached, as equal nodes need the same class.
     """
 
-    _recipe: tuple[Callable[..., type], tuple[Any, ...]]
+    _recipe: tuple[Callable[..., Any], tuple[Any, ...]]
 
 
 copyreg.pickle(DerivedRole, lambda role: role._recipe)

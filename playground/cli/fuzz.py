@@ -48,6 +48,7 @@ SECONDS_BEFORE_TIMED_RUN = 5.0
 
 STATUS = {
     "bounded": EXIT_OK,
+    "unknown": EXIT_OK,
     "violation": EXIT_FAILED,
     "failed": EXIT_FAILED,
     "inconclusive": EXIT_UNDECIDED,

@@ -6,13 +6,14 @@ from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from math import inf
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog.program_names import is_program
 from playground.checking.fuzz.batches import ProtocolSampler
 from playground.checking.fuzz.coverage import summarize_reach
 from playground.checking.fuzz.finding import Finding
-from playground.checking.fuzz.goal_notes import SuspectReview, review_suspects
+from playground.checking.fuzz.goal_notes import SuspectReview, note_stall, review_suspects
+from playground.checking.fuzz.initiator import find_initiators
 from playground.checking.fuzz.planning import (
     Scope,
     list_fault_kinds,
@@ -31,8 +32,8 @@ from playground.checking.search.counterexample import list_actions
 from playground.checking.search.failing_run import FailingRun
 from playground.checking.search.find import convert_errors
 from playground.checking.search.outcome import is_large
-from playground.core import Heal
-from playground.session.blame import NOT_A_BUG, Blame
+from playground.core import Action, Heal
+from playground.session.blame import NOT_A_BUG, UNDECLARED_CRASH, Blame
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.values import pause_gc
@@ -89,8 +90,8 @@ def _fuzz_within_model(
     budget: Budget,
     progress: Callable[[Status], None],
 ) -> FuzzResult:
-    """Fuzz a protocol. If the failure needs a crash that the model does not declare, set it aside,
-    and spend the rest of the budget without such crashes: it must not hide a bug.
+    """Fuzz a protocol. If the failure needs an undeclared crash or a second initiator, set it
+    aside, and spend the rest of the budget without those: it must not hide a bug.
     """
     began = budget.clock()
     effort = Effort()
@@ -98,19 +99,47 @@ def _fuzz_within_model(
         result = _fuzz_past_requests(session, start, scope, budget, progress)
         found = result.violation
         effort = result.effort
-        if not (found and _has_undeclared_crash(found.session, found.first)):
+        if not (found and (excuse := _find_excuse(start, scope, found.session))):
             return result
-        aside = OutsideFailure(found.property.name, found.headline(), found.fold(may_pad=False))
+        name: str | None = found.property.name
+        headline = found.headline()
+        run = found.fold(may_pad=False)
     except FailingRun as failing:
-        if not _has_undeclared_crash(failing.run.session, failing.run.first):
+        if not (excuse := _find_excuse(start, scope, failing.run.session)):
             raise
-        aside = OutsideFailure(None, f"Then {failing.trace[-1]} fails: {failing}.", failing.run)
+        name = None
+        headline = f"Then {failing.trace[-1]} fails: {failing}."
+        run = failing.run
+    aside = OutsideFailure(name, headline, run, excuse.cause, excuse.advice)
     spent = budget.clock() - began
     rest = _deduct(budget, spent, effort)
-    result = _fuzz_past_requests(session, start, replace(scope, reboots=False), rest, progress)
+    result = _fuzz_within_model(session, start, excuse.narrower, rest, progress)
     return replace(
         result, outside=aside, effort=effort + result.effort, seconds=spent + result.seconds
     )
+
+
+class _Excuse(NamedTuple):
+    """Why a failure is set aside (see `OutsideFailure`), and the scope that excludes it."""
+
+    cause: str
+    advice: str
+    narrower: Scope
+
+
+def _find_excuse(start: Session, scope: Scope, end: Session) -> _Excuse | None:
+    """Examine the failing run from `start` to `end`."""
+    if scope.reboots and _has_undeclared_crash(end, start.state.step):
+        return _Excuse("a crash", UNDECLARED_CRASH, replace(scope, reboots=False))
+    initiators = None if scope.initiators else find_initiators(start, scope.asks)
+    if initiators and initiators.is_exceeded_by(_list_run(start, end)):
+        narrower = replace(scope, initiators=initiators)
+        return _Excuse("a second initiator", initiators.describe(), narrower)
+    return None
+
+
+def _list_run(start: Session, end: Session) -> tuple[Action, ...]:
+    return list_actions(end, range(start.state.step + 1, end.state.step + 1))
 
 
 def _deduct(budget: Budget, spent: float, effort: Effort) -> Budget:
@@ -150,7 +179,7 @@ def _is_invented(start: Session, scope: Scope, found: Finding) -> bool:
     if goal.name in scope.workload_goals or not may_describe_workload(start, goal):
         return False
     plan = make_plan(start, scope)
-    run = list_actions(found.session, range(start.state.step + 1, found.session.state.step + 1))
+    run = _list_run(start, found.session)
     requests = list_requests(run)
     return has_further_inputs(plan, run) and is_missed_by_requests(plan, goal.name, requests)
 
@@ -174,13 +203,15 @@ def _fuzz_protocol(
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
         with sampler.fuzzer.meter.lines.monitor():
             found = campaign.conclude()
+            stalls = [note_stall(found)] if found and found.is_out_of_events else []
+            found = None if stalls else found
             review = SuspectReview()
             if found is None and campaign.stopped != "interrupt":
                 review = review_suspects(start, sampler.fuzzer, campaign.tally.suspects)
                 found = review.finding
     if found and healing:  # the run begins at `start`, so from `session` it must heal first
         found = replace(found, first=session.state.step, actions=(*healing, *found.actions))
-    notes = tuple(replace(note, first=session.state.step) for note in review.notes)
+    notes = tuple(replace(note, first=session.state.step) for note in (*stalls, *review.notes))
     fuzzer = sampler.fuzzer
     reach = campaign.tally.reach
     planned = fuzzer.plan.properties

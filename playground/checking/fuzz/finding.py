@@ -53,6 +53,7 @@ class Finding:
     timeline   the faults and operations of the timed run that it comes from
     actions    a protocol's run as core actions, without its ending
     wait       how long a goal is missed without a proof, as a clause
+    is_out_of_events  the run was still making progress when its check ended, so it proves nothing
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -69,6 +70,7 @@ class Finding:
     timeline: tuple[str, ...] = ()
     actions: tuple[Action, ...] = ()
     wait: str = ""
+    is_out_of_events: bool = False
 
     @cached_property
     def is_shown(self) -> bool:

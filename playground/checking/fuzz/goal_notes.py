@@ -52,7 +52,7 @@ class GoalNote:
     first    the step of the session after which the run begins
     session  a copy of the fuzzed session, at the end of the run
     ending   the commands after the faults have stopped
-    sequel   the further requests and the commands that then reach the goal
+    sequel   the further requests and the commands that then reach the goal, if any did
     """
 
     property: Property
@@ -68,14 +68,16 @@ class GoalNote:
         return fold_run(self.session, self.first, None, self.ending)
 
     def describe(self) -> str:
-        phrase = f"the {name_in_sentence(self.property)} was reached only after further requests"
+        fate = "reached only after further requests" if self.sequel else "not reached"
+        phrase = f"the {name_in_sentence(self.property)} was {fate}"
         complaint = f": {self.why}" if self.why else ""
         return f"Note: in one run, {phrase}{complaint}. {ACQUITTALS[self.reason]}"
 
     def format_run(self) -> list[str]:
         """Return the commands up to the hang, and those that end it, as one line each."""
         trace = "; ".join(self.run.trace) or "no further event"
-        return [f"The run: {trace}", f"Reached after: {'; '.join(self.sequel)}"]
+        sequel = [f"Reached after: {'; '.join(self.sequel)}"] if self.sequel else []
+        return [f"The run: {trace}", *sequel]
 
     def report(self) -> dict[str, Any]:
         return {
@@ -86,6 +88,13 @@ class GoalNote:
             "trace": list(self.run.trace),
             "sequel": list(self.sequel),
         }
+
+
+def note_stall(found: Finding) -> GoalNote:
+    """Return the note on a run that has missed a goal for as long as its check lasted."""
+    return GoalNote(
+        found.property, found.why, "unproved", found.first, found.session, found.ending, sequel=()
+    )
 
 
 def describe_notes(notes: Sequence[GoalNote]) -> list[Sentence]:
@@ -124,7 +133,8 @@ def review_suspects(session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect
             try:
                 found = _review(session, fuzzer, Failure("hang", suspect.name, suspect.actions))
             except Stopped:
-                skipped[suspect.name] = None
+                if suspect.is_doubtful:
+                    skipped[suspect.name] = None
                 continue
             if isinstance(found, Finding):
                 return SuspectReview(found)

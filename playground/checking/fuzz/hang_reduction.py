@@ -2,7 +2,7 @@
 
 A run has a *hang* if it misses a goal once its faults have stopped and it has settled, and a
 *stall* if further requests do not help either. A hang fails only if it is judged to be a bug. A
-stall fails if the live schedule misses the goal too, even without a proof.
+stall fails if the live schedule ends or repeats itself without the goal, even without a proof.
 
 Shrinking has two stages. The first shrinks the steps before the faults stop. If the run settles in
 a dead end, the second adds the steps in which it does, and keeps those that the dead end needs.
@@ -47,7 +47,6 @@ PROOF_COST = 500
 """The steps of the budget for shrinking that an attempt to prove a dead end is charged."""
 
 DEAD_END = "the faults have stopped, and no order of messages and timeouts leads to it"
-OUT_OF_EVENTS = "unknown whether that is a bug: the check ran out of events, and proved no dead end"
 
 
 class HangReduction:
@@ -168,9 +167,8 @@ class HangReduction:
         wait = f"it is still missed {format_count(live.waited, 'event')} after the faults stopped"
         why = _add_complaint(self._goal, live.session, wait)
         blame = found.blame._replace(unproved=True)
-        if blame.bug and not blame.ruling and live.waited >= MAX_LIVE_STEPS:
-            blame = blame._replace(ruling=OUT_OF_EVENTS)
-        return replace(found, kind="no_progress", why=why, blame=blame, wait=wait)
+        found = replace(found, kind="no_progress", why=why, blame=blame, wait=wait)
+        return replace(found, is_out_of_events=live.waited >= MAX_LIVE_STEPS)
 
     def _build_finding(
         self, actions: Actions, end: Session, ending: tuple[ScriptLine, ...], minimal: bool

@@ -10,6 +10,7 @@ from typing import Any
 from playground import values
 from playground.catalog.changes import runs_change
 from playground.catalog.modules import is_users_module
+from playground.checking.fuzz.initiator import Initiators
 from playground.checking.fuzz.past import departs_from_workload, lacks_requests
 from playground.checking.fuzz.runs.enough_inputs import with_per_request_goals
 from playground.checking.fuzz.runs.inputs import Inputs
@@ -62,6 +63,7 @@ class Scope:
     leads       see `FuzzPlan`
     only_proven see `FuzzPlan`
     restarts    whether a change needs restarts of its nodes; None if that is not known
+    initiators  if given, no other node gets the input that starts the algorithm
     workload_goals  those that an earlier campaign has found; see `FuzzPlan`
     """
 
@@ -73,6 +75,7 @@ class Scope:
     leads: tuple[tuple[Action, ...], ...] = ()
     restarts: bool | None = None
     only_proven: bool = False
+    initiators: Initiators | None = None
     workload_goals: frozenset[str] = frozenset()
 
     @property
@@ -156,6 +159,8 @@ def _plan_inputs(session: Session, scope: Scope) -> Inputs:
     if not scope.vary:
         return Inputs(workload)
     varied = vary_workload(session, workload, examples=[*workload, *parse_inputs(session)])
+    if scope.initiators:
+        varied = scope.initiators.restrict(varied)
     return add_offered(varied, session)
 
 

@@ -28,9 +28,9 @@ from playground.checking.search.saved_scenario import build_scenario
 from playground.checking.search.saved_tests.nearby import Claim
 from playground.checking.search.sentences import Sentence
 from playground.checking.search.syntax import SHELL, Syntax
+from playground.checking.search.verdicts import doubt_inputs
 from playground.core import Action
 from playground.protocol.remarks import Remark
-from playground.session.blame import UNDECLARED_CRASH
 from playground.session.given import report_given
 from playground.session.playback.save import format_scenario
 from playground.session.session import Session
@@ -44,17 +44,20 @@ if TYPE_CHECKING:
 
 
 class OutsideFailure(NamedTuple):
-    """A failure that needs a crash, in a model without any. `name` is None for an exception."""
+    """A failure that needs what the file does not ask for. `name` is None for an exception.
+
+    cause   what it needs, such as "a crash"
+    advice  when that is no bug, and how to ask for it
+    """
 
     name: str | None
     headline: str
     run: Counterexample
+    cause: str
+    advice: str
 
     def describe(self) -> list[str]:
-        return [
-            f"Outside the model, with a crash: {self.headline}",
-            UNDECLARED_CRASH,
-        ]
+        return [f"Outside the model, with {self.cause}: {self.headline}", self.advice]
 
     def report(self) -> dict[str, Any]:
         run = {"outside": self.run.session.outside(), "trace": list(self.run.trace)}
@@ -72,7 +75,7 @@ class FuzzResult:
     faults   the kinds of fault that the model allows
     checked  the properties checked; `workload_goals` only in runs without further inputs
     reached  the values that the runs reached and the lines they missed, if nothing was found
-    outside  a failure that is no violation, because it needs a fault that the model lacks
+    outside  a failure that is no violation, because it needs a crash or a second initiator
     goal_notes        the goals that some run reached only after further requests, without a bug
     unexamined        the goals with such a run, which the time limit or a plain search left
     lemmas            for a change, the lemmas that some run has violated, each with such a run
@@ -136,7 +139,7 @@ class FuzzResult:
 
     @property
     def verdict(self) -> str:
-        """One of "violation", "failed" for a complaint, "inconclusive", or "bounded"."""
+        """One of "violation", "failed" for a complaint, "inconclusive", "unknown" or "bounded"."""
         if self.violation:
             return "violation"
         if self.complaints:
@@ -146,12 +149,14 @@ class FuzzResult:
         always_gave_up = any(
             count and name not in self.checked for name, count in self.gave_up.items()
         )
-        return "inconclusive" if always_gave_up or self.is_timed_run_undecided else "bounded"
+        if always_gave_up or self.is_timed_run_undecided:
+            return "inconclusive"
+        return "unknown" if self._find_doubt() else "bounded"
 
     @cached_property
     def change(self) -> ChangeCheck | None:
         """What the runs say about the session's changes, if they have found no violation."""
-        if not (self.session.changes and self.verdict == "bounded"):
+        if self.violation or self.stopped == "cluster" or not self.session.changes:
             return None
         return ChangeCheck.of_random_runs(self.session, self.reached.unrun if self.reached else ())
 
@@ -171,13 +176,8 @@ class FuzzResult:
         """Return the verdict on runs that gave no counterexample."""
         if self.complaints:
             return Verdict("violated", ("Availability",))
-        if self.verdict == "bounded" and self.undecided:
-            return doubt_goals(self.undecided)
-        if self.change and not self.change.is_exercised:
-            return self.change.verdict
-        if self.verdict == "bounded" and self.untested:
-            goals = join_words(self.untested)
-            return Verdict("unknown", detail=f"no run completed a check of {goals}")
+        if self.verdict == "unknown" and (doubt := self._find_doubt()):
+            return doubt
         if self.verdict == "bounded":
             scope = "before the interrupt" if self.stopped == "interrupt" else ""
             return Verdict("not found", scope=scope)
@@ -186,16 +186,27 @@ class FuzzResult:
         what = "the timed run" if self.is_timed_run_undecided else "a check always"
         return Verdict("unknown", detail=f"{what} gave up, because {self.obstacle}")
 
+    def _find_doubt(self) -> Verdict | None:
+        """Return the verdict on runs without a failure, if they have left the question open."""
+        if self.undecided:
+            return doubt_goals(self.undecided)
+        if self.change and not self.change.is_exercised:
+            return self.change.verdict
+        if self.untested:
+            goals = join_words(self.untested)
+            return Verdict("unknown", detail=f"no run completed a check of {goals}")
+        return doubt_inputs(self.remarks)
+
     def check(self) -> FuzzResult:
         """Raise AssertionError with the counterexample, or with why the runs are no pass. Warn if
-        the protocol has no properties, or the runs have left out its goals or lines of a change.
+        the protocol has no properties, or the verdict is unknown.
         """
         __tracebackhide__ = True  # pytest shows the line that called it
-        if self.verdict != "bounded":
+        if self.verdict not in ("bounded", "unknown"):
             raise AssertionError(str(self))
         if not (self.session.properties or is_program(self.session.protocol.name)):
             warn(NO_PROPERTIES_WARNING, stacklevel=2)
-        if self.untested or (self.change and not self.change.is_exercised):
+        if self.verdict == "unknown":
             warn(self.headline(), stacklevel=2)
         return self
 

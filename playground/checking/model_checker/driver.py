@@ -28,6 +28,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
+from itertools import islice
 from typing import Any, NamedTuple
 
 from playground.checking.model_checker.caveats import (
@@ -233,9 +234,14 @@ class Driver:
         """
         plan = self._make_plan(properties, liveness, only_owed)
         found = self._run_passes(plan, required)
-        if broken := found.result.violation:
-            return self._look_again(found, broken, plan)
-        return DriverResult(self._add_caveats(found.result, plan))
+        broken = found.result.violation
+        if broken is None:
+            return DriverResult(self._add_caveats(found.result, plan))
+        has_other_starts = next(islice(self.starts(), 1, None), None)
+        if broken.minimal == "shortest" and has_other_starts:  # one of them may have a shorter run
+            broken = replace(broken, minimal="short")
+            found = found._replace(result=replace(found.result, violation=broken))
+        return self._look_again(found, broken, plan)
 
     def _look_again(self, found: DriverResult, broken: Violation, plan: _Plan) -> DriverResult:
         """Check the rivals of a finding, and return the worst that is known then."""

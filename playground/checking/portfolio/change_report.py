@@ -29,6 +29,8 @@ def frame_verdict(
         return [*verdict, _describe_lesson(found.lesson, syntax)]
     if broken := found.result.violation:
         return [*verdict, *describe_open_safety(session, broken.property, syntax)]
+    if found.undecided:  # that doubt opens the report
+        return [verdict[0], *_describe_clean(found, syntax), *verdict[1:]]
     return [*_describe_clean(found, syntax), *verdict]
 
 

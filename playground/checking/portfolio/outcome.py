@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from playground.checking.fuzz.finding import Finding
-from playground.checking.fuzz.result import format_finding
+from playground.checking.fuzz.result import doubt_goals, format_finding
 from playground.checking.model_checker.packed.dispatches import Dispatch
 from playground.checking.model_checker.result import Result, Violation
 from playground.checking.model_checker.severity import Severity, list_rivals, rate_violation
@@ -20,8 +20,12 @@ from playground.checking.search.exercise import ChangeCoverage
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.checking.search.save_run import format_counterexample
+from playground.checking.search.sentences import judge_clean_outcome
+from playground.checking.search.syntax import SHELL, Syntax
+from playground.checking.search.verdicts import doubt_inputs, name_ending
 from playground.core import Action
 from playground.protocol import Clash
+from playground.text.verdict import Verdict
 
 
 @dataclass(frozen=True)
@@ -95,6 +99,18 @@ class PortfolioOutcome:
         """The goals that a random run has missed, if it is unknown whether that is a bug."""
         return self.random.result.undecided if self.random and self.random.result else ()
 
+    def judge_runs(self, syntax: Syntax) -> Verdict:
+        """Return the verdict if nothing was violated. It says nothing about a change."""
+        if self.undecided:
+            return doubt_goals(self.undecided)
+        return doubt_inputs(self.result.remarks) or judge_clean_outcome(self.search, syntax)
+
+    @property
+    def verdict(self) -> Verdict:
+        """The verdict that opens the report if nothing was violated."""
+        change = self.change
+        return change.verdict if change and not self.undecided else self.judge_runs(SHELL)
+
     @property
     def severity(self) -> Severity:
         broken = self.result.violation
@@ -143,7 +159,8 @@ class PortfolioOutcome:
         result = replace(self.search.result, not_promised=excused)
         report = replace(self.search, result=result).report()
         if self.result.violation is None:
-            report["checked"] = self.checked
+            ending = name_ending(self.verdict)
+            report |= {"verdict": ending, "complete": ending == "complete", "checked": self.checked}
         if change := self.change:
             report["change"] = change.report()
         if self.lesson:
@@ -160,6 +177,7 @@ class PortfolioOutcome:
             "stopped": fuzzed.get("stopped"),
             "goal_notes": fuzzed.get("goal_notes", []),
             "unexamined": fuzzed.get("unexamined", []),
+            "outside_model": fuzzed.get("outside_model"),
             "obstacle": self.random.obstacle or None,
             "found": self.finding is not None,
             "lacked": self.list_lacked(),

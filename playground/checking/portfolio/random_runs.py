@@ -82,7 +82,9 @@ class RandomRuns:
         unexamined = tuple(dict.fromkeys([*self.result.unexamined, *later.result.unexamined]))
         noted = {note.property.name for note in later.result.goal_notes}
         left = tuple(name for name in unexamined if name not in noted)
-        return replace(later, result=replace(later.result, effort=effort, unexamined=left))
+        outside = self.result.outside or later.result.outside
+        result = replace(later.result, effort=effort, unexamined=left, outside=outside)
+        return replace(later, result=result)
 
     def list_broken_lemmas(self) -> list[Violation]:
         """Return the violations of lemmas by a change, in runs that stay inside the model."""

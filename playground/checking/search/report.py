@@ -174,7 +174,7 @@ def exception_report(failing: FailingRun) -> SearchReport:
     """Report an exception in a handler, with the run that leads to it."""
     grounds = (
         Sentence(f"The exception is raised by {failing.trace[-1]}."),
-        Sentence("A shortest run that leads to it."),
+        Sentence("A short run that leads to it."),
     )
     return SearchReport("raises", f"{failing.sentence}.", grounds, bug=True).with_run(failing.run)
 

@@ -10,13 +10,15 @@ from contextlib import suppress
 from typing import Literal
 
 from playground.checking.model_checker.errors import Stopped
-from playground.checking.model_checker.result import LOST_GOAL_VERDICT, Result, Violation
+from playground.checking.model_checker.result import LOST_GOAL_VERDICT, Ending, Result, Violation
 from playground.checking.model_checker.scope import list_scope
 from playground.checking.model_checker.timekeeping import run_until_deadline
 from playground.checking.search.missing_inputs import name_missing_input
 from playground.core import Ask
 from playground.core.repairs import Release
 from playground.protocol import Clash, Property
+from playground.protocol.accidents.sources import name_place
+from playground.protocol.remarks import Remark
 from playground.session.outlook import Stall, foresee_from
 from playground.session.session import Session
 from playground.text.english import capitalise, format_count, join_words
@@ -27,6 +29,8 @@ from playground.views.progress import list_rows
 Answer = Literal["possible", "impossible", "unknown"]
 
 DEAD_END = Verdict("blocked", detail="it is unreachable from here")
+
+MISSED_UNTIL_HORIZON = "a run misses a goal for as long as it was followed, perhaps for ever"
 
 
 def judge_violation(broken: Violation, end: Session | None) -> Verdict:
@@ -110,6 +114,8 @@ def judge_clean_search(result: Result, bounds: str, stop: str) -> Verdict:
 
     `bounds` and `stop` say how far it was to go, and what stopped it if it is incomplete.
     """
+    if result.stopped == "horizon":
+        return Verdict("unknown", detail=MISSED_UNTIL_HORIZON)
     if result.cut:
         return Verdict("not found", scope="in a search that was cut short", detail=stop)
     if not result.complete:
@@ -118,8 +124,19 @@ def judge_clean_search(result: Result, bounds: str, stop: str) -> Verdict:
     return Verdict("complete", scope=scope, detail=f"no violation {bounds}")
 
 
-def name_searches(faults: Sequence[str]) -> str:
-    return f"the searches with {join_words(faults, 'or')}"
+def name_ending(verdict: Verdict) -> Ending:
+    """Return the name of a verdict without a violation in JSON and in the library."""
+    if verdict.word == "not found":
+        return "bounded"
+    return "complete" if verdict.word == "complete" else "unknown"
+
+
+def doubt_inputs(remarks: Sequence[Remark]) -> Verdict | None:
+    """Return the verdict on runs that never got to give some input of a sequence, if so."""
+    stuck = next((each for each in remarks if each.kind in ("reply", "never_answered")), None)
+    if stuck is None:
+        return None
+    return Verdict("unknown", detail=f"{stuck.text} ({name_place(stuck.file, stuck.line)})")
 
 
 def answer_path(result: Result) -> Answer:

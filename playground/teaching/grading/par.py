@@ -32,8 +32,8 @@ def compute_par(task: Task) -> int:
         raise _explain(task, explain_lack_of_solution(task, result))
     if grade.wrong:
         raise _explain(task, f"the search's run does not count, as {grade.wrong}")
-    is_shortest = result.violation is not None and result.violation.minimal == "shortest"
-    if task.is_search_exhaustive and not is_shortest:
+    is_breadth_first = result.violation and result.violation.minimal in ("shortest", "short")
+    if task.is_search_exhaustive and not is_breadth_first:
         raise _explain(task, f"a solution may be shorter than the {grade.moves} found; write par")
     return grade.moves
 

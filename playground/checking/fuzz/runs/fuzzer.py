@@ -274,9 +274,10 @@ class Fuzzer:
             if trace(self._hangs.is_bug, hang, self.runner.steps):
                 self._report(Failure("hang", hang.goal.name, actions), "dead_end", tally)
                 return
-            is_notable = not self.plan.only_proven or hang.goal.name in self._hangs.undecided
-            if is_notable and has_request(self.plan, hang):
-                tally.suspect(Suspect(rank_hang(hang), hang.goal.name, actions))
+            is_undecided = hang.goal.name in self._hangs.undecided
+            if (is_undecided or not self.plan.only_proven) and has_request(self.plan, hang):
+                is_doubtful = is_undecided or not hang.has_enough_inputs
+                tally.suspect(Suspect(rank_hang(hang), hang.goal.name, actions, is_doubtful))
 
     def _report(self, failure: Failure, kind: StallKind, tally: Tally) -> None:
         """Note a missed goal. The batch goes on for a safety violation, which is more serious: to

@@ -34,6 +34,7 @@ from playground.checking.model_checker.result import (
     Bound,
     Bounds,
     Ending,
+    Minimality,
     Progress,
     Result,
     Violation,
@@ -46,7 +47,7 @@ from playground.checking.model_checker.traces.trace import (
     insert_duplicates,
     trace_back,
 )
-from playground.core import NotEnabled
+from playground.core import Action, NotEnabled
 from playground.protocol import Property
 from playground.values import pause_gc
 
@@ -323,7 +324,17 @@ class Search:
         if broken.move is not None:
             moves.append(broken.move)
         trace = actions_of(self.space, moves)
-        return Violation.of(self.space.start, broken.property, trace, "shortest")
+        return self._replay(broken, trace)
+
+    def _replay(self, broken: PackedViolation, trace: tuple[Action, ...]) -> Violation:
+        """No run has fewer moves. But a move may be two events, as a step and a crash in it are."""
+        moves = 0 if broken.move is None else 1
+        world = broken.world
+        while (parent := self.seen[world]) is not None:
+            world = parent
+            moves += 1
+        minimal: Minimality = "shortest" if len(trace) <= moves else "short"
+        return Violation.of(self.space.start, broken.property, trace, minimal)
 
     def path(self, world: int) -> list[PackedMove]:
         return find_path(self.space, self.seen, world)
@@ -338,6 +349,6 @@ class Search:
             actions = symmetry.path(self.seen, broken.world, broken.move)
             if self.space.copies:
                 actions = insert_duplicates(start, actions)
-            return Violation.of(start, broken.property, actions, "shortest")
+            return self._replay(broken, actions)
         except (CoreMismatch, NotEnabled) as error:
             raise AsymmetricProperty(broken.property.name) from error

@@ -16,6 +16,10 @@ The exception is a `single` search, which *skips* the worlds with two equal mess
 do not count as viable, so what remains are only *suspects*, and each needs a proof of its own. A
 search that stops at its limit on states gets further suspects from `lookahead`.
 
+A periodic timer leads from every world to the time limit, also from a dead end. So a world is
+*late* if nothing else makes it viable. Each late world must reach the goal in a lookahead past that
+limit, or else is a suspect too. The search is incomplete if that leaves a doubt.
+
 A dead end is *owed* if it lies within the goal's own assumptions, and otherwise *excused*. A world
 is *shifted* if it equals an earlier one but for higher ballots. Worlds here are packed: each is one
 integer with bit fields.
@@ -32,12 +36,13 @@ from playground.checking.model_checker.alarm import pause_alarms
 from playground.checking.model_checker.errors import Raised
 from playground.checking.model_checker.exhaustive.breadth_first import Search
 from playground.checking.model_checker.faults import Faults
-from playground.checking.model_checker.liveness.dead_ends import is_dead_end
+from playground.checking.model_checker.liveness.dead_ends import find_prospect
 from playground.checking.model_checker.liveness.goal_space import GoalSpace
 from playground.checking.model_checker.liveness.initial_states import InitialState, initial_states
-from playground.checking.model_checker.liveness.judge import judge_dead_end
-from playground.checking.model_checker.liveness.lookahead import find_suspects
+from playground.checking.model_checker.liveness.judge import judge_dead_end, judge_run
+from playground.checking.model_checker.liveness.lookahead import find_suspects, reaches_later
 from playground.checking.model_checker.liveness.rank_shifts import ShiftDetector
+from playground.checking.model_checker.liveness.ruling import Prospect
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.networks import Overflow, PackedMove, Widths
 from playground.checking.model_checker.properties.checks import PackedViolation
@@ -114,6 +119,7 @@ class _Search(Search):
     merges_shifts  a world that repeats another with higher ballots is not expanded
     initial        the actions that lead to each initial world
     viable         the worlds from which the goal is, or may be, reachable
+    cut_off        the worlds from which the time limit cuts off a step
     excused        the first dead end that the goal's assumptions exclude
     cycle          the length of a cycle of shifted worlds that avoids the goal, or 0
     skipped        the worlds that a `single` search has not expanded
@@ -147,6 +153,7 @@ class _Search(Search):
         self.shifts = ShiftDetector(space)
         self.cycle = 0
         self.viable: set[int] = set()
+        self.cut_off: set[int] = set()
         self.initial = {space.pack_initial(s.world, s.crashed): s.actions for s in initial}
         self.level = [self.first]  # a crash during an input counts as one step, so it comes later
         self.seen = {self.first: None}
@@ -159,7 +166,8 @@ class _Search(Search):
     def explore(self) -> None:
         super().explore()
         self.cycle = self.shifts.cycle(self.seen, self.viable)
-        self.viable.update(self.level)  # unexplored worlds may lead to the goal
+        viable_in_time = self.viable | set(self.level) if self.cut_off else None
+        self.viable.update(self.level, self.cut_off)  # their unknown futures may have the goal
         dead_ends = self._find_dead_ends()
         has_open_futures = self.stopped == "states" and not self.query.single
         if self.skipped:
@@ -174,6 +182,62 @@ class _Search(Search):
         if self.broken is None and has_open_futures:
             suspects = self._select_suspects(self._look_ahead())
             self.broken = self._choose_dead_end(suspects, are_certain=False)
+        if self.broken is None and viable_in_time is not None and self.stopped in (None, "states"):
+            early_or_late = self.viable
+            self.viable = viable_in_time
+            late = [world for world in self._find_dead_ends() if world in early_or_late]
+            self.broken = self._choose_late_dead_end(late)
+
+    def _choose_late_dead_end(self, late: list[int]) -> PackedViolation | None:
+        """Return the nearest late world that is proved to be a dead end and, if that is asked for,
+        owed. Set `stopped` if one may be.
+        """
+        count_down = self.space.count_down
+        excused = set[int]()
+        suspects = 0
+        for world in late:
+            parent = self.seen[world]
+            if parent in excused and count_down(parent) == count_down(world):
+                excused.add(world)
+                continue
+            is_overdue = self._is_out_of_time()
+            if is_overdue or suspects == MAX_SUSPECTS:
+                self.stopped = self.stopped or ("seconds" if is_overdue else "dead ends")
+                break
+            with suppress(Raised):  # the proof meets it too, if the run can
+                if reaches_later(self.space, world, self.viable, self._is_viable):
+                    continue
+            suspects += 1
+            broken = PackedViolation(self.goal, BLOCKED_VERDICT, world)
+            prospect = self._judge_late(self._build_violation(broken))
+            if prospect == "dead_end":
+                return broken
+            if prospect == "unproved":
+                self.stopped = self.stopped or "horizon"
+                break
+            if prospect is None:
+                excused.add(world)
+        return None
+
+    def _judge_late(self, suspect: Violation) -> Prospect | None:
+        """Return the prospect of a suspect, or None if a dead end there would not be reported."""
+        faults = self.query.faults
+        if self.query.only_owed:
+            start = self.space.start
+            ruling = judge_run(start, suspect.trace, self.goal, faults.history, faults.requests)
+            if not ruling.is_owed:
+                return "reachable" if ruling.outcome == "reachable" else None
+        try:
+            return self._find_prospect(suspect)
+        except Raised:  # beyond the time limit, so the search has no trace to it
+            return "unproved"
+
+    def _is_viable(self, world: int) -> bool:
+        is_known = world in self.viable or self.checks.holds(self.goal, world)
+        return is_known or self.space.has_too_many_down(world)
+
+    def _is_out_of_time(self) -> bool:
+        return bool(self.bounds.seconds and read_clock() - self.clock >= self.bounds.seconds)
 
     def _look_ahead(self) -> list[int]:
         """Return the suspects among the worlds that count as viable, nearest first."""
@@ -185,10 +249,9 @@ class _Search(Search):
 
     def _ends_lookahead(self, world: int) -> bool:
         space = self.space
-        is_late = self.bounds.seconds and read_clock() - self.clock >= self.bounds.seconds
         is_cut_off = space.time_steps is not None and space.time_steps.is_cut_off(world)
         is_viable = self.checks.holds(self.goal, world) or space.has_too_many_down(world)
-        return bool(is_late or is_cut_off or is_viable)
+        return self._is_out_of_time() or is_cut_off or is_viable
 
     def _select_suspects(self, dead_ends: list[int]) -> list[int]:
         """Return the nearest suspects, and those of the others with the fewest messages."""
@@ -221,7 +284,7 @@ class _Search(Search):
             if are_certain and not only_owed:
                 return broken
             found = self._build_violation(broken)
-            if not (are_certain or self._confirm(found)):
+            if not (are_certain or self._find_prospect(found) == "dead_end"):
                 self.stopped = self.stopped or "states"  # so the goal may or may not be reachable
                 continue
             ruling = (
@@ -232,10 +295,10 @@ class _Search(Search):
             self.excused = self.excused or (replace(found, ruling=ruling),)
         return None
 
-    def _confirm(self, suspect: Violation) -> bool:
+    def _find_prospect(self, suspect: Violation) -> Prospect:
         """Try to prove that a suspect is a dead end, given the recoveries that remain."""
         recovered = sum(1 for action in suspect.trace if isinstance(action, Recover))
-        return is_dead_end(suspect.world, self.goal, self.query.faults.recoveries - recovered)
+        return find_prospect(suspect.world, self.goal, self.query.faults.recoveries - recovered)
 
     def _expand(self, level: list[int]) -> int:
         """Expand a level. After the first, add the initial worlds with a crash during an input."""
@@ -254,14 +317,14 @@ class _Search(Search):
         a lasting goal holds                   viable     no
         a goal holds that may be lost          viable     yes
         too many nodes are down                viable     no
-        the time limit cuts off a step         viable     yes
+        the time limit cuts off a step         cut_off    yes
         equal messages fly, if `single`        skipped    no
         an earlier one repeats, if it merges   shifted    no
         """
         irrelevant = {world for world in level if self._is_future_irrelevant(world)}
         self.viable |= irrelevant
         if (time_steps := self.space.time_steps) is not None:
-            self.viable.update(filter(time_steps.is_cut_off, level))
+            self.cut_off.update(filter(time_steps.is_cut_off, level))
         to_expand = [world for world in level if world not in irrelevant]
         if self.query.single and self.depth > 0:
             self.skipped.update(filter(self.space.network.has_equal_messages, to_expand))
@@ -318,7 +381,9 @@ class _Search(Search):
     def _build_violation(self, broken: PackedViolation) -> Violation:
         found = _prefer_plain_crashes(self.space.start, super()._build_violation(broken))
         goals_reason = f"; {found.verdict}" if isinstance(found.verdict, Clash) else ""
-        return replace(found, verdict=Clash(BLOCKED_VERDICT + goals_reason), is_dead_end=True)
+        verdict = Clash(BLOCKED_VERDICT + goals_reason)
+        # A nearer dead end may have an unexplored future, or lack some of the inputs.
+        return replace(found, verdict=verdict, is_dead_end=True, minimal="short")
 
 
 def _prefer_plain_crashes(start: World, found: Violation) -> Violation:

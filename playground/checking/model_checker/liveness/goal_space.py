@@ -55,7 +55,7 @@ class GoalSpace(DetectorSpace):
             StepCache(self._fault_free_steps(i)) for i in range(len(self.pids))
         ]
         self._fault_free_common = StepCache(
-            lambda world: self._compile_moves(_filter_fault_free(self.common_moves(world))),
+            lambda world: self._compile_moves(self._fault_free_common_moves(world)),
             remember=False,
         )
 
@@ -108,6 +108,11 @@ class GoalSpace(DetectorSpace):
 
     def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[PackedMove]:
         return _filter_fault_free(super()._report_moves(i, asks, bits))
+
+    def _fault_free_common_moves(self, world: int) -> Iterator[PackedMove]:
+        if self.time_steps is not None and not self.is_choosing(world):
+            return self.time_steps.moves(world, until=None)  # a goal may be reached at any time
+        return _filter_fault_free(self.common_moves(world))
 
     def _fault_free_steps(self, i: int) -> Callable[[int], Steps]:
         return lambda bits: self._compile_moves(_filter_fault_free(self.local_moves(i, bits)))

@@ -163,7 +163,7 @@ def find_dead_end(
     only_owed: bool = False,
     single: bool = False,
 ) -> Result:
-    """Find a shortest trace to a world from which no fault-free path reaches the goal.
+    """Find a short trace to a world from which no fault-free path reaches the goal.
 
     All inputs come first, and traces within the model's crash bound are preferred. Unexplored
     worlds are assumed to reach the goal, so a reported dead end is real whatever the bounds. An

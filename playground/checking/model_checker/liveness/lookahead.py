@@ -37,9 +37,27 @@ def find_suspects(
         states -= len(parents)
         if end is None:
             yield start
-        while end is not None:
-            cleared.add(end)
-            end = parents[end]
+        cleared.update(_list_path(parents, end))
+
+
+def reaches_later(
+    space: GoalSpace, start: int, viable: set[int], is_viable: Callable[[int], bool]
+) -> bool:
+    """Look ahead from a world, also past the time limit. If that leads to a world that `is_viable`
+    accepts, add the path to `viable`.
+    """
+    parents: ParentMap = {start: None}
+    end = _look_ahead(space, parents, is_viable)
+    if end is None or not is_viable(end):
+        return False
+    viable.update(_list_path(parents, end))
+    return True
+
+
+def _list_path(parents: ParentMap, end: int | None) -> Iterator[int]:
+    while end is not None:
+        yield end
+        end = parents[end]
 
 
 def _select_quietest(space: GoalSpace, worlds: Iterable[int]) -> Iterable[int]:
@@ -65,7 +83,10 @@ def _look_ahead(
             return world
         successors: list[int] = []
         network.advance([world], space.fault_free_table(), {}, successors)
-        for each in sorted(successors, key=space.count_traffic, reverse=True):
+        successors.sort(key=space.count_traffic, reverse=True)
+        if space.timed:  # time passes last, so that no due timer starves
+            successors.sort(key=lambda each: space.time(each) == space.time(world))
+        for each in successors:
             after = each & ~space.mask_idle_inboxes(each)
             if not (after in parents or each & network.guard or network.has_equal_messages(after)):
                 parents[after] = world

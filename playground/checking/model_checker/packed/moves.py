@@ -448,7 +448,7 @@ class MoveGenerator(BitLayout):
         if self.rounds:
             yield from round_moves(self, world)
         if self.time_steps is not None and not self.is_choosing(world):
-            yield from self.time_steps.moves(world)
+            yield from self.time_steps.moves(world, self.faults.until)
 
     def _sent_signatures(self, world: int) -> frozenset[Signed]:
         per_node = [self.facts(i, world)[SIGNATURES] for i in range(len(self.pids))]

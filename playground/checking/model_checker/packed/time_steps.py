@@ -32,10 +32,9 @@ class TimeSteps:
         self._delay = layout.start.rules.model.delay
         self._deadlines_by_state: dict[tuple[int, int], tuple[Instant | None, ...]] = {}
 
-    def moves(self, world: int) -> Iterator[PackedMove]:
-        """Yield the time steps that stay within the time limit."""
+    def moves(self, world: int, until: Instant | None) -> Iterator[PackedMove]:
+        """Yield the time steps that stay within a time limit."""
         now = self._now(world)
-        until = self._layout.faults.until
         for by in self._list_step_sizes(world, now):
             if until is None or now + by <= until:
                 yield self._make_move(world, now, by)

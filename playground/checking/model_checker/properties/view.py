@@ -20,6 +20,7 @@ from playground.core.system import SystemView
 from playground.protocol import Instant, Pid, Property, Role, Verdict
 from playground.protocol.containment import describe_exception
 from playground.protocol.observations import InFlight, Observation, Trace, granted
+from playground.protocol.role import has_read_clock
 
 R = TypeVar("R", bound=Role)
 
@@ -120,6 +121,7 @@ class View(SystemView):
 
     def local_time(self, pid: Pid) -> Instant:
         _READ_LOG.fields.add(CLOCK_FIELD)
+        has_read_clock.set(True)
         space = self._space
         i = space.pids.index(pid)
         self.read |= space.now.mask | space.body_fields[i].mask

@@ -25,11 +25,15 @@ class Failure(NamedTuple):
 
 
 class Suspect(NamedTuple):
-    """A run that is no failure, but may deserve a note. A lower `rank` is more telling."""
+    """A run that is no failure, but may deserve a note. A lower `rank` is more telling.
+
+    is_doubtful  it may be a bug, since runs like it have not all been excused
+    """
 
     rank: tuple[int, ...]
     name: str
     actions: tuple[Action, ...]
+    is_doubtful: bool = True
 
 
 @dataclass
