@@ -105,7 +105,7 @@ def _fuzz_within_model(
         headline = found.headline()
         run = found.fold(may_pad=False)
     except FailingRun as failing:
-        if not (excuse := _find_excuse(start, scope, failing.run.session)):
+        if not (excuse := _find_excuse(start, scope, failing.run.session, failing.last)):
             raise
         name = None
         headline = f"Then {failing.trace[-1]} fails: {failing}."
@@ -127,12 +127,12 @@ class _Excuse(NamedTuple):
     narrower: Scope
 
 
-def _find_excuse(start: Session, scope: Scope, end: Session) -> _Excuse | None:
-    """Examine the failing run from `start` to `end`."""
+def _find_excuse(start: Session, scope: Scope, end: Session, *raising: Action) -> _Excuse | None:
+    """Examine the failing run from `start` to `end`, and the action that then raises, if any."""
     if scope.reboots and _has_undeclared_crash(end, start.state.step):
         return _Excuse("a crash", UNDECLARED_CRASH, replace(scope, reboots=False))
     initiators = None if scope.initiators else find_initiators(start, scope.asks)
-    if initiators and initiators.is_exceeded_by(_list_run(start, end)):
+    if initiators and initiators.is_exceeded_by([*_list_run(start, end), *raising]):
         narrower = replace(scope, initiators=initiators)
         return _Excuse("a second initiator", initiators.describe(), narrower)
     return None
@@ -202,16 +202,11 @@ def _fuzz_protocol(
     with convert_errors(session.fork(), healing), pause_gc():
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
         with sampler.fuzzer.meter.lines.monitor():
-            found = campaign.conclude()
-            stalls = [note_stall(found)] if found and found.is_out_of_events else []
-            found = None if stalls else found
-            review = SuspectReview()
-            if found is None and campaign.stopped != "interrupt":
-                review = review_suspects(start, sampler.fuzzer, campaign.tally.suspects)
-                found = review.finding
+            review = _conclude(start, sampler, campaign)
+    found = review.finding
     if found and healing:  # the run begins at `start`, so from `session` it must heal first
         found = replace(found, first=session.state.step, actions=(*healing, *found.actions))
-    notes = tuple(replace(note, first=session.state.step) for note in (*stalls, *review.notes))
+    notes = tuple(replace(note, first=session.state.step) for note in review.notes)
     fuzzer = sampler.fuzzer
     reach = campaign.tally.reach
     planned = fuzzer.plan.properties
@@ -237,6 +232,18 @@ def _fuzz_protocol(
         untested=untested,
         dispatches=reach.dispatches if reach else frozenset(),
     )
+
+
+def _conclude(
+    start: Session, sampler: ProtocolSampler, campaign: Campaign[Finding]
+) -> SuspectReview:
+    """Return a campaign's failure, or else the notes on its goals."""
+    found = campaign.conclude()
+    if found and not found.is_out_of_events:
+        return SuspectReview(found)
+    suspects = [] if campaign.stopped == "interrupt" else campaign.tally.suspects
+    review = review_suspects(start, sampler.fuzzer, suspects)
+    return review._replace(notes=(note_stall(found), *review.notes)) if found else review
 
 
 def _sample_protocol(

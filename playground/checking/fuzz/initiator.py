@@ -16,6 +16,7 @@ from playground.checking.search.inputs import parse_inputs
 from playground.core import Action, Ask
 from playground.protocol import Input, Pid
 from playground.protocol.role import is_client
+from playground.session.blame import NOT_A_BUG
 from playground.session.session import Session
 from playground.text.english import join_words
 
@@ -42,7 +43,7 @@ class Initiators(NamedTuple):
     def describe(self) -> str:
         name = self.kind.__name__
         return (
-            f"Not a bug if {name} is only ever given to {join_words(self.pids)}. If any node may "
+            f"{NOT_A_BUG} if {name} is only ever given to {join_words(self.pids)}. If any node may "
             f"get it, add a second {name} to the workload."
         )
 

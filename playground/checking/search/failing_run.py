@@ -18,16 +18,17 @@ class FailingRun(BadInput):
     """Raised when a handler fails during a search. The session's position is unchanged.
 
     run    the steps before the one that raises
+    last   the action that raises
     trace  the run in the notation; the handler raised on its last line
     """
 
     def __init__(self, session: Session, raised: Raised, first: Iterable[Action] = ()) -> None:
         super().__init__(f"{session.protocol.name}: {raised}")
-        *actions, last = *first, *raised.actions
+        *actions, self.last = *first, *raised.actions
         replayed = session.fork()
         replay_actions(replayed, actions)
         self.run = fold_run(replayed, session.state.step, None)
-        self.trace = (*self.run.trace, spell_action(self.run.session, last))
+        self.trace = (*self.run.trace, spell_action(self.run.session, self.last))
         self._cause = str(raised)
 
     def scenario(self) -> Scenario:

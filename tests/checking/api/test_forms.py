@@ -65,7 +65,7 @@ def test_every_form_of_a_protocol_is_accepted(function, form):
 def test_an_included_protocol_has_its_name_in_every_form(form):
     assert load(form).place == "consensus/paxos"
     assert search(form, setup={"acceptors": 1}).complete
-    assert fuzz(form, 20).verdict == "bounded"
+    assert fuzz(form, 20).violation is None
     assert not simulate(form).bug
     assert replay(form, "finish").refused is None
 

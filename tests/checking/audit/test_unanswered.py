@@ -4,6 +4,7 @@ import pytest
 
 from playground.session.session import Session
 from playground.testing import Faults, fuzz, load, search
+from tests.cli.conftest import cli as cli
 
 STORE = """
 from playground.protocol import *
@@ -57,8 +58,21 @@ def list_kinds(result):
 def test_an_input_behind_an_undeclared_reply_is_not_counted(tmp_path):
     with pytest.warns(UserWarning, match=r"after Put are untested.*@answers\(Put\)"):
         result = search(write_store(tmp_path))
-    assert result.headline == "Complete: no violation with one Put input."
-    assert list_kinds(result) == ["reply"]
+    assert result.headline.startswith("Unknown: the inputs after Put are untested")
+    assert "mark the reply @answers(Put)" in result.headline
+    assert list_kinds(result) == ["reply"] and result.outcome == "unknown"
+    with pytest.raises(AssertionError, match="Unknown: the inputs after Put"):
+        result.check()
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("command", ["search", "fuzz --steps 500 --jobs 1"])
+def test_an_input_that_was_never_given_makes_the_verdict_unknown(cli, tmp_path, command):
+    arguments = *command.split(), write_store(tmp_path)
+    ran = cli(*arguments)
+    assert ran.status == 0 and ran.out.startswith("Unknown: the inputs after Put are untested")
+    assert "Complete" not in ran.out and ran.out.count("are untested") == 1
+    assert cli(*arguments, "--json").json["verdict"] == "unknown"
 
 
 def test_an_input_that_follows_only_a_crash_is_not_counted(tmp_path):
@@ -69,9 +83,9 @@ def test_an_input_that_follows_only_a_crash_is_not_counted(tmp_path):
 
 
 @pytest.mark.filterwarnings("error")
-def test_a_declared_reply_that_never_comes_gets_only_a_note(tmp_path):
+def test_a_declared_reply_that_never_comes_gets_no_warning(tmp_path):
     result = search(write_store(tmp_path, on_stored="@answers(Put)", replies=False))
-    assert result.headline == "Complete: no violation with one Put input."
+    assert result.headline.startswith("Unknown: the inputs after Put are untested, as no run")
     assert list_kinds(result) == ["never_answered"]
 
 

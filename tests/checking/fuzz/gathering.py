@@ -87,6 +87,7 @@ POLLS = {
     "idle": "pass",
     "heartbeat": "self.send(Beat(), to='p1')",
     "recheck": "self.release()",
+    "clock": "self.local_time()",
     "counter": "self.polls += 1",
 }
 

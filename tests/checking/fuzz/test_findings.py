@@ -64,13 +64,14 @@ def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
         result.check()
 
 
-def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path, monkeypatch):
+def test_a_run_that_never_repeats_itself_leaves_the_goal_unknown(tmp_path, monkeypatch):
     monkeypatch.setattr(dead_ends, "PROOF_STATES", 300)  # the states never end, whatever the bound
     retry = '"""Retransmit, because the request or its reply may have been lost."""'
     protocol = echo(tmp_path, retry, 'self.payload += "?"; return self.set_timer(Timeout())')
-    found = fuzz(protocol, 4_000, properties=["termination"]).violation
-    assert found.kind == "no_progress" and "it is still missed" in found.why
-    assert found.assessment().startswith("Unknown whether that is a bug: the check ran out")
+    result = fuzz(protocol, 4_000, properties=["termination"])
+    assert result.violation is None and result.verdict == "unknown"
+    note = result.goal_notes[0]
+    assert note.reason == "unproved" and "was not reached: it is still missed" in note.describe()
 
 
 def test_an_exception_comes_with_a_short_run(tmp_path):

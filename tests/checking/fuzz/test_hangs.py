@@ -122,7 +122,7 @@ def test_a_fault_before_the_campaign_excuses_a_goal_which_is_then_not_checked(tm
 
 def test_a_hang_without_a_proof_is_a_note_in_every_report(tmp_path, monkeypatch):
     monkeypatch.setattr(dead_ends, "PROOF_STATES", 50)
-    protocol = Gathering(poll="idle", network="clocks").load(tmp_path)
+    protocol = Gathering(poll="clock", network="clocks").load(tmp_path)
     result = fuzz(protocol, 2_000).check()
     (note,) = result.report()["goal_notes"]
     assert note["reason"] == "unproved" and note["why"] == "p1 still waits"
@@ -131,6 +131,11 @@ def test_a_hang_without_a_proof_is_a_note_in_every_report(tmp_path, monkeypatch)
     for text in (str(result), "\n".join(each.text for each in describe_verdict(result, SHELL))):
         assert "only after further requests: p1 still waits. Unknown whether that is a bug" in text
         assert "; ".join(note["trace"]) in text
+
+
+def test_a_periodic_timer_on_a_clock_prevents_no_proof(tmp_path):
+    found = fuzz(Gathering(poll="idle", network="clocks").load(tmp_path), 2_000).violation
+    assert found.kind == "dead_end"
 
 
 def test_the_screen_gets_the_run_of_a_note(tmp_path, monkeypatch):

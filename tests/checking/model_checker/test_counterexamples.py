@@ -33,6 +33,7 @@ from playground.core import (
 from playground.protocol import System, Verdict, always
 from playground.protocol.consensus import Propose
 from playground.protocol.registers import Read, Write
+from playground.search import search
 from tests.checking.model_checker.models import Proposer, agreement, paxos
 from tests.helpers import session
 
@@ -206,3 +207,16 @@ def test_reordering_violates_no_further_assumption() -> None:
     quarry = SearchOptions(properties=["agreement"], asks=parse_inputs(flood, asked), crashes=1)
     found = find_violation(flood, quarry)
     assert found.bug and found.outside == ()
+
+
+@pytest.mark.parametrize(
+    ("name", "setup", "goal", "minimal"),
+    [
+        ("central_mutex", {"bug": "crowded"}, None, "shortest"),
+        ("paxos", {"proposers": 1, "bug": "reply_before_log"}, None, "short"),  # a crash in a step
+        ("two_phase_commit", {"participants": 2}, "decided", "short"),
+    ],
+)
+def test_a_run_is_called_the_shortest_only_if_that_is_known(name, setup, goal, minimal):
+    faults = Faults(crashes=int(minimal == "short"), recoveries=int(name == "paxos"), timers=0)
+    assert search(name, properties=goal, setup=setup, faults=faults).violation.minimal == minimal

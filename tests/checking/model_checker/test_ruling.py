@@ -13,7 +13,7 @@ from playground.core import Crash, Recover
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
-from playground.testing import load
+from playground.testing import Bounds, Faults, load, search
 from playground.views.causes import describe_cause
 from tests.checking.fuzz.gathering import Gathering
 from tests.checking.model_checker.locks import Locks
@@ -279,6 +279,12 @@ def test_a_client_may_start_its_requests_over(tmp_path):
 def test_an_election_may_be_called_again_after_the_leader_has_crashed():
     session = play(load("bully"), "ask p1 Elect; finish; crash p3")
     assert judge(session, session.protocol.property("elected")).outcome == "failed_node"
+
+
+def test_an_election_may_be_called_again_if_a_crashed_leader_answers_it():
+    faults = Faults(crashes=1, until=12)
+    found = search("bully", setup={"n": 2}, faults=faults, auto=True, bounds=Bounds(states=3_000))
+    assert found.violation is None
 
 
 LED_BY_P1 = "leader * p1; run fifo 40"

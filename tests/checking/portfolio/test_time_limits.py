@@ -198,7 +198,9 @@ def test_the_library_says_that_its_limit_has_cut_a_check(tmp_path, leap_at):
 def test_walks_say_how_many_were_taken(cli, tmp_path):
     arguments = "search", counter(tmp_path, "False"), "--walks", "999", "--states", "20"
     taken = cli(*arguments, "--json").json["walks"]
-    assert 0 < taken <= 20 and f"--states 20 stopped it after {taken}." in cli(*arguments).out
+    assert (
+        0 < taken <= 20 and f"--states 20 stopped the walks after {taken}." in cli(*arguments).out
+    )
 
 
 LATE_FINDS = [
@@ -239,11 +241,13 @@ def test_the_screen_and_the_library_keep_the_deadline_too(tmp_path, leap_at):
     assert fuzz(path).violation.minimal
 
 
-def test_runs_that_the_deadline_leaves_unexamined_are_named(cli, leap_at):
-    arguments = "fuzz", "paxos", "--steps", "3000", "--jobs", "1", "--time", "60"
+def test_only_doubtful_runs_that_the_deadline_leaves_unexamined_are_named(cli, leap_at):
+    limits = "--steps", "5000", "--jobs", "1", "--time", "60", "--json"
     leap_at(Campaign, "conclude")
-    report = cli(*arguments, "--json").json
-    assert "chosen" in report["unexamined"] and report["goal_notes"] == []
+    report = cli("fuzz", "atm_bank", "--set", "balance=100", *limits).json
+    assert "paid" in report["unexamined"] and report["goal_notes"] == []
+    assert report["verdict"] == "unknown"
+    assert cli("fuzz", "two_phase_commit", *limits).json["verdict"] == "bounded"
 
 
 @pytest.mark.usefixtures("full_budgets")

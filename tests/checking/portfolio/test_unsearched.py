@@ -45,8 +45,10 @@ def test_the_first_line_names_the_crashes_that_time_left_out(
     ran = cli("search", path, "--auto")
     assert ran.status == 0
     assert re.match(rf"No violation found: --time \d+ stopped the searches with {faults}", ran.out)
-    assert cli("search", path, "--auto", "--json").json["verdict"] == "complete"
-    assert search(path, auto=True).headline.endswith(f"stopped the searches with {faults}.")
+    report = cli("search", path, "--auto", "--json").json
+    assert (report["verdict"], report["complete"]) == ("bounded", False)
+    result = search(path, auto=True).check()
+    assert result.headline.endswith(f"stopped the searches with {faults}.") and not result.complete
 
 
 def test_one_search_with_the_models_crashes_is_enough(cli, tmp_path, monkeypatch, brief_auto):
@@ -62,7 +64,7 @@ def test_a_reduced_search_with_crashes_does_not_count(tmp_path):
     series.run_plain()
     reduced = tuple(int(each.name == "crashes") for each in series.ladders)
     series.completed[reduced] = series.completed[series.origin]
-    assert series.conclude().unsearched == ("crashes",)
+    assert series.conclude().auto.unsearched == ("crashes",)
 
 
 def test_a_handler_that_another_search_ran_is_not_called_idle(tmp_path):
