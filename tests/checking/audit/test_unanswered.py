@@ -68,7 +68,7 @@ def test_an_input_behind_an_undeclared_reply_is_not_counted(tmp_path):
 @pytest.mark.filterwarnings("ignore")
 @pytest.mark.parametrize("command", ["search", "fuzz --steps 500 --jobs 1"])
 def test_an_input_that_was_never_given_makes_the_verdict_unknown(cli, tmp_path, command):
-    arguments = *command.split(), write_store(tmp_path)
+    arguments = *command.split(), write_store(tmp_path), "--ask", "a Put then Get"
     ran = cli(*arguments)
     assert ran.status == 0 and ran.out.startswith("Unknown: the inputs after Put are untested")
     assert "Complete" not in ran.out and ran.out.count("are untested") == 1

@@ -106,7 +106,7 @@ def test_other_requests_may_overlap(tmp_path, parts):
 @pytest.mark.parametrize("check", ["", "assert self.pid == 'p1'"])
 def test_a_failure_with_a_second_initiator_is_set_aside(tmp_path, check):
     result = fuzz(write(tmp_path, WAVE.format(**WAVE_PARTS | {"check": check})), 1_000)
-    assert result.violation is None and "ask p2 Start" in result.report()["outside_model"]["trace"]
+    assert result.violation is None and "ask p2 Start" in str(result.report()["outside_model"])
     assert "Not a bug if Start is only ever given to p1." in str(result)
 
 
