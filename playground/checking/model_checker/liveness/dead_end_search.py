@@ -183,9 +183,9 @@ class _Search(Search):
             suspects = self._select_suspects(self._look_ahead())
             self.broken = self._choose_dead_end(suspects, are_certain=False)
         if self.broken is None and viable_in_time is not None and self.stopped in (None, "states"):
-            early_or_late = self.viable
+            examined = set(dead_ends)
             self.viable = viable_in_time
-            late = [world for world in self._find_dead_ends() if world in early_or_late]
+            late = [world for world in self._find_dead_ends() if world not in examined]
             self.broken = self._choose_late_dead_end(late)
 
     def _choose_late_dead_end(self, late: list[int]) -> PackedViolation | None:
@@ -221,16 +221,16 @@ class _Search(Search):
 
     def _judge_late(self, suspect: Violation) -> Prospect | None:
         """Return the prospect of a suspect, or None if a dead end there would not be reported."""
-        faults = self.query.faults
-        if self.query.only_owed:
-            start = self.space.start
-            ruling = judge_run(start, suspect.trace, self.goal, faults.history, faults.requests)
-            if not ruling.is_owed:
-                return "reachable" if ruling.outcome == "reachable" else None
-        try:
-            return self._find_prospect(suspect)
-        except Raised:  # beyond the time limit, so the search has no trace to it
+        if not self.query.only_owed:
+            with suppress(Raised):  # beyond the time limit, so the search has no trace to it
+                return self._find_prospect(suspect)
             return "unproved"
+        past = self.query.faults.history
+        workload = self.query.faults.requests
+        ruling = judge_run(self.space.start, suspect.trace, self.goal, past, workload)
+        if ruling.is_owed:
+            return "dead_end" if ruling.is_bug else "unproved"
+        return None if ruling.is_excused else "reachable"
 
     def _is_viable(self, world: int) -> bool:
         is_known = world in self.viable or self.checks.holds(self.goal, world)
