@@ -17,8 +17,8 @@ do not count as viable, so what remains are only *suspects*, and each needs a pr
 search that stops at its limit on states gets further suspects from `lookahead`.
 
 A periodic timer leads from every world to the time limit, also from a dead end. So a world is
-*late* if nothing else makes it viable. Each late world must reach the goal in a lookahead past that
-limit, or else is a suspect too. The search is incomplete if that leaves a doubt.
+*late* if nothing else makes it viable. To be complete, a search must then reach the goal from
+each late world in a lookahead past that limit. One from which it does not is a suspect too.
 
 A dead end is *owed* if it lies within the goal's own assumptions, and otherwise *excused*. A world
 is *shifted* if it equals an earlier one but for higher ballots. Worlds here are packed: each is one
@@ -166,7 +166,7 @@ class _Search(Search):
     def explore(self) -> None:
         super().explore()
         self.cycle = self.shifts.cycle(self.seen, self.viable)
-        viable_in_time = self.viable | set(self.level) if self.cut_off else None
+        viable_in_time = set(self.viable) if self.cut_off and not self.stopped else None
         self.viable.update(self.level, self.cut_off)  # their unknown futures may have the goal
         dead_ends = self._find_dead_ends()
         has_open_futures = self.stopped == "states" and not self.query.single
@@ -182,7 +182,7 @@ class _Search(Search):
         if self.broken is None and has_open_futures:
             suspects = self._select_suspects(self._look_ahead())
             self.broken = self._choose_dead_end(suspects, are_certain=False)
-        if self.broken is None and viable_in_time is not None and self.stopped in (None, "states"):
+        if self.broken is None and viable_in_time is not None and not self.stopped:
             examined = set(dead_ends)
             self.viable = viable_in_time
             late = [world for world in self._find_dead_ends() if world not in examined]
@@ -202,7 +202,7 @@ class _Search(Search):
                 continue
             is_overdue = self._is_out_of_time()
             if is_overdue or suspects == MAX_SUSPECTS:
-                self.stopped = self.stopped or ("seconds" if is_overdue else "dead ends")
+                self.stopped = "seconds" if is_overdue else "dead ends"
                 break
             with suppress(Raised):  # the proof meets it too, if the run can
                 if reaches_later(self.space, world, self.viable, self._is_viable):
@@ -213,7 +213,7 @@ class _Search(Search):
             if prospect == "dead_end":
                 return broken
             if prospect == "unproved":
-                self.stopped = self.stopped or "horizon"
+                self.stopped = "horizon"
                 break
             if prospect is None:
                 excused.add(world)
