@@ -47,7 +47,7 @@ def reaches_later(
     accepts, add the path to `viable`.
     """
     parents: ParentMap = {start: None}
-    end = _look_ahead(space, parents, is_viable)
+    end = _look_ahead(space, parents, is_viable, delays_time=True)
     if end is None or not is_viable(end):
         return False
     viable.update(_list_path(parents, end))
@@ -70,10 +70,13 @@ def _select_quietest(space: GoalSpace, worlds: Iterable[int]) -> Iterable[int]:
 
 
 def _look_ahead(
-    space: GoalSpace, parents: ParentMap, is_viable: Callable[[int], bool]
+    space: GoalSpace,
+    parents: ParentMap,
+    is_viable: Callable[[int], bool],
+    delays_time: bool = False,
 ) -> int | None:
     """Extend `parents` depth first, without faults. Return the world at which that has succeeded or
-    given up, or None if no world is left.
+    given up, or None if no world is left. If it `delays_time`, no due timer starves.
     """
     network = space.network
     stack = list(parents)
@@ -84,7 +87,7 @@ def _look_ahead(
         successors: list[int] = []
         network.advance([world], space.fault_free_table(), {}, successors)
         successors.sort(key=space.count_traffic, reverse=True)
-        if space.timed:  # time passes last, so that no due timer starves
+        if delays_time:
             successors.sort(key=lambda each: space.time(each) == space.time(world))
         for each in successors:
             after = each & ~space.mask_idle_inboxes(each)
