@@ -75,7 +75,8 @@ def add_offered(inputs: Inputs, session: Session) -> Inputs:
         for pid, *asked in session.protocol.list_offered(session.nodes)
         if pid in nodes and all(can_handle(nodes[pid], type(each)) for each in asked)
     ]
-    return replace(inputs, repeats=(*offered, *inputs.repeats))
+    asks = frozenset(each.make_example() for each in offered)
+    return replace(inputs, repeats=(*offered, *inputs.repeats), offered=asks)
 
 
 def _fix_values(request: Input) -> Template:

@@ -33,13 +33,16 @@ class SequentialClients:
         own = [ask for ask in workload if ask.pid in self._pids]
         self._answered_kinds = {kind for ask in own for kind in _probe_answers(plan.start, ask)}
 
+    def must_hold_back(self, run: Run, pid: Pid, asked: Input) -> bool:
+        return self.is_waiting(run, pid) and self._is_request(asked)
+
     def is_waiting(self, run: Run, pid: Pid) -> bool:
         """Check for an open request. Its user gives up on it only if it may have been lost, and
         nothing is under way that could still answer it.
         """
         if pid not in self._pids:
             return False
-        awaited = [asked for at, asked in run.unanswered if at == pid and self.is_request(asked)]
+        awaited = [asked for at, asked in run.unanswered if at == pid and self._is_request(asked)]
         if not awaited:
             return False
         may_recover = run.down and run.model.recovery
@@ -48,7 +51,7 @@ class SequentialClients:
         has_fault = any(isinstance(action, FaultAction) for action in run.log)
         return not (has_fault or all(map(is_best_effort, awaited)))
 
-    def is_request(self, asked: Input) -> bool:
+    def _is_request(self, asked: Input) -> bool:
         """Check for an input whose answer a client awaits, and does not abandon for another."""
         if is_one_at_a_time(asked) or not is_answered(asked):
             return False

@@ -73,11 +73,13 @@ class Inputs:
     workload  each is given at most once
     repeats   the requests of the workload, at every node of the same role, and the offered ones
     others    inputs that nodes accept and the workload does not use
+    offered   the requests that the protocol offers, which may overlap others of their client
     """
 
     workload: tuple[Ask, ...]
     repeats: tuple[AskTemplate, ...] = ()
     others: tuple[AskTemplate, ...] = ()
+    offered: frozenset[Ask] = frozenset()
 
     def list_kinds(self) -> set[type[Input]]:
         """Return the kinds of all inputs that a run may get."""
