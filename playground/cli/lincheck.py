@@ -87,8 +87,9 @@ Porcupine = Annotated[
         "Porcupine's tests do. By default it is ignored, as in Jepsen.",
     ),
 ]
-StrictOption = Annotated[bool, typer.Option("--strict", hidden=True)]
-"""Accepted for scripts of earlier releases, in which it made a read of nil count."""
+StrictOption = Annotated[
+    bool, typer.Option("--strict", help="No effect: a successful read of nil is always checked.")
+]
 Time = Annotated[float, option("--time S", "Time limit in seconds.", min=0.001)]
 
 
