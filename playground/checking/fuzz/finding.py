@@ -53,7 +53,7 @@ class Finding:
     timeline   the faults and operations of the timed run that it comes from
     actions    a protocol's run as core actions, without its ending
     wait       how long a goal is missed without a proof, as a clause
-    is_out_of_events  the run was still making progress when its check ended, so it proves nothing
+    is_out_of_events  the run had neither ended nor repeated itself when its check was over
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
