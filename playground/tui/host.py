@@ -22,8 +22,8 @@ class Host:
     def files(self) -> dict[str, str] | None:
         """Return the user's files for the menu, as a map from path to menu family.
 
-        Previews may load these files. If the result is None, the menu lists the scenarios in the
-        working directory instead, without loading them.
+        Previews may load these files. If the result is None, the menu lists the courses and
+        scenarios in the working directory instead, without loading their protocols.
         """
         return None
 

@@ -105,6 +105,17 @@ async def test_scenarios_saved_in_this_folder_appear_in_the_menu() -> None:
         assert "▸   Paxos, continued  my_run.toml" in d.text()
 
 
+@on_screen
+async def test_a_course_in_this_folder_is_listed_and_opens(home: Path) -> None:
+    (home / "class.toml").write_text('title = "Zebra"\n[[part]]\nminutes = 3\nplay = "px_duel"\n')
+    async with starting(Playground()) as d:
+        await d.type("zebra")
+        assert "▸ Zebra  course, class.toml" in d.text() and "3 min  Dueling leaders" in d.text()
+        await d.press("enter", "enter")
+        place = d.play.opened.place
+        assert place is not None and place.file.path.name == "class.toml"
+
+
 def test_the_menu_ignores_other_files_in_this_folder(home: Path) -> None:
     lesson = home / "lesson.toml"
     (home / "proxy.toml").write_text('[api]\nprotocol = "tcp"\n')

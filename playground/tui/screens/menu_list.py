@@ -175,7 +175,8 @@ class EntryList(CursorLines, can_focus=False):
     def _describe_course(self, row: Entry, title: str) -> Line:
         kind = "course, " if self._words and not row.is_index else ""
         deeper = "  go deeper: " if row.week and not self._words else ""
-        return line((deeper, "dim"), (title, "strong"), (f"  {kind}{row.more}", "dim"))
+        remark = make_visible(row.name) if row.family == LOCAL_FAMILY else row.more
+        return line((deeper, "dim"), (title, "strong"), (f"  {kind}{remark}", "dim"))
 
     def _describe_lesson(self, row: Entry, title: str) -> Line:
         remark = self._choose_remark(row)
