@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from playground.catalog import catalog, comparisons, scenario, scenarios
@@ -105,6 +107,49 @@ def test_nothing_is_waived_in_a_run_with_a_bug() -> None:
         file = scenario.load(path)
         if "bug" in file.scenario.setup and path.parent.name in ("available", "registers"):
             assert not Playback(file).session.monitor.waived
+
+
+HASTY_PAXOS = """
+from protocols.consensus.paxos import *
+
+class Hasty(BasicProposer):
+    def lead(self) -> None:
+        self.round += 1
+        self.n, self.phase, self.accepts = (self.round, self.pid), "accept", frozenset()
+        self.send(Accept(self.n, self.value), to=self.acceptors)
+"""
+
+HASTY_LESSON = """
+title = "Paxos without phase 1"
+protocol = "hasty.py"
+setup = { bug = "hasty" }
+[[step]]
+do = ["ask p1 Propose value=A", "deliver Accept p1>a1,a2", "ask p2 Propose value=B", "finish"]
+"""
+
+LISTED = '[model]\ngives_up = ["safe_to_command", "agreement"]\n'
+
+
+@pytest.mark.parametrize(
+    ("tables", "waived"),
+    [
+        (f'{LISTED}[end]\nvalidity = "holds"', ["safe_to_command"]),
+        (LISTED, ["safe_to_command"]),
+        (f'{LISTED}[end]\nsafe_to_command = "violated"', []),
+        ('[end]\nvalidity = "holds"', []),
+    ],
+)
+def test_a_lesson_with_a_bug_waives_only_the_lemmas_that_it_lists(
+    home: Path, tables: str, waived: list[str]
+) -> None:
+    (home / "hasty.py").write_text(HASTY_PAXOS)
+    (home / "lesson.toml").write_text(HASTY_LESSON + tables)
+    playback = Playback(scenario.load(home / "lesson.toml"))
+    playback.skip()
+    state = playback.session.state
+    assert [each.property for each in state.broken if each.waived] == waived
+    alarms = {each.property for each in state.list_alarms()}
+    assert alarms >= {"agreement", "dynamic_uniformity"}
 
 
 def test_a_demo_waives_a_property_whose_assumption_the_model_lacks() -> None:

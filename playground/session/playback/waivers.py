@@ -3,18 +3,22 @@
 A protocol also checks properties that it gives up, such as linearizability in a causal store. If a
 lesson is about such a violation, it expects it. Otherwise the violation is only noted. A property
 that merely needs an assumption which the model lacks is not waived in a lesson: the protocol is
-built to keep it, so its violation is news.
+built to keep it, so its violation is news. So is whatever a bug breaks, except for a lemma that the
+script itself gives up.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from playground.catalog.scenario import Scenario
 from playground.protocol import Model, Property
 from playground.text.property_names import find_property
+
+if TYPE_CHECKING:
+    from playground.catalog.comparison import Lane
 
 _FAILING_WORDS = ("violated", "blocked", "livelock")
 
@@ -39,26 +43,33 @@ def list_expected_failures(
 
 
 def find_waived(
-    properties: Sequence[Property], model: Model, tables: Sequence[Mapping[str, Any]]
+    properties: Sequence[Property],
+    model: Model,
+    script: Scenario | Lane,
+    tables: Sequence[Mapping[str, Any]],
 ) -> frozenset[str]:
     """Return the waived properties of a script with these expectations.
 
-    A script without any has not said what it is about, and waives nothing.
+    A script without any has not said what it is about. Like one with a bug, it waives only the
+    lemmas that it lists.
     """
-    if not any(tables):
-        return frozenset()
-    return frozenset(model.gives_up) - list_expected_failures(properties, tables)
+    unexpected = frozenset(model.gives_up) - list_expected_failures(properties, tables)
+    if any(tables) and not script.setup.get("bug"):
+        return unexpected
+    # A change's model gives up every lemma, unless the script replaces that list with its own.
+    lemmas = {p.name for p in properties if p.lemma}
+    return unexpected & lemmas if script.model.gives_up else frozenset()
 
 
 def find_waived_in_scenario(
     properties: Sequence[Property], model: Model, scenario: Scenario
 ) -> frozenset[str]:
     """Return the waived properties of a scenario. A challenge is about those in its goal."""
-    if scenario.challenge is None:
-        return find_waived(properties, model, [scenario.end, *(s.expect for s in scenario.step)])
-    words = ("".join(parts) for parts in _GOAL_WORD.findall(scenario.challenge.goal))
-    wanted = _find_names(properties, words)
-    return frozenset(model.gives_up) - wanted if wanted else frozenset()
+    tables = [scenario.end, *(step.expect for step in scenario.step)]
+    if scenario.challenge is not None:
+        words = ("".join(parts) for parts in _GOAL_WORD.findall(scenario.challenge.goal))
+        tables = [dict.fromkeys(_find_names(properties, words), "violated")]
+    return find_waived(properties, model, scenario, tables)
 
 
 def _find_names(properties: Sequence[Property], words: Iterable[str]) -> set[str]:

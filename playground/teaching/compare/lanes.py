@@ -292,7 +292,7 @@ class SideBySide:
         with locate_errors(self.file.place, "lane", self._numbers[lane.name]):
             protocol = catalog.load(lane.protocol, self.path.parent)
             model = lane.model.over(protocol, protocol.setup(lane.setup))
-            waived = find_waived(protocol.properties, model, self.list_expectations(lane))
+            waived = find_waived(protocol.properties, model, lane, self.list_expectations(lane))
             return Session(protocol, lane.setup, model, waived)
 
     def _check_script(self) -> None:
