@@ -9,7 +9,7 @@ from playground.catalog.catalog import load
 from playground.config import Config
 from playground.session.session import Session
 from playground.tui.keys import actions
-from playground.tui.keys.keymap import FALLBACKS, keymap
+from playground.tui.keys.keymap import FALLBACKS, REMOVED_NAMES, keymap
 from playground.tui.keys.offers import Situation, offer_actions
 from playground.views.selection import Selection
 
@@ -19,10 +19,16 @@ RELEASED = tomllib.loads(Path(__file__).with_name("released_keys.toml").read_tex
 @pytest.mark.parametrize("screen", RELEASED)
 def test_released_actions_keep_their_names_and_keys_and_later_ones_yield(screen):
     keys = {a.name: a.keys for a in getattr(actions, f"{screen}_ACTIONS") if not a.yields}
-    assert keys.keys() == RELEASED[screen].keys()
-    for name, released in RELEASED[screen].items():
+    kept = {name: key for name, key in RELEASED[screen].items() if name not in REMOVED_NAMES}
+    assert keys.keys() == kept.keys()
+    for name, released in kept.items():
         has_further_key = keys[name].endswith(f",{released}") and FALLBACKS.get(name) == released
         assert keys[name] == released or has_further_key
+
+
+def test_a_config_may_name_a_removed_action_which_takes_no_key():
+    config = Config(keys={"view.letters": "f7", "view.copy": "f7"})
+    assert keymap(config) == {"view.copy": "f7"}
 
 
 @pytest.mark.parametrize("name", ["menu.read_on", "menu.read_back", "menu.help", "menu.quit"])
@@ -47,7 +53,7 @@ def test_a_config_may_use_any_key_that_was_free_at_the_release():
             if a.yields
             for key in a.keys.split(",")
         }
-        for name in released:
+        for name in released.keys() - REMOVED_NAMES:
             shared = [
                 keys for other in RELEASED.values() if name in other for keys in other.values()
             ]
