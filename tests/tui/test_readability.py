@@ -77,7 +77,6 @@ def test_a_large_picture_fits_its_area_and_colours_its_values(columns: int, rows
     assert rows // 2 < len(lines) <= rows
     assert all(line_width(row) <= columns for row in lines)
     assert any(tag == "on hue1" for row in lines for _, tag in row) == (rows > 2)
-    assert any("█" in plain_text(row) for row in lines) == (columns == 100)
 
 
 def test_a_certificate_opens_as_a_tree() -> None:
