@@ -128,6 +128,7 @@ def take_standing(
         checked=checked,
         costs=_list_costs(step) if count else (),
         names_nodes=is_typed or _names_nodes(step, taken),
+        is_typed=is_typed,
         has_partition=lanes.has_partition(count),
     )
 

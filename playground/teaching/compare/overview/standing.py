@@ -227,6 +227,7 @@ class Standing(NamedTuple):
     checked        the fields that the step checks in any lane
     costs          the measures of cost that the step checks
     names_nodes    its narration names a node, or it is a typed command
+    is_typed       it is a typed command, which no slide shows
     has_partition  a lane has had a partition, or the script has one
     """
 
@@ -236,6 +237,7 @@ class Standing(NamedTuple):
     checked: Sequence[str] = ()
     costs: Sequence[str] = ()
     names_nodes: bool = False
+    is_typed: bool = False
     has_partition: bool = False
 
     @property
