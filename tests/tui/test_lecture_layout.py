@@ -94,6 +94,25 @@ async def test_a_lesson_of_the_semester_holds_still(name):
 
 
 @on_screen
+async def test_cards_keep_no_rows_blank_for_a_caption_which_the_picture_can_lend():
+    async with playing(size=(100, 30), until=3) as d:
+        await d.press("L")
+        assert "accepts" in d.pane("stage") and " more" not in d.pane("stage")
+        places = d.find("accepts"), d.find(" now ")
+        await d.press("down")
+        assert "in flight" in d.pane("stage")
+        assert (d.find("accepts"), d.find(" now ")) == places
+
+
+@on_screen
+async def test_lanes_spread_out_where_a_stage_below_them_would_be_cramped():
+    async with starting(Playground(lanes=open_comparison("cap_tour", 2)), (100, 30)) as d:
+        await d.press("L")
+        assert d.find("2 Causal")[1] - d.find("1 ABD")[1] == 5
+        assert not d.pane("lane-1")
+
+
+@on_screen
 async def test_a_table_has_its_final_columns_from_the_start():
     async with playing("om1_n4_commander", (100, 30)) as d:
         await d.press("L")

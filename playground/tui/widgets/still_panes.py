@@ -71,20 +71,23 @@ class StillPanes:
         stage = self._panes.stage
         self._panes.set_history(self._has_history, self._screen_rows)
         limit = self._stage_rows
-        if self._has_history and self._has_cards:
-            limit -= CAPTION_ROWS  # so that a selection finds room without shortening the cards
+        if self._has_history and self._has_cards and not self._band:
+            limit -= CAPTION_ROWS  # a selection must not shorten the cards, and no band lends rows
         return stage.measure_rows(self.room.width, limit + stage.caption_rows)
 
     def make_plan(self, area: Region, requests: bool) -> Plan:
         """Place the panes in an area, which differs from the room below notes or off the script.
 
-        Rows beyond the room go to the caption, then to the band. Missing ones are the band's.
+        Rows beyond the room go to the caption, then to the band. Missing ones are the band's,
+        and so are those of a caption for which the cards and their history leave no room.
         """
         least = self._measure_stage()
         if not (self._band or requests):
             return {"stage": area}
-        rows = min(self._stage_rows + self._panes.stage.caption_rows, area.height - self._band)
-        rows = max(rows, min(least, self._stage_rows))
+        caption_rows = self._panes.stage.caption_rows
+        lent = caption_rows if self._has_history and self._has_cards and self._band else 0
+        rows = min(self._stage_rows + caption_rows, area.height - self._band)
+        rows = max(rows, min(least, self._stage_rows + lent))
         if requests and not self._band:
             rows = min(rows, area.height - MIN_REQUEST_ROWS)
         picture = self._panes.picture.measure_size(area.width) if self._band else (0, 0)

@@ -5,8 +5,9 @@ their usual order, and a mark such as "▾2" counts the others, so nothing is le
 
 *Peers* are nodes with the same fields. They show the same fields in the same rows, so that values
 can be compared across the cards and from step to step. Their values never decide which fields
-those are. A card's last rows are kept for the entries that come and go, such as a result. Spare
-rows unfold long values (see `unfolding`).
+those are. A card's last rows are kept for the entries that come and go, such as a result. While
+no peer needs them, they show the last field, if only that is missing. Spare rows unfold long values
+(see `unfolding`).
 
 The rows keep their order: the fields, then the card's own entries. The status is in the header,
 where a role's name gives way to it. What is still too long, such as a term, follows the fields.
@@ -282,6 +283,8 @@ def _plan_peers(
     field_count = min(_count_fitting_fields(draft, ranks, rows) for draft in drafts)
     most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
     spare = rows - len(ranks) - most_other_entries  # positive only if no card hides an entry
+    if spare >= 0 and _pick_best(ranks, field_count) == [*range(len(ranks) - 1)]:
+        field_count = len(ranks)  # "▾1 more" would take its row, and it moves no other field
     own_rows = rows - field_count
     omitted = frozenset(entry for draft in drafts for entry in _list_lost_labels(draft, own_rows))
     heights = share_spare_rows(list_fields(peers), _measure_field_room(scene, columns), spare)

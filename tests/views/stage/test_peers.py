@@ -127,6 +127,13 @@ def test_a_change_at_one_replica_hides_no_row_that_its_peers_show():
     assert [*map(count_marked, cards)] == [2] * 4
 
 
+def test_the_last_field_takes_the_row_of_a_result_until_there_is_one():
+    scene = make_scene(played("paxos").state)
+    acceptor = next(view for view in scene.views if view.pid == "a1")
+    names = [text.split()[0] for text in draw_card(scene, acceptor, 20, 3)]
+    assert names == ["promised", "accepted", "learned"]
+
+
 def test_the_mark_is_highlighted_if_it_hides_a_change():
     run = played("paxos", "ask p1 Propose value=A", "deliver Prepare p1>a1")
     changed = make_scene(run.state, run.history.at(0))
