@@ -34,8 +34,14 @@ def test_a_config_may_name_a_removed_action_which_takes_no_key():
 @pytest.mark.parametrize("name", ["menu.read_on", "menu.read_back", "menu.help", "menu.quit"])
 @pytest.mark.parametrize("rival", ["menu.open", "menu.fold"])
 def test_a_further_key_of_the_menu_gives_way_to_a_config(name, rival):
-    further, released = next(a.keys for a in actions.MENU_ACTIONS if a.name == name).split(",")
-    assert keymap(Config(keys={rival: further})) == {rival: further, name: released}
+    *further, released = next(a.keys for a in actions.MENU_ACTIONS if a.name == name).split(",")
+    for key in further:
+        assert keymap(Config(keys={rival: key})) == {rival: key, name: released}
+
+
+def test_the_menu_shows_no_key_that_vs_code_or_tmux_keeps():
+    kept = {"^b", "^e", "^f", "^g", "^j", "^k", "^p", "^q", "f1", "f3", "f5", "^↑", "^↓"}
+    assert not kept & {action.key for action in actions.MENU_ACTIONS}
 
 
 def test_a_relabelled_action_keeps_the_users_key(monkeypatch):

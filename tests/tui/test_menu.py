@@ -204,7 +204,7 @@ async def test_lessons_are_folded_under_their_protocol() -> None:
         await d.press("m")
         assert re.search(r"▸ Two Generals +\d+ lessons", d.text())
         assert "no message is lost" not in d.text()
-        await d.press("ctrl+e", "down")
+        await d.press("ctrl+l", "down")
         assert "▸   Two Generals: no message is lost" in d.text()
         await d.press("ctrl+e")
         assert (
@@ -259,5 +259,5 @@ async def test_a_preview_offers_more_only_until_its_end() -> None:
         await d.until(lambda: "↓ more" in d.text())
         await d.press(*["ctrl+r"] * 20)
         assert "↓ more" not in d.text()
-        await d.press("ctrl+b")
+        await d.press("ctrl+t")
         assert "↓ more" in d.text()

@@ -295,10 +295,12 @@ async def test_a_bad_link_leads_to_the_menu_where_an_upload_opens(browser: Brows
         await from_page(d, "upload", {"name": "mine.toml", "base64": content})
         await d.until(lambda: d.where == "Play")
         await d.until(lambda: d.app.focused is not None)
+        await d.press("ctrl+n")
+        assert "editor" not in d.notices() and not [*Path().glob("dueling*")]
         await d.press("q", "ctrl+q", "E", "question_mark")
         await d.until(lambda: d.where == "HelpScreen")
         listed = [item.value for item in d.app.screen._items]
-        assert "save" in listed and not {"quit", "reload"} & {*listed}
+        assert "save" in listed and not {"quit", "reload", "narrate"} & {*listed}
 
 
 def test_a_link_counts_whole_steps_or_names_a_part(browser: Browser) -> None:

@@ -129,7 +129,10 @@ class RestartGestures(GesturePart):
         return None
 
     def action_reload(self) -> None:
-        """Load the edited files, and replay the user's moves on them."""
+        self.load_edits(f"Fix the file, then press {key_of('reload')}.")
+
+    def load_edits(self, advice: str) -> None:
+        """Load the edited files, and replay the user's moves on them. `advice` follows an error."""
         old = self.opened
         self._pause()
         # If the last reload failed to replay some moves, and the user has taken no step since, its
@@ -138,9 +141,7 @@ class RestartGestures(GesturePart):
         self.play.sync(self.play.since)  # reading the moves travels through the history
         task = reload.reload(old.session, old.playback, moves)
         if error := self._commands.wait_for(task, lambda: self._finish_reload(task.result, moves)):
-            advice = (
-                f"The run and its code are unchanged. Fix the file, then press {key_of('reload')}."
-            )
+            advice = f"The run and its code are unchanged. {advice}"
             self.screen.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
 
     def _finish_reload(

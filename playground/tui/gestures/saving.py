@@ -1,14 +1,20 @@
-"""Saves the session as a scenario, without replacing a file that a person has written."""
+"""Saves the session as a scenario, without replacing a file that a person has written, and opens it
+in the user's editor.
+"""
 
 from __future__ import annotations
 
 import os
 import re
+import shlex
+import shutil
+import signal
+import subprocess
 from contextlib import suppress
 from itertools import chain, count
 from pathlib import Path
 
-from playground.catalog import scenario
+from playground.catalog import scenario, stored_names
 from playground.session.playback.save import file_of
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
@@ -16,22 +22,29 @@ from playground.text.styled_text import Line, line, make_visible
 from playground.text.writing import has_content
 from playground.tui import host
 from playground.tui.dialogs.form_screen import FormScreen, Submit
-from playground.tui.dialogs.pick_screen import Item, PickScreen
+from playground.tui.dialogs.pick_screen import Item, PickScreen, text_page
 from playground.tui.forms.form import Form, text_field
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.part import GesturePart, PlayView
+from playground.tui.gestures.restart_gestures import Restarted, RestartGestures
+from playground.tui.keys.actions import key_of
+from playground.tui.session.open_session import OpenSession
 
 MAX_STEM_LENGTH = 60
 """The maximum length of a proposed file name; file systems allow 255 bytes."""
 
 
 class SaveGestures(GesturePart):
-    def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
+    def __init__(
+        self, play: PlayView, commands: Commands, auto: AutoRun, restart: RestartGestures
+    ) -> None:
         super().__init__(play)
         self._commands = commands
         self._auto = auto
+        self._restart = restart
         self._saved: dict[Path, str] = {}  # what this session wrote to each file
+        self._draft: Path | None = None  # the file that the editor has left invalid
 
     def open_form(self, submit: Submit) -> None:
         field = text_field("path", "file", self._unused_name(), "a .toml file", _require_name)
@@ -48,6 +61,46 @@ class SaveGestures(GesturePart):
             return error.sentence
         self._auto.pause()
         self.screen.call_later(self._confirm, path)  # after the form has closed
+        return None
+
+    def narrate(self) -> str | None:
+        """Edit the run as a lesson, and show the result. Return the message of an error, if any.
+
+        The run is saved first, unless it only follows a lesson of the user's own.
+        """
+        if not (editor := _find_editor()):
+            return "no editor found; set VISUAL or EDITOR to one, such as nano or code --wait"
+        self._auto.pause()
+        if self._draft and self._draft.exists():
+            return self._edit(editor, self._draft)
+        if script := self.opened.playback:
+            is_own = stored_names.is_path(stored_names.name_script(script.file.path))
+            # A step that fails to replay also leaves the script, but then the file needs a fix.
+            if is_own and (script.left is None or self.opened.unreplayed):
+                return self._edit(editor, script.file.path)
+        task = self.opened.begin_save(self._unused_name())
+
+        def done() -> str | None:
+            return self._edit(editor, task.result) if task.result else "stopped; nothing was saved"
+
+        return self._commands.wait_for(task, done)
+
+    def _edit(self, editor: list[str], path: Path) -> str | None:
+        with self.screen.app.suspend():
+            if failure := _run_editor(editor, path):
+                return failure
+        self._draft = path
+        advice = f"Your edits are in {path.name}. Close this page; {key_of('narrate')} reopens it."
+        if self.opened.playback and self.opened.playback.file.path == path:
+            self._restart.load_edits(advice)
+            return None
+        try:  # a saved run ends where the session is
+            lesson = OpenSession.open(str(path), until=len(scenario.load(path).scenario.step))
+        except BadInput as error:
+            self.screen.app.push_screen(text_page("not loaded", [error.brief, advice]))
+        else:
+            lesson.place = self.opened.place
+            self.screen.post_message(Restarted(lesson, f"saved as {path}"))
         return None
 
     def _unused_name(self) -> str:
@@ -112,6 +165,29 @@ class SaveGestures(GesturePart):
         attempt = self.opened.attempt
         if attempt and (why := attempt.find_fault(scenario.load(path).scenario)):
             self.play.notice(f"saved {path.name}, but it does not solve the challenge: {why}")
+
+
+def _find_editor() -> list[str]:
+    """Return the command that starts the user's editor, or [] if there is no such program."""
+    typed = os.environ.get("VISUAL") or os.environ.get("EDITOR", "")
+    with suppress(ValueError):  # it is empty, or has an open quote
+        name, *options = shlex.split(typed, posix=os.name != "nt")
+        if program := shutil.which(name.strip('"')):  # on Windows, the quotes are still there
+            return [program, *options]
+    return []
+
+
+def _run_editor(editor: list[str], path: Path) -> str | None:
+    """Wait for the editor, and return the message of an error, if any."""
+    # The terminal sends ctrl+c to both programs. The editor would inherit SIG_IGN.
+    previous = signal.signal(signal.SIGINT, lambda *_: None)
+    try:
+        subprocess.run([*editor, path.absolute()], check=False)
+    except OSError as error:  # after an exception, Textual would not restore the screen
+        return f"{editor[0]} can't open {path}: {error.strerror}"
+    finally:
+        signal.signal(signal.SIGINT, previous)
+    return None
 
 
 def _target_path(name: str) -> Path:
