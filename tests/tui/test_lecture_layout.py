@@ -105,6 +105,14 @@ async def test_cards_keep_no_rows_blank_for_a_caption_which_the_picture_can_lend
 
 
 @on_screen
+async def test_cards_leave_the_rows_that_the_scripts_messages_need():
+    async with playing("tpc_block", (100, 30)) as d:
+        await d.press("L")
+        screen = d.app.screen
+        assert screen.stage_panes.stage.drawing.doors["c"][1] == 5  # the last row of its card
+
+
+@on_screen
 async def test_lanes_spread_out_where_a_stage_below_them_would_be_cramped():
     async with starting(Playground(lanes=open_comparison("cap_tour", 2)), (100, 30)) as d:
         await d.press("L")

@@ -28,7 +28,8 @@ from playground.tui.widgets.stage_plan import (
 )
 from playground.views.node_view import NodeViews
 from playground.views.stage.card_row import arrange_cards
-from playground.views.stage.layout import count_history_rows, count_present_rows
+from playground.views.stage.layout import FLIGHT_ROWS, count_history_rows, count_present_rows
+from playground.views.stage.scene import group_sends
 
 
 class StillPanes:
@@ -54,6 +55,17 @@ class StillPanes:
         # On a low screen, a history must leave the messages their usual rows.
         spare = 0 if is_tall or not self._has_cards else CAPTION_ROWS
         self._has_history = self._stage_rows >= history_rows + spare
+        self._lent_rows = self._count_lent_rows(states)
+
+    def _count_lent_rows(self, states: Sequence[State]) -> int:
+        """Return the rows that the band lends to a caption, so that the cards can have as many.
+
+        The caption would else take the last rows for messages, which few messages leave blank.
+        """
+        if not (states and self._band and self._has_history and self._has_cards):
+            return 0
+        wires = max(len(group_sends(state.flights.values())) for state in states)
+        return min(max(FLIGHT_ROWS - wires, 0), CAPTION_ROWS)
 
     def _reserve(self, states: Sequence[State]) -> int:
         """Size the cards and the table's columns for all states, and return the picture's rows."""
@@ -71,21 +83,21 @@ class StillPanes:
         stage = self._panes.stage
         self._panes.set_history(self._has_history, self._screen_rows)
         limit = self._stage_rows
-        if self._has_history and self._has_cards and not self._band:
-            limit -= CAPTION_ROWS  # a selection must not shorten the cards, and no band lends rows
+        if self._has_history and self._has_cards:
+            # So a selection finds room without shortening the cards.
+            limit -= CAPTION_ROWS - self._lent_rows
         return stage.measure_rows(self.room.width, limit + stage.caption_rows)
 
     def make_plan(self, area: Region, requests: bool) -> Plan:
         """Place the panes in an area, which differs from the room below notes or off the script.
 
-        Rows beyond the room go to the caption, then to the band. Missing ones are the band's,
-        and so are those of a caption for which the cards and their history leave no room.
+        Rows beyond the room go to the caption, then to the band. Missing ones are the band's.
         """
         least = self._measure_stage()
         if not (self._band or requests):
             return {"stage": area}
         caption_rows = self._panes.stage.caption_rows
-        lent = caption_rows if self._has_history and self._has_cards and self._band else 0
+        lent = min(self._lent_rows, caption_rows)
         rows = min(self._stage_rows + caption_rows, area.height - self._band)
         rows = max(rows, min(least, self._stage_rows + lent))
         if requests and not self._band:
