@@ -44,7 +44,8 @@ async def test_a_store_that_writes_in_a_partition_is_never_called_write_all(name
 
 @on_screen
 async def test_a_card_of_several_nodes_names_them():
-    async with starting(Playground(lanes=open_comparison("cap_tour"))) as d:
+    async with starting(Playground(lanes=open_comparison("cap_tour")), (120, 16)) as d:
+        await d.press("L", "W")  # one lane, too low for a line for each node
         assert "S3,S4,S5 server" in d.text()
 
 
