@@ -135,7 +135,7 @@ LISTED = '[model]\ngives_up = ["safe_to_command", "agreement"]\n'
     [
         (f'{LISTED}[end]\nvalidity = "holds"', ["safe_to_command"]),
         (LISTED, ["safe_to_command"]),
-        (f'{LISTED}[end]\nsafe_to_command = "violated"', []),
+        (f'{LISTED}[end]\nsafe_to_command = "violated"', ["safe_to_command"]),
         ('[end]\nvalidity = "holds"', []),
     ],
 )

@@ -51,25 +51,26 @@ def find_waived(
     """Return the waived properties of a script with these expectations.
 
     A script without any has not said what it is about. Like one with a bug, it waives only the
-    lemmas that it lists.
+    lemmas that it lists. It may also expect those to be violated, as a saved run does.
     """
-    unexpected = frozenset(model.gives_up) - list_expected_failures(properties, tables)
-    if any(tables) and not script.setup.get("bug"):
-        return unexpected
+    given_up = frozenset(model.gives_up)
     # A change's model gives up every lemma, unless the script replaces that list with its own.
-    lemmas = {p.name for p in properties if p.lemma}
-    return unexpected & lemmas if script.model.gives_up else frozenset()
+    lemmas = {p.name for p in properties if p.lemma and script.model.gives_up}
+    if not any(tables) or script.setup.get("bug"):
+        return given_up & lemmas
+    return given_up - (list_expected_failures(properties, tables) - lemmas)
 
 
 def find_waived_in_scenario(
     properties: Sequence[Property], model: Model, scenario: Scenario
 ) -> frozenset[str]:
     """Return the waived properties of a scenario. A challenge is about those in its goal."""
-    tables = [scenario.end, *(step.expect for step in scenario.step)]
-    if scenario.challenge is not None:
-        words = ("".join(parts) for parts in _GOAL_WORD.findall(scenario.challenge.goal))
-        tables = [dict.fromkeys(_find_names(properties, words), "violated")]
-    return find_waived(properties, model, scenario, tables)
+    if scenario.challenge is None:
+        tables = [scenario.end, *(step.expect for step in scenario.step)]
+        return find_waived(properties, model, scenario, tables)
+    words = ("".join(parts) for parts in _GOAL_WORD.findall(scenario.challenge.goal))
+    wanted = _find_names(properties, words)
+    return find_waived(properties, model, scenario, [dict.fromkeys(wanted, "violated")]) - wanted
 
 
 def _find_names(properties: Sequence[Property], words: Iterable[str]) -> set[str]:
