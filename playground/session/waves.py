@@ -2,28 +2,76 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from itertools import islice
 
-from playground.session.events import StepRecord
+from playground.core import CannotStep
+from playground.session.events import StepRecord, step_record
+from playground.session.live import LiveSchedule, SettlingSchedule
+from playground.session.session import Session
+from playground.session.transitions import advance
 from playground.session.verbs import StepVerb
+from playground.text.commands import RunCommand
+
+MAX_SETTLING_STEPS = 300
+"""The most steps that are played at once in a run that does not settle."""
 
 
 def split_waves(events: Iterable[StepRecord]) -> list[int]:
-    """Return the last step of each wave.
+    """Return the last step of each wave."""
+    return [*_find_ends(events)]
+
+
+def can_move(session: Session) -> bool:
+    """Check whether a live run would take a step."""
+    try:
+        return LiveSchedule(session.properties, session.seed).next(session.state) is not None
+    except CannotStep:  # a handler fails, which taking that step reports
+        return True
+
+
+def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:
+    """Return the command that plays the next wave of a live run, or None if nothing can happen.
+
+    One that `settles` plays all waves, until the nodes no longer change.
+    """
+    steps = _foresee(session)
+    try:
+        if settles:
+            end = max((each.n for each in islice(steps, MAX_SETTLING_STEPS)), default=None)
+        else:
+            end = next(_find_ends(steps), None)
+    except CannotStep:  # single steps lead to the one that fails, which then reports it
+        return RunCommand("live", 1)
+    return None if end is None else RunCommand("live", end - session.state.step)
+
+
+def _foresee(session: Session) -> Iterator[StepRecord]:
+    """Yield the steps that a live run would take until it settles, without taking them."""
+    schedule = SettlingSchedule(session.properties, lambda _: False, session.seed, by_rank=True)
+    state = session.state
+    while (action := schedule.next(state)) is not None:
+        result = advance(state, action, session.monitor)
+        yield step_record(state, action, result)
+        state = result.state
+
+
+def _find_ends(events: Iterable[StepRecord]) -> Iterator[int]:
+    """Yield the last step of each wave, as soon as the next one begins.
 
     A wave is a run of steps with the same action. It ends before a message that was sent within it,
     before a second action that is local to one node, and after a step that violates a property.
     """
-    ends: list[int] = []
+    last: int | None = None
     action: StepVerb | None = None  # that of the current wave; None if it has ended
     used: set[str | None] = set()  # the messages and nodes that it has sent or acted on
     for event in events:
         subject = event.id or event.pid  # None for a step of all nodes, such as a tick
-        if event.action == action and subject not in used:
-            ends[-1] = event.n
-        else:
-            ends.append(event.n)
+        if last is not None and (event.action != action or subject in used):
+            yield last
             used.clear()
+        last = event.n
         used |= {subject, *(flight.name for flight in event.sent)}
         action = None if event.broken else event.action
-    return ends
+    if last is not None:
+        yield last

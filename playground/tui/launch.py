@@ -25,10 +25,12 @@ from playground.tui.themes import themes
 if TYPE_CHECKING:
     from playground.session.journal.journal import ResumedSession
     from playground.session.long_run import LongTask
+    from playground.teaching.lecture import place as lecture_place
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, menu, notes
     from playground.tui.session import earlier_attempts, open_session
 else:
+    lecture_place = lazy_import("playground.teaching.lecture.place")
     course = lazy_import("playground.tui.screens.course")
     menu = lazy_import("playground.tui.screens.menu")
     notes = lazy_import("playground.tui.screens.notes")
@@ -72,6 +74,8 @@ def run(
         app = Playground(config=config, first=first)
     elif query:
         app = Playground(config=config, first=lambda: menu.Menu(query=query))
+    elif resume and (here := lecture_place.find_resumable()):
+        app = Playground(config=config, returning=here)
     elif resume:
         app = _make_resumed_app(resume_latest(), config)
     elif name and until is None and not setup:

@@ -95,6 +95,6 @@ def test_a_link_finds_a_lesson_that_has_moved_to_another_slide():
 
 def test_the_notes_announce_the_next_slide_with_its_first_step(tmp_path):
     file = write_index(tmp_path, "A tpc_plain", "B tpc_plain start=3")
-    notes = notes_at(LecturePlace(str(file.script(0)), 4, str(file.path), 0))
+    notes = notes_at(LecturePlace(str(file.script(0)), 4, str(file.path), "tpc_plain.a"))
     following = " ".join(map(plain_text, notes.following))
     assert "next slide: B" in following and "What must c do first" in following

@@ -103,7 +103,7 @@ def test_a_suggestion_comes_out_as_the_notes_say(name: str, number: int) -> None
 def shown(step: int, told: bool = False) -> tuple[str, str]:
     """Both panes of the notes, in the second part of the course on CAP."""
     script, course = str(scenarios.find("abd_basic")), str(courses.find("cap"))
-    notes = notes_at(LecturePlace(script, step, course, 1, told))
+    notes = notes_at(LecturePlace(script, step, course, "abd_basic", told))
     return " ".join(map(plain_text, notes.now)), " ".join(map(plain_text, notes.following))
 
 

@@ -64,12 +64,11 @@ async def test_followers_see_the_selection_and_the_maximised_pane() -> None:
         await follower.until(lambda: "p1 → a2  Accept" in follower.pane("stage"))
 
 
-def test_a_position_file_of_an_earlier_version_is_read() -> None:
+def test_a_position_file_of_an_earlier_version_is_ignored() -> None:
     lecture_place.publish(lecture_place.LecturePlace("a.toml"))
-    look = [True, False, "picture", None, True, 7, "2 events/s"]
-    text = json.dumps({"script": "a.toml", "look": look, "began": 1})
+    text = json.dumps({"script": "a.toml", "look": [True, False, "", None, ""], "began": 1})
     lecture_place.position_file().write_text(text)
-    assert lecture_place.read()[0].look == (True, False, "picture", 7, "2 events/s")
+    assert lecture_place.read() is None and lecture_place.find_resumable() is None
 
 
 def test_a_lecture_ends_with_its_process() -> None:

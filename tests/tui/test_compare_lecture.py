@@ -90,10 +90,14 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         assert "four stores in one partition" in d.text() and "step 2 of 8" in d.text()
         assert "Ask whether CP means" in d.text()
         assert 'The answer is "on side 2".' in d.text() and "Side 1 writes B" in d.text()
-        publish(LecturePlace("", course=str(courses.find("cap")), part=0))
+        publish(
+            LecturePlace(
+                "", course=str(courses.find("cap")), part="page.consistency-availability-partitions"
+            )
+        )
         await d.until(lambda: "part 1 of 8, 0′ to 3′" in d.text())
         assert "then ABD: a write and a read" in d.text()
-        publish(LecturePlace("", course=str(courses.find("cap")), part=7))
+        publish(LecturePlace("", course=str(courses.find("cap")), part="page.summary"))
         await d.until(lambda: "37′ to 40′" in d.text())
         await d.press("r")
         assert " 37:" in d.text()

@@ -60,10 +60,11 @@ def list_shown(offers, columns):
 
 
 def check_help(actions, offers):
-    """The help begins with at most twelve keys, partition and details: all of the footer."""
+    """The help begins with the other screens, and then with all keys of the footer."""
     dozen = select_dozen(offers)
-    heading, *rows = (plain_text(item.text).split() for item in help_page(actions, offers)[:15])
+    heading, *rows = (plain_text(item.text).split() for item in help_page(actions, offers)[:17])
     wanted = {a.key for a in offers if a in dozen or (a.id in ("cut", "details") and a.footer)}
+    wanted |= {a.key for a in actions if a.id in ("lecture", "menu")}
     first_keys = {row[0] for row in rows[: len(wanted)]}
     assert heading[0] == "Main" and len(dozen) <= 12
     assert first_keys == wanted

@@ -11,7 +11,7 @@ from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import DUEL, contents, on_screen, playing, starting
 
 SIZE = (80, 24)
-DIVERGED = "This run has diverged from the script. B returns to it."
+DIVERGED = "This run has diverged from the script. space plays on; pgup returns."
 QUESTION = "Which value can still be chosen?"
 
 
@@ -32,7 +32,7 @@ async def test_a_command_typed_at_once_fires_no_keys_and_b_returns_to_the_open_q
         await d.until(lambda: DIVERGED in d.text())
         assert d.step == 11 and QUESTION not in d.text() and "Prepare" in d.pane("stage")
         await d.press("space")
-        assert "4 of 11" in d.text() and DIVERGED in d.text()
+        assert "3 of 11" in d.text() and d.step > 11 and DIVERGED in d.text()
         await d.press("B")
         assert d.where == "Lecture" and d.step == 8 and QUESTION in d.text()
         assert d.play.narrator.open and not d.play.narrator.votes
@@ -112,7 +112,7 @@ async def test_commands_in_a_course_fire_no_keys():
         await d.press("escape")
         assert d.where == "PageScreen"
         type_at_once(d, " :crash S1\n")
-        await d.until(lambda: d.where == "Lecture" and DIVERGED in d.text())
+        await d.until(lambda: d.where == "Lecture" and "pgup returns" in d.text())
         assert d.log() == ["crash S1"]
 
 
@@ -123,7 +123,7 @@ async def test_after_the_script_space_continues_a_run_that_has_left_it():
         await d.command("forge Prepare p1>a1 n=(9, p1)")
         before = d.step
         await d.press("space")
-        assert d.step == before + 1
+        assert d.step > before
 
 
 @pytest.mark.parametrize("comparison", [False, True])

@@ -66,15 +66,14 @@ async def test_a_fault_key_opens_the_lane_with_a_message_selected(before, key):
         await d.press(*before)
         comparison = d.text()
         await d.press(key)
-        assert f"Press {key} again to act on this copy. m returns to the" in d.text()
+        back = "pgup" if "L" in before else "m"
+        assert f"Press {key} again to act on this copy. {back} returns to the" in d.text()
         assert "w1 → S3  Query" in d.text() and not d.notices()
         session = d.app.opened.session
         step = session.state.step
         await d.press(key, *(() if key in "xd" else ("enter",)))
         assert session.state.step == step + 1 and "again to act" not in d.text()
         await d.press("B")
-        assert "m returns to the comparison" in d.notices()
-        await d.press("m")
         assert d.text() == comparison
 
 

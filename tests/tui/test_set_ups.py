@@ -59,3 +59,10 @@ async def test_the_default_for_a_lost_or_late_order_is_marked(fault):
         table = d.prose("picture").replace("▸", "")
         assert "to l2 ATTACK (RETREAT) RETREAT RETREAT" in table
         assert table.count("(RETREAT)") == 2 and "(RETREAT) is the default" in table
+
+
+@on_screen
+async def test_a_lane_of_one_row_shows_the_values():
+    async with starting(Playground(lanes=open_comparison("cap_tour")), (120, 16)) as d:
+        await d.press("L")
+        assert "(A) (A) (A)" in d.text()

@@ -24,6 +24,7 @@ from playground.session.playback import expectations
 from playground.session.playback.expectations import Expectation, flatten
 from playground.session.playback.waivers import find_waived
 from playground.session.session import Session
+from playground.session.waves import MAX_SETTLING_STEPS, can_move, plan_wave
 from playground.teaching.compare.costs import format_cost, list_measures
 from playground.teaching.compare.lane_command import LaneTurn, take_turn
 from playground.teaching.compare.summaries import (
@@ -38,6 +39,9 @@ from playground.text.grammar import parse
 
 HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})
 """Commands that move through the history. They are not suggested, as lanes undo only together."""
+
+PLAY_ON = "play on"
+"""What stands in place of a command for a turn in which each lane plays on by itself."""
 
 
 class SideBySide:
@@ -114,6 +118,15 @@ class SideBySide:
         return self.done >= self.numbering.last
 
     @property
+    def can_play_on(self) -> bool:
+        """Whether a turn of `PLAY_ON` may change anything. Settled lanes only repeat timers."""
+        last = self.turns[-1] if self.turns else None
+        if last and last.heading == PLAY_ON and self.has_partition():
+            taken = (each.state.step - last.before[name] for name, each in self.sessions.items())
+            return max(taken) >= MAX_SETTLING_STEPS
+        return any(map(can_move, self.sessions.values()))
+
+    @property
     def place(self) -> str:
         """The position in the script, such as "5b of 6"."""
         return self.numbering.place(self.done)
@@ -135,6 +148,13 @@ class SideBySide:
         while self.done < end:
             yield self.next()
 
+    def replay(self, done: int, detour: Iterable[str]) -> None:
+        """Play `done` steps, and then commands, of which "" is a further step. Raises BadInput."""
+        while self.done < min(done, self.total):
+            self.next()
+        for line in detour:
+            self.finish(self.begin(line or None))
+
     def next(self) -> ComparisonRow:
         """Play the next step of the script in all lanes. Raises BadInput if there is none."""
         return self.finish(self.begin())
@@ -147,6 +167,11 @@ class SideBySide:
         """
         if line is None and self.done == self.total:
             raise BadInput("the script has ended")
+        if line == PLAY_ON:
+            settles = self.has_partition()  # its sides show no messages, and so no waves
+            waves = {name: plan_wave(each, settles) for name, each in self.sessions.items()}
+            runs = {name: [str(wave)] if wave else [] for name, wave in waves.items()}
+            return take_turn(line, self.sessions, runs, scripted=False)
         if line is None:
             written = self.comparison.step[self.done].do
             heading = f"step {self.numbering.label(self.done + 1)} of the script"

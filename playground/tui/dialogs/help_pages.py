@@ -186,8 +186,11 @@ def help_page(
     dozen |= {each.name for each in offers if each.id in ("cut", "details") and each.footer}
     actions = available_actions(actions)
     shared = _find_shared_key(actions)
-    first_rows = [*_action_rows((each for each in actions if each.name in dozen), shared)]
-    other_rows = [*_action_rows((each for each in actions if each.name not in dozen), shared)]
+    # The footer has no room for these, so a mouse must find them here without scrolling.
+    screens = [each for each in actions if each.id in ("lecture", "menu")]
+    first = [*screens, *(each for each in actions if each.name in dozen and each not in screens)]
+    first_rows = [*_action_rows(first, shared)]
+    other_rows = [*_action_rows((each for each in actions if each not in first), shared)]
     rows = [*first_rows, *other_rows]
     key_columns = max(KEY_COLUMNS, *(len(row.keys) for row in rows))
     indent = key_columns + KEY_MARGINS
@@ -215,8 +218,8 @@ def help_page(
 
 
 def _title_dozen(other_rows: Sequence[_HelpRow]) -> Item:
-    """Return the first heading. It names the ways out, if the dozen has no place for them."""
-    ways_out = [row for row in other_rows if row.id in ("menu", "quit") and row.keys]
+    """Return the first heading. It names the way out, if the dozen has no place for that."""
+    ways_out = [row for row in other_rows if row.id == "quit" and row.keys]
     hint = "".join(f" · {row.keys.split()[0]} {row.label}" for row in ways_out)
     return Item(line(("Main keys", "strong"), (hint, "dim")))
 

@@ -10,7 +10,7 @@ from playground.protocol import Pid
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.keys.actions import PLAY_ACTIONS
+from playground.tui.keys.actions import PLAY_ACTIONS, KeyScope
 from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
@@ -79,8 +79,10 @@ class Dialogs(GesturePart):
         page = pages.mark_objections(page, self.opened.find_objection)
         self.open_page(f"{pid} at event {self.session.state.step}", page)
 
-    def open_menu(self, group: str) -> None:
-        actions = [a for a in PLAY_ACTIONS if a.group == group]
+    def open_menu(self, groups: Sequence[str], is_lecture: bool) -> None:
+        """List the actions of these groups, under the name of the first."""
+        scope = KeyScope.LECTURE if is_lecture else KeyScope.PLAY
+        actions = [a for a in PLAY_ACTIONS if a.group in groups and a.scope >= scope]
         items = [
             pick_screen.Item(
                 line((f"{a.key:>6}  ", "key"), f"{a.label:<12}", (a.help, "dim")), a.id
@@ -90,7 +92,7 @@ class Dialogs(GesturePart):
         keys = {key: a.id for a in actions for key in a.pressed.split(",")}
         for key in ("enter", "escape"):  # they choose and close, as in all lists
             keys.pop(key, None)
-        self.open_page(group, items, keys)
+        self.open_page(groups[0], items, keys)
 
     def open_page(
         self, title: str, items: Sequence[pick_screen.Item], keys: Mapping[str, str] | None = None

@@ -59,7 +59,9 @@ class ComparisonNarrator(RulesNarrator):
         lanes = self._lanes
         turn = lanes.turns[-1]
         commands = lanes.comparison.step[lanes.done - 1].do if turn.complete else []
-        done = " · ".join(commands) or turn.heading.replace("\n", " · ")
+        done = " · ".join(commands)
+        if not done or "$" in done:  # a $word means something else in each lane
+            done = turn.heading.replace("\n", " · ")
         return line(("in all lanes: ", "dim"), (make_visible(done), "code"))
 
     def _introduce_lanes(self) -> Line:

@@ -10,6 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from playground.catalog.course import CoursePlace
+from playground.catalog.part_names import name_place
 from playground.folders import data_folder
 from playground.session.journal.journal import Journal
 from playground.teaching.compare.lanes import SideBySide
@@ -24,8 +25,8 @@ from playground.tui.session.rule_pages import RulesNarrator
 DEFAULT_SETTINGS = DisplaySettings()
 
 
-def publish_page(part: CoursePlace) -> None:
-    publish(_make_place(part, None))
+def publish_page(part: CoursePlace, presented: bool) -> None:
+    publish(_make_place(part, None)._replace(presented=presented))
 
 
 def publish_run(
@@ -33,11 +34,14 @@ def publish_run(
     narrator: RulesNarrator,
     since: int,
     look: DisplaySettings = DEFAULT_SETTINGS,
+    presented: bool = False,
 ) -> None:
     """Publish a single run.  Followers replay its journal, so it may diverge from the script.
 
     `since` is the session step after which changes are marked.
     """
+    if opened.is_lane and opened.is_example:  # the lecture's place stays in the comparison
+        return
     script = opened.playback
     place = _add_question(_make_place(opened.place, script.file.path if script else None), narrator)
     if script is not None:
@@ -50,7 +54,7 @@ def publish_run(
     with suppress(OSError, BadInput):
         if journal := _share_journal(opened.journal):
             place = place._replace(journal=str(journal), size=journal.stat().st_size)
-    publish(place._replace(since=since, look=look))
+    publish(place._replace(since=since, look=look, presented=presented))
 
 
 def _share_journal(journal: Journal) -> Path | None:
@@ -72,7 +76,11 @@ def _share_journal(journal: Journal) -> Path | None:
 
 
 def publish_lanes(
-    part: CoursePlace | None, lanes: SideBySide, narrator: ComparisonNarrator, look: DisplaySettings
+    part: CoursePlace | None,
+    lanes: SideBySide,
+    narrator: ComparisonNarrator,
+    look: DisplaySettings,
+    presented: bool = False,
 ) -> None:
     """Publish a comparison. It has no journal, so followers play its script and then its *detour*:
     the commands since it left the script, with "" for a further step of the script.
@@ -80,7 +88,7 @@ def publish_lanes(
     done = lanes.done if narrator.left is None else narrator.left
     detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
     place = _add_question(_make_place(part, lanes.path), narrator)
-    publish(place._replace(step=done, detour=detour, look=look))
+    publish(place._replace(step=done, detour=detour, look=look, presented=presented))
 
 
 def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
@@ -88,7 +96,7 @@ def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
     if part is None:
         return place
     course = str(part.file.path.resolve())
-    return place._replace(course=course, part=part.number, slide=part.part.slide)
+    return place._replace(course=course, part=name_place(part), slide=part.part.slide)
 
 
 def _add_question(place: LecturePlace, narrator: RulesNarrator) -> LecturePlace:

@@ -60,11 +60,11 @@ def given_line(given: GivenState) -> Line:
     return line(("Given state; ", "dim"), key, ("lists it. Filled in: ", "dim"), f"{filled}.")
 
 
-def lane_line(pending_key: str) -> Line:
+def lane_line(pending_key: str, return_key: str) -> Line:
     """Introduce the copy of a comparison's lane, and say how to return."""
     again = f"Press `{pending_key}` again to act on this copy."
     use = again if pending_key else "Your moves change only this copy."
-    return style_prose(f"{use} `{key_of('menu')}` returns to the comparison.")
+    return style_prose(f"{use} `{return_key}` returns to the comparison.")
 
 
 def conclusion_lines(lesson: str) -> list[Line]:

@@ -195,6 +195,15 @@ class RulesNarrator(Questions):
         protocols = {name_module(each.module): each for each in self._list_protocols()}
         return [each for name, each in protocols.items() if name not in stated]
 
+    def resume(self, here: LecturePlace) -> None:
+        """Tell as much of the current step as a lecture had told, and take its votes."""
+        told = here.told, here.concluded, here.rules
+        while (self.answered, self.concluded, self.sheet.protocol if self.sheet else "") != told:
+            if not self.tell_more():
+                break
+        self.votes.update(dict(here.votes))
+        self.lectured = here.presented
+
     def adopt(self, here: LecturePlace) -> None:
         """Mirror the lecturer's screen, including the sheet that it shows.
 

@@ -136,7 +136,7 @@ class VisitorApp(Playground):
             await screen.run_action("save")
 
     async def _go_to_menu(self) -> None:
-        if (lecture := self._lecture) is not None:
+        if (lecture := self._lecture) is not None and not self._covered:
             await lecture.run_action("leave")
         if self.opened is not None or link_to_screens(self.screen_stack).open:
             self.call_later(self.action_menu)

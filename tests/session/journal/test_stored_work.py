@@ -121,7 +121,7 @@ def test_nothing_stored_says_where_the_playground_is_installed() -> None:
     Journal.begin(session, None)
     session.say("crash a1")
     save.write(save.as_scenario(session, "Mine"), data_folder() / "saved.toml")
-    here = lecture.LecturePlace(str(script), course=str(courses.find("semester")), part=3)
+    here = lecture.LecturePlace(str(script), course=str(courses.find("semester")), part="px_duel")
     lecture.publish(here)
     stored = [path.read_text("utf-8") for path in data_folder().rglob("*.*")]
     assert len(stored) == 6
@@ -130,10 +130,8 @@ def test_nothing_stored_says_where_the_playground_is_installed() -> None:
 
 
 def test_a_follower_finds_the_lecturers_part_in_its_own_version_of_the_course() -> None:
-    lecture.publish(lecture.LecturePlace("", course=str(courses.find("semester")), part=3))
-    stored = json.loads(lecture.position_file().read_text())
-    lecture.position_file().write_text(json.dumps(stored | {"part": 40}))
-    assert lecture.read()[0].part == 3
+    lecture.publish(lecture.LecturePlace("", course=str(courses.find("semester")), part="px_duel"))
+    assert lecture.read()[0].find_part().title == "Dueling leaders"
 
 
 @pytest.mark.parametrize("is_still_there", [False, True])

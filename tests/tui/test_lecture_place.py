@@ -1,0 +1,113 @@
+"""A lecture goes on where it was, after its app has ended."""
+
+import os
+import re
+from pathlib import Path
+
+import pytest
+
+from playground.session.journal import last_session
+from playground.teaching.lecture import place as lecture_place
+from playground.tui.app import Playground
+from playground.tui.dialogs import long_run_screen
+from playground.tui.session.first_lessons import find_start
+from tests.tui.driver import contents, on_screen, playing, starting
+
+SIZE = (100, 30)
+PARTS = ['play = "px_duel"', 'play = "cap_tour"', 'title = "Pause"\ntext = "Five minutes."']
+PARTS += ['play = "om1_n4_commander"']
+
+
+def write_course(folder: Path, parts=PARTS) -> Path:
+    path = folder / "class.toml"
+    tables = "".join(f"[[part]]\nminutes = 5\n{part}\n" for part in parts)
+    path.write_text(f'title = "Tuesday class"\nlesson = "Faults."\n{tables}')
+    return path
+
+
+async def lecture(path: Path, *keys: str) -> str:
+    """Press keys in a lecture of a course, end the app, and return its last screen."""
+    async with starting(contents(path), SIZE) as d:
+        await d.press("L", "space")
+        for key in keys:
+            await d.press(key)
+        return d.text()
+
+
+def resuming():
+    return starting(Playground(returning=lecture_place.find_resumable()), SIZE)
+
+
+@pytest.mark.parametrize(
+    ("keys", "heading", "following"),
+    [
+        ((), "Dueling leaders", "CAP"),
+        (("space",) * 5, "Dueling leaders", "CAP"),
+        (("N", *["space"] * 5, "2", "2"), "CAP", "Pause"),
+        (("N", *["space"] * 6), "CAP", "Pause"),
+        (("N", "N"), "Pause", "An equivocating commander"),
+    ],
+)
+@on_screen
+async def test_the_same_screen_returns_and_the_course_goes_on(home, keys, heading, following):
+    last = await lecture(write_course(home), *keys)
+    async with resuming() as d:
+        words = " ".join(d.text().split())
+        without_recap = re.sub(r"So far.*?(that reply|ballot for B)\. ", "", words)
+        assert without_recap == " ".join(last.split())
+        assert heading in d.text()
+        await d.press("N")
+        assert following in d.text() and d.app.lecturing
+
+
+@on_screen
+async def test_the_menu_returns_to_a_part_that_an_edit_has_moved(home):
+    await lecture(write_course(home), "N", "space")
+    write_course(home, ['play = "px_happy"', *PARTS])
+    async with starting(Playground(), SIZE) as d:
+        assert "Continue the lecture: CAP" in d.text() and "Tuesday class, part 3" in d.text()
+        await d.press("enter")
+        assert d.where == "CompareLecture" and d.app.screen.place.number == 2
+
+
+@on_screen
+async def test_a_slow_replay_shows_its_progress_first(home, monkeypatch):
+    await lecture(write_course(home), "space", "space")
+    monkeypatch.setattr(long_run_screen, "QUICK_SECONDS", 0)
+    async with resuming() as d:
+        await d.until(lambda: d.where == "Lecture")
+        assert d.step == 8 and d.app.opened.place.number == 0
+
+
+@on_screen
+async def test_a_lecture_without_a_move_goes_on_in_a_proper_journal(home):
+    await lecture(write_course(home))
+    assert last_session.find_latest() is None
+    async with resuming() as d:
+        await d.press("space", "space")
+    assert last_session.find_latest().title == "Dueling leaders"
+
+
+@on_screen
+async def test_the_copy_of_a_lane_leaves_the_place_in_the_comparison(home):
+    await lecture(write_course(home), "N", "space", "space", "c", "c", "enter")
+    async with resuming() as d:
+        assert d.where == "CompareLecture" and "diverged" not in d.text()
+
+
+@on_screen
+async def test_a_later_run_takes_over(home):
+    await lecture(write_course(home), "space", "space")
+    os.utime(lecture_place.position_file(), (1, 1))
+    async with playing("raft") as d:
+        await d.press("enter")
+    assert lecture_place.find_resumable() is None
+
+
+@on_screen
+async def test_a_course_opens_at_its_interrupted_part_but_not_at_its_last(home):
+    path = write_course(home)
+    await lecture(path, "N")
+    assert find_start(str(path)).number == 1
+    await lecture(path, "N", "N", "N")
+    assert find_start(str(path)).number == 0
