@@ -54,7 +54,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from playground.core import Ask, Elapse, Fire, Tick, World, step
+from playground.core import Ask, CannotStep, Elapse, Fire, Tick, World, step
 from playground.core.enabled import time_until_due
 from playground.core.perfect_detector import list_view_changes
 from playground.core.ranks import canonical_key
@@ -65,6 +65,7 @@ from playground.protocol.membership import NewView
 from playground.session.nominal import report_topic
 from playground.session.schedule import (
     FairSchedule,
+    Schedule,
     enabled_timers,
     idle_action,
     why_not_deliverable,
@@ -136,6 +137,14 @@ class LiveSchedule:
                 return ask
         self._all_reported = situation
         return None
+
+
+def propose_action(schedule: Schedule, state: State) -> SessionAction | None:
+    """Return a schedule's next action, even if a handler fails while it is chosen."""
+    try:
+        return schedule.next(state)
+    except CannotStep:  # the next round fails in a handler, which taking the step reports
+        return Tick()
 
 
 class SteadyStateDetector:

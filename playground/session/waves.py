@@ -7,7 +7,7 @@ from itertools import islice
 
 from playground.core import CannotStep
 from playground.session.events import StepRecord, step_record
-from playground.session.live import LiveSchedule, SettlingSchedule
+from playground.session.live import LiveSchedule, SettlingSchedule, propose_action
 from playground.session.session import Session
 from playground.session.transitions import advance
 from playground.session.verbs import StepVerb
@@ -24,10 +24,8 @@ def split_waves(events: Iterable[StepRecord]) -> list[int]:
 
 def can_move(session: Session) -> bool:
     """Check whether a live run would take a step."""
-    try:
-        return LiveSchedule(session.properties, session.seed).next(session.state) is not None
-    except CannotStep:  # a handler fails, which taking that step reports
-        return True
+    schedule = LiveSchedule(session.properties, session.seed)
+    return propose_action(schedule, session.state) is not None
 
 
 def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from itertools import chain
 
-from playground.core import CannotStep, Fire, Tick
+from playground.core import Fire
 from playground.protocol import Pid, Property
-from playground.session.live import LiveSchedule
+from playground.session.live import LiveSchedule, propose_action
 from playground.session.schedule import find_next_delivery, why_not_deliverable
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import SessionAction
@@ -110,10 +110,7 @@ class Selection:
         state = self.state
         self.due = None
         if all(why_not_deliverable(state, state.flights[key]) for key in self.passable):
-            try:
-                self.due = LiveSchedule(properties, seed).next(state)
-            except CannotStep:  # the next round fails in a handler, which taking the step reports
-                self.due = Tick()
+            self.due = propose_action(LiveSchedule(properties, seed), state)
 
     def _list_keys(self) -> None:
         """Compute `passable`, `blocked` and `keys` from the keys of all messages in flight."""

@@ -17,9 +17,10 @@ from bisect import bisect_left
 
 from textual.screen import ModalScreen
 
-from playground.core import CannotStep, Fire, Tick
+from playground.core import Fire
 from playground.protocol.demos import Demo
 from playground.session.demo import demo_of, find_addition, find_cue
+from playground.session.live import propose_action
 from playground.session.state import State
 from playground.session.transitions import SessionAction
 from playground.text import commands as c
@@ -114,10 +115,7 @@ class AutoRun(GesturePart):
         return None
 
     def _next_action(self) -> SessionAction | None:
-        try:
-            return self.session.schedule(c.RunCommand("live", 1)).next(self.session.state)
-        except CannotStep:  # the next round fails in a handler, which taking the step reports
-            return Tick()
+        return propose_action(self.session.schedule(c.RunCommand("live", 1)), self.session.state)
 
     def action_run(self) -> None:
         """Start the run, or pause it."""
