@@ -7,8 +7,10 @@ from itertools import islice
 
 from playground.core import CannotStep
 from playground.session.events import StepRecord, step_record
-from playground.session.live import LiveSchedule, SettlingSchedule, propose_action
+from playground.session.live import SettlingSchedule
+from playground.session.schedule import find_oldest_deliverable
 from playground.session.session import Session
+from playground.session.state import State
 from playground.session.transitions import advance
 from playground.session.verbs import StepVerb
 from playground.text.commands import RunCommand
@@ -23,9 +25,17 @@ def split_waves(events: Iterable[StepRecord]) -> list[int]:
 
 
 def can_move(session: Session) -> bool:
-    """Check whether a live run would take a step."""
-    schedule = LiveSchedule(session.properties, session.seed)
-    return propose_action(schedule, session.state) is not None
+    """Check whether a message can arrive, or a live run would do more than repeat its timers."""
+    now = session.state
+    if find_oldest_deliverable(now) is not None:
+        return True
+    try:
+        for step, state in _foresee(session):
+            if state.world.nodes != now.world.nodes or step.n - now.step == MAX_SETTLING_STEPS:
+                return True
+    except CannotStep:  # a handler fails, which taking that step reports
+        return True
+    return False
 
 
 def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:
@@ -33,7 +43,7 @@ def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:
 
     One that `settles` plays all waves, until the nodes no longer change.
     """
-    steps = _foresee(session)
+    steps = (step for step, _ in _foresee(session))
     try:
         if settles:
             end = max((each.n for each in islice(steps, MAX_SETTLING_STEPS)), default=None)
@@ -44,13 +54,13 @@ def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:
     return None if end is None else RunCommand("live", end - session.state.step)
 
 
-def _foresee(session: Session) -> Iterator[StepRecord]:
-    """Yield the steps that a live run would take until it settles, without taking them."""
+def _foresee(session: Session) -> Iterator[tuple[StepRecord, State]]:
+    """Yield the steps that a live run would take until it settles, each with the state after it."""
     schedule = SettlingSchedule(session.properties, lambda _: False, session.seed, by_rank=True)
     state = session.state
     while (action := schedule.next(state)) is not None:
         result = advance(state, action, session.monitor)
-        yield step_record(state, action, result)
+        yield step_record(state, action, result), result.state
         state = result.state
 
 

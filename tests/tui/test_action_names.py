@@ -28,7 +28,7 @@ def test_released_actions_keep_their_names_and_keys_and_later_ones_yield(screen)
 
 def test_a_config_may_name_a_removed_action_which_takes_no_key():
     config = Config(keys={"view.letters": "f7", "view.copy": "f7"})
-    assert keymap(config) == {"view.copy": "f7"}
+    assert keymap(config) == {"view.letters": "", "view.copy": "f7"}
 
 
 @pytest.mark.parametrize("name", ["menu.read_on", "menu.read_back", "menu.help", "menu.quit"])

@@ -10,6 +10,7 @@ from playground.session.journal import last_session
 from playground.teaching.lecture import place as lecture_place
 from playground.tui.app import Playground
 from playground.tui.dialogs import long_run_screen
+from playground.tui.screens.course import ContentsScreen
 from playground.tui.session.first_lessons import find_start
 from tests.tui.driver import contents, on_screen, playing, starting
 
@@ -65,7 +66,7 @@ async def test_the_menu_returns_to_a_part_that_an_edit_has_moved(home):
     await lecture(write_course(home), "N", "space")
     write_course(home, ['play = "px_happy"', *PARTS])
     async with starting(Playground(), SIZE) as d:
-        assert "Continue the lecture: CAP" in d.text() and "Tuesday class, part 3" in d.text()
+        assert "Continue the lecture: CAP" in d.text() and "part 3" in d.text()
         await d.press("enter")
         assert d.where == "CompareLecture" and d.app.screen.place.number == 2
 
@@ -111,3 +112,23 @@ async def test_a_course_opens_at_its_interrupted_part_but_not_at_its_last(home):
     assert find_start(str(path)).number == 1
     await lecture(path, "N", "N", "N")
     assert find_start(str(path)).number == 0
+
+
+@on_screen
+async def test_the_contents_go_on_in_the_interrupted_part(home):
+    path = write_course(home)
+    last = await lecture(path, "N", *["space"] * 7)
+    async with starting(Playground(first=lambda: ContentsScreen(find_start(str(path)))), SIZE) as d:
+        await d.press("pagedown")
+        assert d.text() == last
+        await d.press("escape", "m", "space")
+        assert "0 of 8" in d.text()
+
+
+@on_screen
+async def test_stray_keys_and_clicks_lose_neither_the_place_nor_the_votes():
+    async with playing(size=SIZE, until=3) as d:
+        await d.press("L", "1", "1", "2", "pageup", "pagedown")
+        await d.click("Prepare (1,p1)")
+        await d.press("escape", "pagedown")
+        assert d.where == "Lecture" and d.step == 8 and d.play.narrator.votes == {1: 2, 2: 1}

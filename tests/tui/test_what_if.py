@@ -95,3 +95,24 @@ async def test_the_mouse_reaches_the_lecture_and_the_menu_without_scrolling(row,
         await d.click("? help")
         await d.click(row)
         assert d.where == where
+
+
+@on_screen
+async def test_a_duplicate_is_a_what_if_that_ends_when_only_timers_repeat():
+    async with playing(size=SIZE, until=3) as d:
+        await d.press("L", "d", "d")
+        assert "space plays on" in d.text()
+        await d.command("crash a3")
+        await d.press(*["pagedown"] * 20)
+        assert d.session.world.timers and "Nothing more changes" in d.text()
+        await d.press("pageup")
+        assert d.step == 8 and d.play.narrator.open
+
+
+@on_screen
+async def test_the_copy_of_a_lane_offers_the_fault_that_opened_it():
+    async with comparing("cap_tour", 3, (80, 24)) as d:
+        await d.press("L")
+        await d.click("S4", button=RIGHT)
+        await d.click("c crash")
+        assert d.where == "Lecture" and "c crash" in d.pane("keys")

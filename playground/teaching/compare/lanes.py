@@ -24,7 +24,7 @@ from playground.session.playback import expectations
 from playground.session.playback.expectations import Expectation, flatten
 from playground.session.playback.waivers import find_waived
 from playground.session.session import Session
-from playground.session.waves import MAX_SETTLING_STEPS, can_move, plan_wave
+from playground.session.waves import plan_wave
 from playground.teaching.compare.costs import format_cost, list_measures
 from playground.teaching.compare.lane_command import LaneTurn, take_turn
 from playground.teaching.compare.summaries import (
@@ -116,15 +116,6 @@ class SideBySide:
     def over(self) -> bool:
         """Whether the lesson's last step has been completed. A tail may remain."""
         return self.done >= self.numbering.last
-
-    @property
-    def can_play_on(self) -> bool:
-        """Whether a turn of `PLAY_ON` may change anything. Settled lanes only repeat timers."""
-        last = self.turns[-1] if self.turns else None
-        if last and last.heading == PLAY_ON and self.has_partition():
-            taken = (each.state.step - last.before[name] for name, each in self.sessions.items())
-            return max(taken) >= MAX_SETTLING_STEPS
-        return any(map(can_move, self.sessions.values()))
 
     @property
     def place(self) -> str:

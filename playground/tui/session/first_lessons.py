@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from playground.catalog import course, courses, plugins
+from playground.catalog.part_names import PartName, find_place
 from playground.catalog.stored_names import name_script, recognize_script
 from playground.folders import data_folder
 from playground.session.journal.line_file import append_line, read_lines
@@ -95,19 +96,19 @@ def find_unfinished(week: int = 0) -> course.CoursePlace | None:
 def find_start(name: str, week: int = 0) -> course.CoursePlace:
     """Load a course, and return the part at which its contents open. Raises BadInput."""
     file = course.load(courses.find(name))
-    if not week and (presented := _find_presented(file)):
+    if not week and (presented := find_presented(file)):
         return presented
     if file.path.resolve() != read_semester().path:
         return course.CoursePlace(file)
     return find_unfinished(week) or file.list_week(week or 1)[0]
 
 
-def _find_presented(file: course.CourseFile) -> course.CoursePlace | None:
+def find_presented(file: course.CourseFile) -> course.CoursePlace | None:
     """Return the part at which the last lecture has stopped, if it was of this course. One that
     has reached the last part, as a rehearsal does, is over.
     """
     here = lecture_place.read_last()
     if here is None or not here.presented or Path(here.course) != file.path.resolve():
         return None
-    part = here.find_part()
+    part = find_place(file, PartName(here.part))
     return part if part and part.following else None

@@ -178,11 +178,12 @@ class Questions(ABC):
         self._concluded = here.concluded
 
     def reset_question(self, number: int) -> None:
-        """Reset the question of a step that has just been executed."""
+        """Reset the question of a step that has just been executed. An open one keeps its votes."""
         self._concluded = False
+        if number in self.polls.answered:
+            self.polls.votes.pop(number, None)
         self.polls.answered.discard(number)
         self._picked.pop(number, None)
-        self.polls.votes.pop(number, None)
 
     @property
     def question(self) -> Question | None:
