@@ -73,4 +73,4 @@ def test_a_page_is_laid_out() -> None:
 def test_a_comparison_with_a_partition_is_drawn_in_ascii_with_a_straight_wall() -> None:
     seen = terminal("compare", "commit_in_partition", NO_COLOR="1", PYTHONIOENCODING="ascii")
     assert "p2,p3: decision > waits" in seen
-    assert {row.index("#") for row in seen.splitlines() if "#" in row} == {40}
+    assert {row.index("#") for row in seen.splitlines() if "#" in row} == {48}

@@ -15,6 +15,7 @@ async def test_a_click_on_a_row_goes_to_its_step_in_play_and_in_a_lecture(keys):
     async with playing(until=1) as d:
         await d.press(*keys, "space")
         assert "space-time" not in d.text() and " now ─" in d.text()
+        await d.press("down")  # a lecture ignores the click until it shows a selection
         await d.click("p1─ Prepare", times=2)
         assert d.step == 4 and "p1─ Prepare" in d.text() and "●◀" not in d.text()
 

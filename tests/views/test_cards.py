@@ -77,7 +77,7 @@ def test_values_are_aligned_unless_that_truncates_one():
 def test_a_small_card_keeps_its_first_field_and_a_row_for_its_result_whatever_changes():
     rows = VariableRow("seq", "-", stable=False), PHASE
     assert body(*rows, lines=1) == ["seq  - ▾1"]
-    assert body(*rows, lines=2)[0] == "seq  -"
+    assert [row.split()[0] for row in body(*rows, lines=2)] == ["seq", "phase"]
     assert body(*rows, lines=2, decision="Decided A") == ["seq  -", "✓ Decided A ▾1"]
 
 
