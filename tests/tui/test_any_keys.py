@@ -99,6 +99,8 @@ class Tamperer:
     async def press(self, *keys: str) -> None:
         self.keys += keys
         await self.d.pilot.press(*keys)
+        if self.d.where == "Menu":  # the help offers it
+            await self.d.press("escape")
         assert_sound(self.d, " ".join(self.keys))
 
     async def confirm(self, key: str, moves: int) -> bool:
