@@ -156,3 +156,19 @@ def test_modules_that_python_imports_at_its_start_keep_to_virtual_time(tmp_path,
     """
     session = opened(echo_program(check), "echo", "ask c0 echo echo=1", "finish", nodes=1)
     assert violations(session) == {}
+
+
+@pytest.mark.parametrize("safe_path", ["", "1"])
+def test_python_has_its_usual_module_path(safe_path: str, tmp_path: Path) -> None:
+    Path("sitecustomize.py").write_text("import sys\nsys.path.insert(0, 'first')\n")
+    Path("real").mkdir()
+    Path("real/node.py").write_text(
+        "import json, sys\ninput()\nprint(json.dumps(sys.path), flush=True)\ninput()"
+    )
+    link = tmp_path / "link.py"
+    link.symlink_to("real/node.py")
+    variables = make_environment("") | {"PYTHONPATH": str(tmp_path), "PYTHONSAFEPATH": safe_path}
+    plain, shimmed = (runtimes.command_for(link, "Python", each, "") for each in (False, True))
+    usual = subprocess.check_output(plain, env=variables, input="\n\n", text=True)
+    with closing(VirtualProcess(shimmed, variables, print, inf)) as process:
+        assert process.react("").lines == (usual.strip(),)

@@ -457,7 +457,8 @@ def run_program(path):
     module = sys.modules["__main__"] = type(sys)("__main__")
     module.__file__ = path
     sys.argv = sys.argv[1:]
-    sys.path[0] = os.path.dirname(path)
+    if not sys.flags.safe_path:
+        sys.path.insert(0, os.path.dirname(os.path.realpath(path)))
     try:
         with open(path, "rb") as file:
             code = compile(file.read(), path, "exec")
@@ -497,6 +498,8 @@ if __name__ == "__main__":
     patch_process_id()
     patch_io()
     patch_threads()
+    if not sys.flags.safe_path:
+        del sys.path[0]  # the shim's folder; Python adds a script's only after `site`
     site.main()
     # A run must not depend on how often `site` has read the clock, or drawn random numbers.
     scheduler.last_reading = 0
