@@ -31,7 +31,8 @@ _REPORTS = tuple(
         r"^(Error: .*)\n\nCaused by:\n(?: +.*\n)*? +(?:\d+: )?(.*)(?=\n\n|\n?\Z)",  # Rust's anyhow
         r"^Traceback \(most recent call last\):\n(?:[ \t].*\n)+(\S.*)",  # Python
         r'^  File ".*", line \d+\n(?:[ \t].*\n)*(\w+Error: .*)',  # a syntax error has no heading
-        r"^ +\| (\S.*)\n +\+-{8}",  # the members of Python's ExceptionGroup
+        # A member of Python's ExceptionGroup follows its frames, or its number if it has none.
+        r"^ +(?:\| Traceback .*\n(?: +\|  .*\n)*|\+[-+]+ \d+ -+\n) +\| (?!Traceback )(\S.*)",
         r'^Exception in thread ".*?" (.*)',  # Java
         r"^Caused by: (\S.*)",
         r"^terminate called after throwing an instance of '(.*)'(?:\n +what\(\): +(.*))?",  # C++

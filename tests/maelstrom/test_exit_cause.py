@@ -29,6 +29,14 @@ LOGS = {
     "    at f (/a.js:1:7) {\n  code: 1\n}\n\nNode.js v20.1.0\n",
     "KeyError: 1": "  | ExceptionGroup: unhandled\n  +-+---------- 1 ----------\n"
     "    | Traceback (most recent call last):\n    | KeyError: 1\n    +----------------\n",
+    "KeyError: 2 (a.py:7)": "  + Exception Group Traceback (most recent call last):\n"
+    '  |   File "a.py", line 1\n  | ExceptionGroup: outer\n  +-+---------- 1 ----------\n'
+    '    | Exception Group Traceback (most recent call last):\n    |   File "a.py", line 4\n'
+    "    | ExceptionGroup: inner\n    +-+---------- 1 ----------\n"
+    '      | Traceback (most recent call last):\n      |   File "a.py", line 7\n'
+    "      |     f()\n      | KeyError: 2\n      | a note\n      +----------------\n",
+    "ValueError: unraised": "  | ExceptionGroup: two\n  +-+---------- 1 ----------\n"
+    "    | KeyError\n    +---------- 2 ----------\n    | ValueError: unraised\n    +------------\n",
     "TSError: Unable to compile: error TS1": "  ^\nTSError: Unable to compile:\nerror TS1\n",
     "a string (/a.js:1)": "\n/a.js:1\nthrow 'a string'\n^\na string\n"
     "(Use `node --trace-uncaught ...`)\n",
