@@ -23,6 +23,9 @@ GUESSED_VERBS = {
 }
 """The command that each verb stands for. Neither the help nor shell completion lists them."""
 
+PROGRAM_FLAGS = ("-w", "--workload", "--bin")
+"""These mark the command line of `maelstrom test`. A program can only be fuzzed."""
+
 LECTURE_WORDS = ("lecture", "present", "presentation")
 
 
@@ -49,6 +52,8 @@ def replace_verb(arguments: list[str]) -> list[str]:
         return arguments
     if command == "open":
         return arguments[1:]
+    if command == "search" and any(word.startswith(PROGRAM_FLAGS) for word in arguments):
+        command = "fuzz"
     print_notice(f"taking {words[0]!r} as the command {command}")
     return [command, *arguments[1:]]
 

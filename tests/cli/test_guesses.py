@@ -14,6 +14,8 @@ from playground.catalog.settings import describe_sizes, parse_settings
         ("show two phase commit", "two_phase_commit"),
         ("info bully", "explain bully"),
         ("verify --help", "search --help"),
+        ("test -w echo --help", "fuzz --help"),
+        ("test --bin=echo.py --help", "fuzz --help"),
     ],
 )
 def test_a_guessed_verb_stands_for_its_command(cli, guess, meant):
