@@ -22,11 +22,14 @@ _WASI = {"GOOS": "wasip1", "GOARCH": "wasm", "CGO_ENABLED": "0"}
 
 _MAIN_FUNCTION = re.compile(rb"^func main\(\)", re.MULTILINE)
 
-_GETPID = re.compile(rb"^func Getpid\(\) int \{.*?^\}", re.MULTILINE | re.DOTALL)
-_IMPORTED_GETPID = b"""func Getpid() int { return int(playgroundGetpid()) }
-
-//go:wasmimport playground getpid
-func playgroundGetpid() int32"""
+_PATCHES = (
+    ("syscall/syscall_wasip1.go", "Getpid", "return int(playground())", "getpid"),
+    ("net/net_fake.go", "socket", "if raddr != nil { playground() }", "refuse"),
+    ("os/pipe_wasm.go", "Pipe", "playground()", "refuse"),
+    ("os/exec/exec.go", "Command", "playground()", "refuse"),
+)
+"""Functions of Go's library that make no system call under WASI: the file, the name, a statement to
+put first, and the method of the shim that `playground` stands for in it."""
 
 
 def require_wasmtime(program: Path) -> None:
@@ -78,8 +81,8 @@ def build(path: Path, go: str, wasi: bool = True) -> Path:
 
 
 def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
-    """Build, and return what the compiler printed if that fails. Go's library gets two changes:
-    under WASI, the real package os/signal polls for ever, and every process has the same id.
+    """Build, and return what the compiler printed if that fails. Go's library gets _PATCHES, and
+    another package os/signal, since the real one polls for ever under WASI.
     """
     folder = path if path.is_dir() else path.parent
     found = builds.run_tool([go, "env", "GOROOT", "GOMODCACHE"], folder)
@@ -98,11 +101,15 @@ def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
     # An overlay replaces files for one build, and "" removes one.
     files = {package / "signal.go": SIGNAL_PACKAGE, package / "signal_unix.go": ""}
     with TemporaryDirectory() as scratch:
-        calls = root / "src" / "syscall" / "syscall_wasip1.go"
-        if calls.is_file():  # since Go 1.21
-            changed = Path(scratch) / calls.name
-            files[calls] = changed
-            changed.write_bytes(_GETPID.sub(_IMPORTED_GETPID, calls.read_bytes()))
+        for name, function, statement, method in _PATCHES:
+            original = root / "src" / name
+            if original.is_file():  # some are missing in older versions
+                changed = Path(scratch) / original.name
+                files[original] = changed
+                source = original.read_text("utf-8")
+                source = re.sub(rf"(?m)^func {function}\(.*\{{$", rf"\g<0> {statement};", source)
+                source += f"\n//go:wasmimport playground {method}\nfunc playground() int32\n"
+                changed.write_text(source, "utf-8")
         overlay = Path(scratch) / "overlay.json"
         overlay.write_text(json.dumps({"Replace": {str(k): str(v) for k, v in files.items()}}))
         return _try_build(path, [go, "build", f"-overlay={overlay}"], output, variables)

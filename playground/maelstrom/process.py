@@ -302,8 +302,8 @@ class VirtualProcess(Process):
 
     def _add_log(self, data: bytes) -> None:
         super()._add_log(data)
-        if found := UNSEEN.search(data):
-            self._notice(found[1].decode())
+        for wait in UNSEEN.findall(data):
+            self._notice(wait.decode())
 
     def _deliver(self) -> None:
         if not self._started:

@@ -173,6 +173,11 @@ class Program:
         """Remember the first way of waiting that virtual time has not covered."""
         if self.language != "WebAssembly":  # it cannot run in real time
             self.uncovered_wait = self.uncovered_wait or wait
+        elif wait == "files":  # the shim has stopped it, which is not its fault
+            raise CannotRun(
+                f"{self} uses files, which virtual time does not cover; "
+                "name its source code or a native executable, which can run in real time"
+            )
 
     def stop(self) -> None:
         """Stop the program's processes.  Its histories stay valid."""

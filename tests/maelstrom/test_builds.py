@@ -161,8 +161,8 @@ def test_go_that_cannot_run_in_virtual_time_says_what_to_do(
 @pytest.mark.parametrize(
     ("imports", "call", "cause"),
     [
-        pytest.param("", 'os.Open("a")', "open a", marks=GO),
-        pytest.param('import "net"', 'net.Dial("unix", "a")', "dial unix", marks=GO),
+        pytest.param("", 'os.Readlink("b")', "readlink b", marks=GO),
+        pytest.param('import "net"', 'net.Dial("unix", "b")', "dial unix", marks=GO),
     ],
 )
 def test_go_that_needs_files_or_the_network_starts_in_real_time_or_is_told_to(
@@ -176,5 +176,5 @@ def test_go_that_needs_files_or_the_network_starts_in_real_time_or_is_told_to(
     later = (GO_NODE % (imports, "")).replace("Scan() {}", f"Scan() {{ {failing} }}")
     session = opened(write_project({"main.go": later}), nodes=1)
     session.say("ask c0 Echo echo=a")
-    session.say("run fifo 20")  # a panic sleeps briefly before it ends the program
-    assert re.search(rf"no network.*real_time=true \({cause}", str(violations(session)))
+    session.say("deliver *")
+    assert re.search("does not cover .*; try --set real_time=true", str(violations(session)))

@@ -7,15 +7,17 @@ A module has one thread, and can only wait in `poll_oneoff`.  There the shim rep
 the playground, and blocks until that sends a new time or more input.  A call gets offsets into the
 module's memory, writes its results there in WASI's layouts, and returns an error number, with None
 for success.  Calls that are not defined here fail with ENOSYS.
+
+There is no disk: what a program writes to a file goes to its log.  A call that a real disk would
+answer differently stops the program, which might otherwise go on to give a wrong answer.
 """
 
 import ctypes
 import os
 import random
-import re
 import struct
 import sys
-from functools import partialmethod
+from functools import partial, partialmethod
 
 import wasmtime
 
@@ -25,6 +27,7 @@ EPOCH = int(os.environ["PLAYGROUND_EPOCH"]) * 10**6
 PID = int(os.environ.pop("PLAYGROUND_PID"))
 STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
 del os.environ["PLAYGROUND_SHIMS"], os.environ["PLAYGROUND_UPTIME"]  # saved runs had neither
+os.environ["PWD"] = os.getcwd()  # Go resolves relative paths by it, and only a shell keeps it true
 
 ARGUMENTS = [b"node", *map(os.fsencode, sys.argv[2:])]
 # The number of the control socket varies, and nothing that a program sees may.
@@ -37,11 +40,13 @@ ENOSYS = 52
 """WASI's error numbers."""
 
 CHARACTER_DEVICE = 2
+DIRECTORY = 3
 NONBLOCK = 4
 CREATE = 1
+EXCLUSIVE = 4
 CLOCK_EVENT = 0
 REALTIME = 0
-"""WASI's codes for a file type, a file flag, an open flag, a kind of event, and a clock."""
+"""WASI's codes for two file types, a file flag, two open flags, a kind of event, and a clock."""
 
 SUBSCRIPTION = "<QB7xI4xQ"
 SUBSCRIPTION_SIZE = 48
@@ -53,14 +58,12 @@ EVENT = "<QHB21x"
 FILE_STATUS = "<BxH4xQQ"
 """The state of a file descriptor: its file's type, its flags, and two sets of rights."""
 
-FILE_ATTRIBUTES_SIZE = 64
-"""The bytes that describe a file.  All zeros stand for an empty one of unknown type."""
+FILE_ATTRIBUTES = "<16xB47x"
+"""A file's type, or 0 if that is unknown.  Its size and its times are left at 0."""
 
 VECTOR = "<II"
 VECTOR_SIZE = 8
 """One buffer of a read or a write: its offset and its length."""
-
-MAX_LOG_BYTES = 4096
 
 NO_TIMER_NANOS = 1e15
 """Go's longest sleep, about 11 days, means that it has no timer."""
@@ -70,13 +73,21 @@ FIRST_MILLISECOND = 1000
 programs which seed a generator with the time get different values."""
 
 ROOT = 3
-LOG_FILE = 4
-"""File descriptors.  There is no disk: whatever a program writes to a new file goes to its log."""
+"""The file descriptor of "/".  Those of the program's files follow it."""
 
-UNSUPPORTED = re.compile(
-    rb"(dial (tcp|udp|unix)|exec: |(open|stat) \S+: No such file|\S+: Not implemented on wasip1).*"
-)
-"""Go's errors for what a program cannot do here."""
+
+def stop(what):
+    """End a program that needs what WASI or this shim lacks."""
+    os.write(2, b"\nplayground: virtual time does not cover %s\n" % what)
+    os.write(2, b"fatal error: virtual time does not cover %s; try --set real_time=true\n" % what)
+    os._exit(1)
+
+
+def fail(name, *args):
+    """Answer a call that is not defined here.  On a real pipe, such as stdin, it fails too."""
+    if name.startswith(("fd_", "path_")) and args[0] >= ROOT:
+        stop(b"files")
+    return ENOSYS
 
 
 def find_deadline(start, nanos):
@@ -92,7 +103,9 @@ class Wasi:
         self.last_reading = 0  # of the clock, which never shows the same time twice
         self.input_length = 0  # the bytes that the playground has written to stdin
         self.taken = 0  # those that the program has read
-        self.log = b""  # the end of what it wrote to stderr in this step
+        self.paths = {}  # of the files that it has created, by descriptor
+        self.folders = set()  # the paths of the folders that it has created
+        self.written = set()  # the paths of the files that it has written to
         self.random = random.Random(SEED)
 
     def address(self, offset, length):
@@ -124,6 +137,10 @@ class Wasi:
         """Answer the call that the build adds to Go's package syscall, since WASI has none."""
         return PID
 
+    def refuse(self):
+        """Answer the call that the build adds where Go's library would fail by itself."""
+        stop(b"sockets, pipes or child processes")
+
     def random_get(self, buffer, length):
         self.write(buffer, self.random.randbytes(length))
 
@@ -150,8 +167,8 @@ class Wasi:
 
     def fd_filestat_get(self, fd, result):
         if fd >= ROOT:
-            return ENOSYS
-        return self.write(result, bytes(FILE_ATTRIBUTES_SIZE))  # WASI has no type for pipes
+            stop(b"files")
+        self.pack(FILE_ATTRIBUTES, result, 0)  # WASI has no type for pipes
 
     def fd_prestat_get(self, fd, result):
         """Describe the directories that are open from the start.  The only one is "/"."""
@@ -162,38 +179,55 @@ class Wasi:
     def fd_prestat_dir_name(self, _fd, buffer, _length):
         self.write(buffer, b"/")
 
-    def path_filestat_get(self, *_):
+    def read_path(self, offset, length):
+        return os.path.normpath(b"/" + self.read(offset, length))
+
+    def require_missing(self, path):
+        """Stop the program if a real disk would have this file."""
+        if b"zoneinfo" in path:  # most programs do without, so only a failure needs real time
+            os.write(2, b"playground: virtual time does not cover time zones\n")
+        elif path in self.paths.values() or path in self.folders or os.path.exists(path):
+            stop(b"files")
+
+    def path_filestat_get(self, _fd, _lookup, name, length, result):
+        path = self.read_path(name, length)
+        if path in self.folders or os.path.isdir(path):  # creating a log may look for its folder
+            return self.pack(FILE_ATTRIBUTES, result, DIRECTORY)
+        self.require_missing(path)
         return ENOENT
 
-    def path_open(self, _fd, _lookup, _path, _length, flags, _rights, _inherited, _modes, result):
-        """Open a new file as the log.  No other file exists."""
-        return self.pack("<I", result, LOG_FILE) if flags & CREATE else ENOENT
+    def path_open(self, _fd, _lookup, name, length, flags, _rights, _inherited, _modes, result):
+        path = self.read_path(name, length)
+        if flags & EXCLUSIVE or not flags & CREATE:
+            self.require_missing(path)
+        if not flags & CREATE:
+            return ENOENT
+        fd = ROOT + 1 + len(self.paths)
+        self.paths[fd] = path
+        return self.pack("<I", result, fd)
+
+    def path_create_directory(self, _fd, name, length):
+        self.folders.add(self.read_path(name, length))
 
     def succeed(self, *_):
         pass
 
-    fd_close = fd_fdstat_set_flags = fd_sync = sched_yield = succeed
-    path_create_directory = path_unlink_file = succeed
+    fd_close = fd_fdstat_set_flags = fd_sync = sched_yield = path_unlink_file = succeed
 
     def proc_exit(self, status):
-        """Exit.  If the cause is something that WASI lacks, add the advice to use real time."""
-        lines = self.log.splitlines()
-        cause = next((line for line in lines if line.startswith(b"panic: ")), b"".join(lines[-1:]))
-        if status and (found := UNSUPPORTED.search(cause)):
-            advice = b"virtual time has no network or files; try --set real_time=true"
-            os.write(2, b"\nplayground: virtual time does not cover the network and files\n")
-            os.write(2, b"fatal error: %s (%s)\n" % (advice, found[0]))
         os._exit(status)
 
     def fd_write(self, fd, vectors, count, result):
         spans = (self.unpack(VECTOR, vectors + VECTOR_SIZE * index) for index in range(count))
         data = b"".join(self.read(*span) for span in spans)
-        if fd != 1:
-            self.log = (self.log + data)[-MAX_LOG_BYTES:]
+        if fd in self.paths:
+            self.written.add(self.paths[fd])
         self.pack("<I", result, os.write(1 if fd == 1 else 2, data))
 
     def fd_read(self, fd, vectors, _count, result):
-        """Read stdin into the first buffer, without blocking.  Any other file is empty."""
+        """Read stdin into the first buffer, without blocking.  A new file is empty."""
+        if (path := self.paths.get(fd)) and (path in self.written or os.path.exists(path)):
+            stop(b"files")
         if fd == 0 and self.taken == self.input_length:
             return EAGAIN
         buffer, length = self.unpack(VECTOR, vectors)
@@ -225,7 +259,6 @@ class Wasi:
 
     def rest(self, deadline):
         """Report the deadline, and block until the playground sends a new time or more input."""
-        self.log = b""
         # The 0 says that no output is stuck in a buffer.
         os.write(CONTROL, b"%d 0\n" % deadline)
         reply = os.read(CONTROL, 64)
@@ -235,7 +268,7 @@ class Wasi:
 
     def function(self, imported):
         """Return the host function for one of the module's imports."""
-        call = getattr(self, imported.name, lambda *_: ENOSYS)
+        call = getattr(self, imported.name, partial(fail, imported.name))
         return wasmtime.Func(self.store, imported.type, lambda *args: call(*args) or 0)
 
 
