@@ -22,6 +22,7 @@ STAGGER  the microseconds by which its clock is ahead during the first milliseco
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import select
@@ -32,6 +33,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
+from math import inf
 
 from playground.maelstrom.children import spawn
 from playground.maelstrom.errors import CannotRun, ProcessFailed, excerpt
@@ -54,6 +56,9 @@ WAKE_LIMIT = 10 * SECOND
 
 REAL_SETUP_LIMIT = 30 * SECOND
 """The real time for answering `init` or `topology`: thrice Maelstrom's, for a busy machine."""
+
+NEWLINE_LIMIT = SECOND
+"""How long a whole message may lack its newline, which some libraries write separately."""
 
 UNSEEN = re.compile(rb"playground: virtual time does not cover ([ -~]{1,60})\n")
 """The line in which a shim names a way of waiting that it cannot see."""
@@ -138,6 +143,7 @@ class Process:
         self._written = 0  # the bytes of input so far
         self._clock = 0  # in microseconds, like the deadline
         self._deadline: int | None = None  # of its next timer
+        self._newline_due = inf  # the time by which a whole message must have its newline
         self._unflushed = False  # whether the shim has reported output that is stuck in a buffer
 
     def react(self, stimulus: Stimulus) -> Reaction:
@@ -160,6 +166,10 @@ class Process:
             self.close()
         *lines, unfinished_line = self._output.split(b"\n")
         self._output = unfinished_line
+        if not self._lacks_newline():
+            self._newline_due = inf
+        elif lines or self._newline_due == inf:
+            self._newline_due = self._clock + NEWLINE_LIMIT
         log = self._log.decode(errors="replace")
         self._log = bytearray()
         texts = tuple(line.decode(errors="replace") for line in lines)
@@ -175,15 +185,23 @@ class Process:
         raise NotImplementedError
 
     def _describe_stuck_output(self) -> str:
-        """Describe output that is stuck: without a deadline, nothing will complete it."""
-        if self._deadline is not None:
+        """Describe output that is stuck, because no deadline comes in time to complete it."""
+        if self._deadline is not None and self._deadline <= self._newline_due:
             return ""
         if self._unflushed:
             return "wrote to stdout without flushing it; flush after each message"
-        if self._output:
-            start = excerpt(self._output[:200].decode(errors="replace"))
-            return f"wrote to stdout without ending the line: {start}"
-        return ""
+        return self._describe_unfinished_line() if self._output else ""
+
+    def _describe_unfinished_line(self) -> str:
+        start = self._output.rpartition(b"\n")[2][:200].decode(errors="replace")
+        return f"wrote to stdout without ending the line: {excerpt(start)}"
+
+    def _lacks_newline(self) -> bool:
+        """Return whether the unfinished line already holds a whole message."""
+        line = self._output.rpartition(b"\n")[2].decode(errors="replace").lstrip()
+        with suppress(ValueError, RecursionError):
+            return line.startswith("{") and bool(json.JSONDecoder().raw_decode(line))
+        return False
 
     def _write(self) -> bool:
         """Write a chunk of input, unless the program has stopped reading."""

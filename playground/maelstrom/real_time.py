@@ -12,9 +12,11 @@ from contextlib import suppress
 from math import inf
 from time import monotonic
 
+from playground.maelstrom.errors import ProcessFailed
 from playground.maelstrom.process import (
     LIMITS,
     MAX_LOG_BYTES,
+    NEWLINE_LIMIT,
     SECOND,
     Process,
     Reaction,
@@ -100,6 +102,7 @@ class RealTimeProcess(Process):
             self._listen(REPLY_SECONDS)
         else:
             self._flush()
+        self._await_newline()
         self._read_clock()
 
     def _wait(self, how: Wait) -> None:
@@ -108,6 +111,7 @@ class RealTimeProcess(Process):
         else:
             self._flush()
             self._collect()
+        self._await_newline()
         self._read_clock()
 
     def _flush(self) -> None:
@@ -131,6 +135,23 @@ class RealTimeProcess(Process):
                 hard_end = min(hard_end, monotonic() + REPLY_SECONDS)
             if self._output.count(b"\n") > LIMITS.messages:
                 return
+
+    def _await_newline(self) -> None:
+        """Wait for the newline of a whole message, if it has none. Raises ProcessFailed."""
+        lines = self._output.count(b"\n")
+        waited = 0.0
+        while self._output.count(b"\n") == lines and self._lacks_newline():
+            if self.usage.update().holdup:  # the machine may be keeping it from writing
+                return
+            if waited > NEWLINE_LIMIT / SECOND:
+                raise ProcessFailed(self._describe_unfinished_line())
+            began = monotonic()
+            self._collect(QUIET_SECONDS * 1000)
+            waited += min(monotonic() - began, QUIET_SECONDS)  # any more was the machine's delay
+
+    def _describe_stuck_output(self) -> str:
+        """Return "": only `_await_newline` can tell the program's delay from the machine's."""
+        return ""
 
     def _check_output(self) -> None:
         """Refuse only an endless line. Many messages are no fault here, because they pile up while
