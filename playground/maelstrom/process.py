@@ -1,10 +1,11 @@
 """One running program, and its reaction to a line of input or to the passing of time.
 
 A *shim* is code inside the program's process that gives it a virtual clock.  It talks to this
-module over a socket.  When every thread waits, it reports "DEADLINE UNFLUSHED": the time of its
-next timer, and 1 if output is stuck in a buffer.  It continues when it reads "NOW BYTES": the
-virtual time, and the length of stdin so far.  Times are in microseconds, and a deadline of -1 means
-none.  A shim logs UNSEEN when the program starts something whose end it cannot report.
+module over a socket.  When every thread waits, it reports "DEADLINE UNFLUSHED THREADED": the time
+of its next timer, 1 if output is stuck in a buffer, and 1 if the program has started a thread.  It
+continues when it reads "NOW BYTES": the virtual time, and the length of stdin so far.  Times are in
+microseconds, and a deadline of -1 means none.  A shim logs UNSEEN when the program starts something
+whose end it cannot report.
 
 Each program has a clock of its own, which its reactions advance. Only in a *timed run*, under a
 request rate, does the caller keep one clock for all, and pass its time to `react_at`.
@@ -62,6 +63,9 @@ NEWLINE_LIMIT = SECOND
 
 UNSEEN = re.compile(rb"playground: virtual time does not cover ([ -~]{1,60})\n")
 """The line in which a shim names a way of waiting that it cannot see."""
+
+THREADS = "other orders of threads"
+"""What virtual time does not cover once a program has started a thread."""
 
 CHUNK_BYTES = 4096
 """Bytes of input that are written at once.  Any pipe holds that much."""
@@ -285,7 +289,7 @@ class Process:
 class VirtualProcess(Process):
     """A program with a shim.  It only runs during `react`.
 
-    notice   is given each way of waiting that the shim cannot see
+    notice   is given each way of waiting that the shim cannot see, and THREADS
     threads  the most threads with which a busy loop is the program's own bug; with more, the
              loop may be waiting for a thread that the shim holds back
     """
@@ -380,11 +384,13 @@ class VirtualProcess(Process):
                 self._check_usage(usage.update(), cpu_seconds)
                 self._collect(USAGE_CHECK_MS)
         try:
-            deadline, unflushed = map(int, self._control.recv(64).split())
+            deadline, unflushed, threaded = map(int, self._control.recv(64).split())
         except (OSError, ValueError):
             raise self._exit_error() from None
         self._deadline = None if deadline < 0 else deadline
         self._unflushed = bool(unflushed)
+        if threaded:
+            self._notice(THREADS)
         self._collect()
 
     def _check_usage(self, usage: Usage, cpu_seconds: float) -> None:

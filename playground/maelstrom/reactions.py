@@ -29,6 +29,7 @@ from playground.maelstrom.identity import Origin, make_shim_variables
 from playground.maelstrom.messages import JsonMessage, parse_line
 from playground.maelstrom.process import (
     REAL_SETUP_LIMIT,
+    THREADS,
     Process,
     Reaction,
     Stimulus,
@@ -74,6 +75,7 @@ class Program:
     is_patient      whether a step in real time waits for output
     sends_ids       whether the envelopes that its nodes read have the key "id"
     uncovered_wait  a way in which it has waited that virtual time does not cover, or ""
+    has_threads     whether it has started a thread in virtual time, as Go always does
     has_started     whether a cluster has started, after which `sends_ids` must not change
     """
 
@@ -92,6 +94,7 @@ class Program:
         self.is_patient = True
         self.sends_ids = True
         self.uncovered_wait = ""
+        self.has_threads = self.language == "Go"
         self.has_started = False
         _latest_programs[path, arguments, workload] = self
 
@@ -170,8 +173,10 @@ class Program:
         return process
 
     def _notice(self, wait: str) -> None:
-        """Remember the first way of waiting that virtual time has not covered."""
-        if self.language != "WebAssembly":  # it cannot run in real time
+        """Remember the first way of waiting that virtual time has not covered, or a thread."""
+        if wait == THREADS:
+            self.has_threads = True
+        elif self.language != "WebAssembly":  # it cannot run in real time
             self.uncovered_wait = self.uncovered_wait or wait
         elif wait == "files":  # the shim has stopped it, which is not its fault
             raise CannotRun(

@@ -283,7 +283,7 @@ Object.defineProperty(Event.prototype, 'timeStamp', {
 const reply = Buffer.alloc(64);
 
 function rest(deadline) {
-  writeSync(CONTROL, `${deadline} 0\n`);
+  writeSync(CONTROL, `${deadline} 0 0\n`);
   const length = readSync(CONTROL, reply);
   if (!length) process.exit(0);
   [now, inputLength] = reply.toString('ascii', 0, length).split(' ').map(Number);

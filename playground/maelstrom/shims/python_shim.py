@@ -93,6 +93,7 @@ class Scheduler:
         self.last_activity = 0  # the time of the last input or output
         self.input_length = 0  # the bytes that the playground has written to stdin so far
         self.polls_left = POLLS_AFTER_INPUT
+        self.is_threaded = False  # whether the program has started a thread
         self.waiting = []  # (is_ready, deadline, gate), oldest first
 
     def read_clock(self):
@@ -136,8 +137,8 @@ class Scheduler:
         deadline = min((each for _, each, _ in self.waiting if each is not None), default=-1)
         # Without a deadline, the program has no timer that would flush its output later.
         was_unflushed = deadline < 0 and flush_stdout()
-        # The report is "DEADLINE UNFLUSHED", with -1 for no deadline. The reply is "NOW BYTES".
-        os.write(CONTROL, b"%d %d\n" % (deadline, was_unflushed))
+        # The report has -1 for no deadline. The reply is "NOW BYTES".
+        os.write(CONTROL, b"%d %d %d\n" % (deadline, was_unflushed, self.is_threaded))
         reply = real_read(CONTROL, 64)
         if not reply:  # the playground has closed the socket
             os._exit(0)
@@ -389,6 +390,7 @@ def patch_threads():
             raise RuntimeError("threads can only be started once")
         thread._started.set()
         running.append(thread)
+        scheduler.is_threaded = True
         # The new thread registers its id at once, but then waits for its turn.
         registered = _thread.allocate_lock()
         registered.acquire()

@@ -10,6 +10,8 @@ module VirtualTime
   @alarms = []
   @waiters = [] # conditions, each with the gate that it opens
   @loaded = false # a thread that loads a file looks asleep, too
+  @threads = 0 # that have begun, including the shim's own
+  TracePoint.new(:thread_begin) { @threads += 1 }.enable # Thread.start skips `initialize`
   @lines = Queue.new
   @unread = +"" # what the program has yet to read of the lines that were taken from the queue
 
@@ -107,7 +109,7 @@ module VirtualTime
           next
         end
         report_unseen_wait unless @reported
-        control.syswrite("#{first ? first.deadline : -1} 0\n")
+        control.syswrite("#{first ? first.deadline : -1} 0 #{@threads > 1 ? 1 : 0}\n")
         @now, length = (control.gets || exit!).split.map(&:to_i)
         partial << input.read(length - taken)
         taken = length

@@ -259,8 +259,8 @@ class Wasi:
 
     def rest(self, deadline):
         """Report the deadline, and block until the playground sends a new time or more input."""
-        # The 0 says that no output is stuck in a buffer.
-        os.write(CONTROL, b"%d 0\n" % deadline)
+        # No output is stuck in a buffer, and goroutines cannot be seen from here.
+        os.write(CONTROL, b"%d 0 0\n" % deadline)
         reply = os.read(CONTROL, 64)
         if not reply:
             os._exit(0)

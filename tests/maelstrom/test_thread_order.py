@@ -1,0 +1,56 @@
+"""A pass in virtual time says that it has tried only one order of a node's threads."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from playground.checking.search.assumed import list_fixed
+from playground.checking.search.options import SearchOptions
+from playground.checking.search.snapshot import SessionSnapshot
+from playground.tui.search_job import Searcher, SearchTask
+from tests.maelstrom.programs import echo_program, opened
+from tests.maelstrom.runtimes import GO, NODE, RUBY
+from tests.maelstrom.test_waiting import write_program
+
+CLAUSE = "a node's threads run in one order (--set real_time=true tests races)"
+
+THREAD = "import threading; threading.Thread(target=int).start()"
+
+
+def list_assumed(program: str | Path, workload: str = "echo", **setup: bool) -> list[str]:
+    session = opened(program, workload, "finish", nodes=1, **setup)
+    return list(list_fixed(session, SearchOptions(), has_goals=False))
+
+
+@pytest.mark.parametrize(
+    ("suffix", "action", "has_threads"),
+    [
+        ("py", THREAD, True),
+        ("py", "asyncio.run(asyncio.sleep(0))", False),
+        pytest.param("rb", "Thread.new {}.join", True, marks=RUBY),
+        pytest.param("rb", "Thread.start {}.join", True, marks=RUBY),
+        pytest.param("rb", "sleep 0.1", False, marks=RUBY),
+        pytest.param("js", "done()", False, marks=NODE),
+    ],
+)
+def test_only_a_program_with_threads_assumes_it(
+    suffix: str, action: str, has_threads: bool
+) -> None:
+    assert (CLAUSE in list_assumed(write_program(suffix, action))) == has_threads
+
+
+@pytest.mark.parametrize("program", [pytest.param("broadcast.go", marks=GO)])
+def test_go_always_assumes_it(program: str) -> None:
+    assert CLAUSE in list_assumed(program, "broadcast")
+
+
+def test_real_time_does_not_assume_it() -> None:
+    assert CLAUSE not in list_assumed(echo_program(THREAD), real_time=True)
+
+
+def test_the_screen_reports_a_thread_that_only_the_fuzzer_has_started() -> None:
+    snapshot = SessionSnapshot.of(opened(echo_program(THREAD), nodes=1))
+    report = Searcher().answer(SearchTask(snapshot, "fuzz time=1"), lambda _: None).what
+    assert any(CLAUSE in sentence.text for sentence in report.grounds)
