@@ -23,13 +23,13 @@ _WASI = {"GOOS": "wasip1", "GOARCH": "wasm", "CGO_ENABLED": "0"}
 _MAIN_FUNCTION = re.compile(rb"^func main\(\)", re.MULTILINE)
 
 _PATCHES = (
-    ("syscall/syscall_wasip1.go", "Getpid", "return int(playground())", "getpid"),
-    ("net/net_fake.go", "socket", "if raddr != nil { playground() }", "refuse"),
-    ("os/pipe_wasm.go", "Pipe", "playground()", "refuse"),
-    ("os/exec/exec.go", "Command", "playground()", "refuse"),
+    ("syscall/syscall_wasip1.go", "Getpid", "return int(playground())", "playground getpid"),
+    ("net/net_fake.go", "socket", "if raddr != nil { playground() }", "playground refuse"),
+    ("os/pipe_wasm.go", "Pipe", "playground()", "playground refuse"),
+    ("os/exec/exec.go", "Command", "playground()", "playground refuse"),
 )
 """Functions of Go's library that make no system call under WASI: the file, the name, a statement to
-put first, and the method of the shim that `playground` stands for in it."""
+put first, and the import from the shim that `playground()` calls in it."""
 
 
 def require_wasmtime(program: Path) -> None:
@@ -101,14 +101,14 @@ def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
     # An overlay replaces files for one build, and "" removes one.
     files = {package / "signal.go": SIGNAL_PACKAGE, package / "signal_unix.go": ""}
     with TemporaryDirectory() as scratch:
-        for name, function, statement, method in _PATCHES:
+        for name, function, statement, imported in _PATCHES:
             original = root / "src" / name
             if original.is_file():  # some are missing in older versions
                 changed = Path(scratch) / original.name
                 files[original] = changed
                 source = original.read_text("utf-8")
                 source = re.sub(rf"(?m)^func {function}\(.*\{{$", rf"\g<0> {statement};", source)
-                source += f"\n//go:wasmimport playground {method}\nfunc playground() int32\n"
+                source += f"\n//go:wasmimport {imported}\nfunc playground() int32\n"
                 changed.write_text(source, "utf-8")
         overlay = Path(scratch) / "overlay.json"
         overlay.write_text(json.dumps({"Replace": {str(k): str(v) for k, v in files.items()}}))
