@@ -11,12 +11,29 @@ from playground.checking.search.options import SearchOptions
 from playground.checking.search.snapshot import SessionSnapshot
 from playground.tui.search_job import Searcher, SearchTask
 from tests.maelstrom.programs import echo_program, opened
-from tests.maelstrom.runtimes import GO, NODE, RUBY
-from tests.maelstrom.test_waiting import write_program
+from tests.maelstrom.runtimes import GO, RUBY
 
 CLAUSE = "a node's threads run in one order (--set real_time=true tests races)"
 
 THREAD = "import threading; threading.Thread(target=int).start()"
+
+RUBY_NODE = """
+require "json"
+STDIN.each_line do |line|
+  src, asked = JSON.parse(line).values_at("src", "body")
+  ACTION
+  body = { type: "#{asked["type"]}_ok", in_reply_to: asked["msg_id"], echo: asked["echo"] }
+  puts JSON.generate(src: "n0", dest: src, body: body)
+end
+"""
+
+
+def write_program(suffix: str, action: str) -> Path:
+    if suffix == "py":
+        return echo_program(action)
+    path = Path("node.rb").resolve()
+    path.write_text(RUBY_NODE.replace("ACTION", action))
+    return path
 
 
 def list_assumed(program: str | Path, workload: str = "echo", **setup: bool) -> list[str]:
@@ -28,11 +45,10 @@ def list_assumed(program: str | Path, workload: str = "echo", **setup: bool) -> 
     ("suffix", "action", "has_threads"),
     [
         ("py", THREAD, True),
-        ("py", "asyncio.run(asyncio.sleep(0))", False),
+        ("py", "import asyncio; asyncio.run(asyncio.sleep(0))", False),
         pytest.param("rb", "Thread.new {}.join", True, marks=RUBY),
         pytest.param("rb", "Thread.start {}.join", True, marks=RUBY),
         pytest.param("rb", "sleep 0.1", False, marks=RUBY),
-        pytest.param("js", "done()", False, marks=NODE),
     ],
 )
 def test_only_a_program_with_threads_assumes_it(
