@@ -19,6 +19,7 @@ microseconds. `Alarm` runs a node's clock to its next deadline, and `Wake` until
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from math import inf
 from time import monotonic, sleep
 
@@ -32,6 +33,7 @@ from playground.maelstrom.services import Answer, SeqKv, StaleKv
 from playground.maelstrom.settling import (
     MAX_HOLDUP,
     MAX_LAG,
+    TIMEOUT,
     Abandoned,
     Staleness,
     name_commonest,
@@ -81,6 +83,19 @@ def finish(run: SteppedRun, workload: Workload, max_steps: int = MAX_STEPS) -> N
     except _Storm:
         for client in run.world.up(Client)[:1]:
             run.apply(Ask(client.pid, GiveUp(storm=True)))
+
+
+def send_and_wait(run: SteppedRun, ask: Ask) -> None:
+    """Send a request, and go on until its answer or its timeout. Raises as `finish` does."""
+    assert isinstance(ask.input, Request)
+    is_real_time = any(node.real_time for node in run.nodes)
+    cluster = (_RealTimeCluster if is_real_time else _VirtualCluster)(run, MAX_STEPS)
+    with suppress(_Storm):
+        cluster.ask(ask.pid, ask.input, "none")
+        cluster.pass_time(TIMEOUT, until=lambda: not cluster.is_waiting(ask.pid))
+    node = run.client(ask.pid).node
+    if is_real_time and run.operations[-1].outcome != "ok" and (node, Alarm()) in run.world.timers:
+        run.apply(Fire(node, Alarm()))  # the step that reads what it has logged
 
 
 class _SteppedCluster:
@@ -169,6 +184,8 @@ class _VirtualCluster(_SteppedCluster):
         super().__init__(run, max_steps)
         links = (len(run.nodes) + 1) ** 2  # one more end stands for the clients and services
         self._max_in_flight = BACKLOG_GROWTH * len(run.in_flight) + MAX_PER_LINK * links
+        # A clock only moves to an alarm. This is the time that has passed beyond it, by node.
+        self._waited: dict[Pid, int] = {}
 
     def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
         super().ask(client, request, staleness)
@@ -178,7 +195,8 @@ class _VirtualCluster(_SteppedCluster):
     def pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
         """Fire the alarms within this span in order. Each node measures it on its own clock."""
         run = self._run
-        began = {node.pid: node.clock for node in run.nodes}
+        began = {node.pid: node.clock + self._waited.get(node.pid, 0) for node in run.nodes}
+        elapsed = 0
         while span and not until():
             # For each node with an alarm: how long after the start of the span that is due.
             due = [
@@ -186,13 +204,18 @@ class _VirtualCluster(_SteppedCluster):
                 for node in run.nodes
                 if node.deadline is not None and (node.pid, Alarm()) in run.world.timers
             ]
-            if not due:
-                return
+            if not due or min(due)[0] > span:
+                elapsed = span
+                break
             after, pid = min(due)
-            if after > span:
-                return
+            elapsed = max(elapsed, after)
             run.apply(Fire(pid, Alarm()))
             self.drain()
+        self._waited = {
+            node.pid: max(began[node.pid] + elapsed - node.clock, 0)
+            for node in run.nodes
+            if node.deadline is not None
+        }
 
     def provoke_retransmissions(self) -> None:
         self._wake_all()
