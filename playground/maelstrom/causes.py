@@ -1,8 +1,8 @@
 """Finds the steps that may have caused a program's failure, which its clients cannot see.
 
-A program is a black box, but its messages are not. Three patterns in them explain many failures: a
-loop of messages, a write to a service over a value that its sender has not read, and a stale answer
-of a service. These are hints for a reader, and no verdict depends on them.
+A program is a black box, but its messages are not. Four patterns in them explain many failures: a
+loop of messages, a write to a service over a value that its sender has not read, a stale answer of
+a service, and a long delay. These are hints for a reader, and no verdict depends on them.
 """
 
 from __future__ import annotations
@@ -10,11 +10,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from playground.core import Action, Deliver, Fire, World, perform
+from playground.core import Action, Deliver, Envelope, Fire, World, perform
 from playground.maelstrom.clients import error_name
 from playground.maelstrom.errors import excerpt
 from playground.maelstrom.messages import JsonMessage, body_of, encode
-from playground.maelstrom.services import Answer, Cell, LinKv, StaleKv
+from playground.maelstrom.node import Node, format_seconds
+from playground.maelstrom.process import SECOND
+from playground.maelstrom.services import Answer, Cell, LinKv, LwwKv, StaleKv
 from playground.protocol import Message, Pid
 from playground.protocol.display import describe
 from playground.text.english import format_count
@@ -25,6 +27,9 @@ Step = tuple[int, World, Action | None]
 
 MAX_LOOPING_TYPES = 3
 """The types of message that are named for a storm. A loop is mostly a request and its reply."""
+
+MIN_DELAY = SECOND // 10
+"""The least delay that is named. Deliveries alone move a clock by a few milliseconds."""
 
 _Key = tuple[Pid, str]
 """A key of a service: the service, and the key's JSON text."""
@@ -88,6 +93,28 @@ def _find_overwrites(steps: Sequence[Step]) -> Iterator[tuple[int, str]]:
     return ((number, sentence) for key, number, sentence in overwrites if key in unpaired_reads)
 
 
+def find_longest_delay(steps: Sequence[Step]) -> dict[int, str]:
+    """Describe the message between nodes that the run holds back longest, at the step that sent it.
+
+    The delay is the time by which the sender's clock moves on, or the receiver's passes it.
+    """
+    sent: dict[Envelope, tuple[int, dict[Pid, int]]] = {}  # its step, and the clocks after that
+    longest = MIN_DELAY
+    found = {}
+    for number, world, _ in steps:
+        clocks = {node.pid: node.clock for node in world.up(Node) if not node.real_time}
+        between_nodes = (e for e in world.network if e.src in clocks and e.dst in clocks)
+        sent = {each: sent.get(each, (number - 1, clocks)) for each in between_nodes}
+        for envelope, (step, then) in sent.items():
+            src, dst = envelope.src, envelope.dst
+            delay = max(clocks[src] - then[src], clocks[dst] - max(then[src], then[dst]))
+            if delay > longest:
+                longest = delay
+                what = f"{type(envelope.message).__name__} from {src} to {dst}"
+                found = {step: f"{what} is delayed by {format_seconds(delay)} or more"}
+    return found
+
+
 def describe_stale_answer(world: World, action: Action | None) -> str:
     """Compare the answer with the one from the current state, or return "" if it is not stale."""
     if not (isinstance(action, Fire) and isinstance(action.timer, Answer) and action.timer.stale):
@@ -99,9 +126,12 @@ def describe_stale_answer(world: World, action: Action | None) -> str:
     stale = _summarize(perform(world, action).sent[0].message)
     current = _summarize(perform(world, Fire(action.pid, Answer(0))).sent[0].message)
     contrast = ", the same as now" if stale == current else f" instead of {current}"
+    age = f"{format_count(action.timer.stale, 'update')} behind"
+    if isinstance(service, LwwKv):
+        age = "from its other replica"
     return (
         f"{action.pid} gives {client} a stale answer to {_summarize(request)}, "
-        f"{format_count(action.timer.stale, 'update')} behind: {stale}{contrast}"
+        f"{age}: {stale}{contrast}"
     )
 
 

@@ -23,7 +23,7 @@ from playground.maelstrom.identity import SHIMS_VERSION
 from playground.maelstrom.messages import from_body
 from playground.maelstrom.node import Alarm, Misbehaved, Node, Wake
 from playground.maelstrom.reactions import Program
-from playground.maelstrom.services import SERVICES, Answer, CatchUp, Lag
+from playground.maelstrom.services import SERVICES, Answer, BoundedLwwKv, CatchUp, Lag
 from playground.maelstrom.workloads import WORKLOADS
 from playground.maelstrom.workloads.base import (
     DEFAULT_ASSUMPTIONS,
@@ -178,7 +178,7 @@ class ProgramProtocol(ModuleType):
         `loss`, `duplicates` and `crashes` are the faults that the program should tolerate.
         `real_time` runs it without virtual time, and so only forward. Each node has a client, and
         further `clients` are spread over the nodes. `shims` is the version of the random values,
-        process ids and clocks that the program sees; a saved run keeps its own."""
+        process ids, clocks and services that the program sees; a saved run keeps its own."""
         if not 1 <= shims <= SHIMS_VERSION:
             raise ValueError(f"shims must be from 1 to {SHIMS_VERSION}; later ones need an upgrade")
         if not 1 <= nodes <= MAX_NODES:
@@ -192,8 +192,9 @@ class ProgramProtocol(ModuleType):
         model = _make_model(loss, duplicates, crashes)
         layout = neighbours(names, topology) if self.requests.topology else None
         real_time = real_time or self.program.language == "native"
+        roles = SERVICES if shims > 2 else SERVICES | {"lww-kv": BoundedLwwKv}
         available: dict[Pid, Role] = {
-            name: SERVICES[name](name, frozenset((*names, *client_names)))
+            name: roles[name](name, frozenset((*names, *client_names)))
             for name in (SERVICES if services == "auto" else wanted)
         }
         others = frozenset((*client_names, *available))

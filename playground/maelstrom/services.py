@@ -1,8 +1,9 @@
 """Maelstrom's services: lin-kv, seq-kv, lww-kv and lin-tso.
 
-The weak stores may answer from an earlier version. They keep the current data and a log of what
-each update replaced, from which they rebuild the earlier values of a key. Where these would give
-different answers, the store offers a choice, so a stale answer is a step like any other.
+The weak stores may answer from an earlier version. seq-kv keeps the current data and a log of what
+each update replaced, from which it rebuilds the earlier values of a key. lww-kv has two values for
+each key. Where these would give different answers, the store offers a choice, so a stale answer is
+a step like any other.
 
 The choice need not list every version. Of those that give the same answer and change nothing, the
 oldest allows all that the others do, because it leaves the most versions for later requests.
@@ -21,7 +22,7 @@ from playground.protocol.display import Pane, as_pairs, describe, label_as
 from playground.protocol.replies import no_reply
 
 MAX_OLD_VERSIONS = 32
-"""Versions of a store that a stale answer may come from, as in Maelstrom."""
+"""Versions of seq-kv that a stale answer may come from, as in Maelstrom."""
 
 MAX_SHOWN_KEYS = 64
 FAN_OUT = 32
@@ -29,6 +30,9 @@ FAN_OUT = 32
 
 Data = Map[str, Any]
 """Values by the JSON text of their key."""
+
+Tree = Map[int, Map[int, Data]]
+"""Many values, by branch and leaf."""
 
 Cell = tuple[Any, ...]
 """The value of a key as a tuple of one item, or the empty tuple if the key does not exist."""
@@ -97,8 +101,19 @@ def _key_of(request: Body) -> str:
 
 
 def _path_to(key: str) -> tuple[int, int]:
-    """Return the branch and the leaf that hold a key in the tree of further keys."""
+    """Return the branch and the leaf that hold a key in a tree."""
     return divmod(crc32(key.encode()) % FAN_OUT**2, FAN_OUT)
+
+
+def _find_leaf(tree: Tree, key: str) -> Data:
+    branch, leaf = _path_to(key)
+    return tree.get(branch, Map()).get(leaf, Map())
+
+
+def _insert(tree: Tree, key: str, value: Any) -> Tree:
+    branch, leaf = _path_to(key)
+    data = _find_leaf(tree, key) | {key: value}
+    return tree | {branch: tree.get(branch, Map()) | {leaf: data}}
 
 
 class Service(Role):
@@ -135,7 +150,7 @@ class LinKv(Service):
     """A linearizable key-value store."""
 
     data: Data = Map()  # the first MAX_SHOWN_KEYS keys
-    overflow: Map[int, Map[int, Data]] = Map()  # the others, by branch and leaf
+    overflow: Tree = Map()  # the others
 
     __hidden__ = frozenset({"overflow"})
 
@@ -147,18 +162,14 @@ class LinKv(Service):
         self.reply(client, request, answer)
 
     def load(self, key: str) -> Cell:
-        branch, leaf = _path_to(key)
-        data = self.data if key in self.data else self.overflow.get(branch, Map()).get(leaf, Map())
+        data = self.data if key in self.data else _find_leaf(self.overflow, key)
         return (data[key],) if key in data else ()
 
     def store(self, key: str, value: Any) -> None:
         if key in self.data or len(self.data) < MAX_SHOWN_KEYS:
             self.data |= {key: value}
         else:
-            branch, leaf = _path_to(key)
-            leaves = self.overflow.get(branch, Map())
-            data = leaves.get(leaf, Map()) | {key: value}
-            self.overflow |= {branch: leaves | {leaf: data}}
+            self.overflow = _insert(self.overflow, key, value)
 
     def __pane__(self) -> Pane:
         shown = Map((key.strip('"'), value) for key, value in self.data.items())
@@ -175,7 +186,7 @@ class StaleKv(LinKv):
     pending: tuple[Pid, JsonMessage] | None = None  # the request that it is answering
     _lag: int = 0  # see `Lag`
 
-    __hidden__ = frozenset({"overflow", "earlier", "version", "pending", "seen", "_lag"})
+    __hidden__ = frozenset({"overflow", "earlier", "version", "pending", "seen", "other", "_lag"})
 
     @upon(Lag)
     def _set_lag(self, answers: int) -> None:
@@ -220,10 +231,9 @@ class StaleKv(LinKv):
         assert self.pending is not None
         client, request = self.pending
         key = _key_of(self.request_body)
-        versions = self.versions()
-        stored, answer = self.outcome(versions[stale])
+        stored, answer = self.outcome(self.versions()[stale])
         if stored is not None:
-            self.earlier = ((key, versions[0]), *self.earlier)[: MAX_OLD_VERSIONS - 1]
+            self.keep_old_version(key, stale)
             self.version += 1
             stale = 0  # an update brings its client up to date
         if stored:
@@ -231,6 +241,10 @@ class StaleKv(LinKv):
         self.observed(client, self.version - stale)
         self.reply(client, request, answer)
         self.pending = None
+
+    def keep_old_version(self, key: str, stale: int) -> None:
+        """Keep what stale answers will need, before an update of the chosen version."""
+        self.earlier = ((key, self.load(key)), *self.earlier)[: MAX_OLD_VERSIONS - 1]
 
     def versions(self) -> list[Cell]:
         """Return what the key of the pending request held 0, 1, 2, ... updates ago."""
@@ -304,12 +318,36 @@ class SeqKv(StaleKv):
         self.seen |= {client: version}
 
 
-class LwwKv(StaleKv):
-    """A last-write-wins store: any request may meet a stale replica, so a cas can lose updates."""
+class BoundedLwwKv(StaleKv):
+    """The lww-kv of runs that were saved with shims 1 or 2: any request may meet an old version."""
 
     def outcome(self, version: Cell) -> tuple[Cell | None, Body]:
         """Maelstrom's lww-kv ignores create_if_not_exists."""
         return execute(version, self.request_body | {"create_if_not_exists": False})
+
+
+class LwwKv(BoundedLwwKv):
+    """Two replicas, either of which serves a request. So a cas can lose updates, and a write can
+    stay invisible for ever.
+
+    Maelstrom computes a merge of its replicas, but discards it. Version 0 of a key is the replica
+    that has its last update, and version 1 the other.
+    """
+
+    other: Tree = Map()  # the cell of each key's version 1
+
+    def versions(self) -> list[Cell]:
+        key = _key_of(self.request_body)
+        return [self.load(key), _find_leaf(self.other, key).get(key, ())]
+
+    def keep_old_version(self, key: str, stale: int) -> None:
+        if stale:
+            self.other = _insert(self.other, key, self.load(key))
+
+    def list_stale_answers(self) -> list[int]:
+        """Offer the other replica even to a write, because that decides which value survives."""
+        latest, other = self.versions()
+        return [] if encode(latest) == encode(other) else [1]
 
 
 SERVICES: dict[str, type[Service]] = {

@@ -25,8 +25,8 @@ def session() -> Session:
 def test_a_saved_scenario_keeps_its_version(session: Session) -> None:
     path = Path("run.toml").resolve()
     write(as_scenario(session, "A run"), path)
-    assert Playback(scenario.load(path)).session.nodes[0].shims == 2
-    path.write_text(path.read_text().replace("shims = 2\n", ""))
+    assert Playback(scenario.load(path)).session.nodes[0].shims == 3
+    path.write_text(path.read_text().replace("shims = 3\n", ""))
     assert Playback(scenario.load(path)).session.nodes[0].shims == 1
 
 
@@ -38,7 +38,7 @@ def test_a_journal_keeps_its_version(session: Session, is_scripted: bool) -> Non
     journal = Journal.begin(session, playback, Path.cwd(), ["ask c0 echo echo=1"])
     journal.store()
     journal.close()
-    assert session.nodes[0].shims == resume(journal.path).session.nodes[0].shims == 2
+    assert session.nodes[0].shims == resume(journal.path).session.nodes[0].shims == 3
     header = json.loads(journal.path.read_text().splitlines()[0])
     del header["setup"]["shims"]
     journal.path.write_text(json.dumps(header) + "\n")
@@ -47,5 +47,19 @@ def test_a_journal_keeps_its_version(session: Session, is_scripted: bool) -> Non
 
 def test_a_saved_test_keeps_its_version(session: Session) -> None:
     program = load(session.protocol.place)
-    assert replay(program, [], spell_setup(program, session.setup)).nodes["n0"].shims == 2
+    assert replay(program, [], spell_setup(program, session.setup)).nodes["n0"].shims == 3
     assert replay(program, [], {"nodes": 1}).nodes["n0"].shims == 1
+
+
+def test_a_run_of_shims_2_keeps_the_old_versions_that_its_lww_kv_offered():
+    program = echo_program("""
+        if src == "c0":
+            for value in range(3):
+                send("lww-kv", type="write", key="x", value=value)
+            send("lww-kv", type="read", key="x")
+    """)
+    deliveries = [f"deliver write * value={value}" for value in range(3)]
+    lines = "ask c0 echo echo=a", "deliver echo *", *deliveries, "deliver read *"
+    session = opened(program, "echo", *lines, nodes=1, shims=2)
+    session.say("choose lww-kv Answer stale=3")
+    assert "error" in {type(each.message).__name__ for each in session.world.network}

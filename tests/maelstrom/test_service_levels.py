@@ -1,7 +1,8 @@
-"""A weaker store allows every sequence of answers that a stronger one does."""
+"""Each weak store allows the sequences of answers that Maelstrom's does, and no others."""
 
 from __future__ import annotations
 
+from itertools import product
 from random import Random
 
 import pytest
@@ -82,11 +83,32 @@ def list_sequential_answers(requests):
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_seq_kv_gives_the_answers_of_its_definition_between_those_of_lin_kv_and_lww_kv(seed):
+def test_seq_kv_gives_the_answers_of_its_definition_which_include_those_of_lin_kv(seed):
     requests = draw_requests(seed)
     sequential = list_answers("seq-kv", requests)
     assert sequential == list_sequential_answers(requests)
-    assert list_answers("lin-kv", requests) <= sequential <= list_answers("lww-kv", requests)
+    assert list_answers("lin-kv", requests) <= sequential
+
+
+def list_replicated_answers(requests):
+    """Return what Maelstrom's lww-kv can answer: either of two replicas serves each request."""
+    runs = set()
+    for choices in product(range(2), repeat=len(requests)):
+        replicas = {}, {}
+        answers = []
+        for choice, (_, body) in zip(choices, requests, strict=True):
+            stored, answer = execute(replicas[choice].get(body["key"], ()), body)
+            if stored:
+                replicas[choice][body["key"]] = stored
+            answers.append(summarize(answer))
+        runs.add(tuple(answers))
+    return runs
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_lww_kv_gives_the_answers_of_two_replicas_that_never_merge(seed):
+    requests = draw_requests(seed)
+    assert list_answers("lww-kv", requests) == list_replicated_answers(requests)
 
 
 def write(client, key, value):

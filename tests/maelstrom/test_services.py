@@ -94,7 +94,16 @@ def test_seq_kv_never_applies_an_update_to_a_stale_value() -> None:
 
 
 def test_lww_kv_may_miss_a_clients_own_write_and_lose_an_update() -> None:
-    service = written_twice("lww-kv")
-    assert service.call("n1", "read", key="x", stale=2) == 20
+    service = Service("lww-kv")
+    service.call("n1", "write", key="x", value=1)
+    service.call("n1", "write", key="x", value=2, stale=1)
+    assert service.call("n1", "read", key="x", stale=1) == 1
     assert service.call("n2", "cas", key="x", from_=1, to=3, stale=1) == "cas_ok"
     assert service.call("n1", "read", key="x") == 3
+
+
+def test_lww_kv_may_miss_a_write_however_many_updates_follow() -> None:
+    service = Service("lww-kv")
+    for key in range(2 * MAX_SHOWN_KEYS):
+        service.call("n1", "write", key=key, value=1)
+    assert service.call("n1", "read", key=0, stale=1) == 20

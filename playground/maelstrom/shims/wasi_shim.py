@@ -26,7 +26,8 @@ SEED = int(os.environ["PLAYGROUND_SEED"])
 EPOCH = int(os.environ["PLAYGROUND_EPOCH"]) * 10**6
 PID = int(os.environ.pop("PLAYGROUND_PID"))
 STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
-del os.environ["PLAYGROUND_SHIMS"], os.environ["PLAYGROUND_UPTIME"]  # saved runs had neither
+VERSION = int(os.environ.pop("PLAYGROUND_SHIMS"))
+del os.environ["PLAYGROUND_UPTIME"]  # saved runs did not have it
 os.environ["PWD"] = os.getcwd()  # Go resolves relative paths by it, and only a shell keeps it true
 
 ARGUMENTS = [b"node", *map(os.fsencode, sys.argv[2:])]
@@ -78,6 +79,8 @@ ROOT = 3
 
 def stop(what):
     """End a program that needs what WASI or this shim lacks."""
+    if VERSION < 3:  # in such a saved run, the call has failed and the program has gone on
+        return
     os.write(2, b"\nplayground: virtual time does not cover %s\n" % what)
     os.write(2, b"fatal error: virtual time does not cover %s; try --set real_time=true\n" % what)
     os._exit(1)
@@ -167,8 +170,8 @@ class Wasi:
 
     def fd_filestat_get(self, fd, result):
         if fd >= ROOT:
-            stop(b"files")
-        self.pack(FILE_ATTRIBUTES, result, 0)  # WASI has no type for pipes
+            return fail("fd_filestat_get", fd)
+        return self.pack(FILE_ATTRIBUTES, result, 0)  # WASI has no type for pipes
 
     def fd_prestat_get(self, fd, result):
         """Describe the directories that are open from the start.  The only one is "/"."""
