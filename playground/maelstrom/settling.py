@@ -33,6 +33,11 @@ answer may not be the program's fault."""
 FINAL_PROPERTIES = ("converged", "available", "quiescent")
 """The properties that only the end of a test decides."""
 
+SHORT_RUN_LAGS = (0, 0, 2, 3)
+"""How many old answers in a row seq-kv gives to each final read of a short run. Maelstrom's does
+so at least once in 4 and in 8 times. Longer lags would fail programs that nearly always pass there.
+"""
+
 Staleness = Literal["any", "most", "none"]
 """How seq-kv answers during a request: as it likes; at first from as long ago as it may; or, like
 lww-kv, always from its current state."""

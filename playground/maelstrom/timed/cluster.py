@@ -107,7 +107,8 @@ class TimedCluster:
         self._lives = Counter[Pid]()  # the restarts of each node
         self._received = Counter[Pid]()
         self._sent = 0
-        self._staleness: Staleness = "any"
+        self._is_current = False  # whether the stores answer from their current state
+        self._old_answers = 0  # how many of its next answers seq-kv takes from its oldest state
         self.partition = TimedPartition()
         self.told: list[tuple[Pid, Any]] = []
         self.times: list[int] = []
@@ -167,7 +168,8 @@ class TimedCluster:
         return role.waiting
 
     def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
-        self._staleness = staleness
+        self._is_current = staleness == "none"
+        self._old_answers = max(self._schedule.lag, 1) if staleness == "most" else 0
         self._record(Ask(client, request))
         self._run_role(client, request)
 
@@ -273,11 +275,11 @@ class TimedCluster:
 
     def _choose_answer(self, service: Role, options: Sequence[Timer]) -> Timer:
         """Pick a service's answer. The options go from the current state to the oldest."""
-        if self._staleness == "none":
+        if self._is_current:
             return options[0]
-        oldest = self._staleness == "most" and isinstance(service, SeqKv)
-        answer = options[-1] if oldest else self._random.choice(options)
-        self._staleness = "any"
+        is_oldest = self._old_answers > 0 and isinstance(service, SeqKv)
+        answer = options[-1] if is_oldest else self._random.choice(options)
+        self._old_answers -= 1
         if answer != Answer(0):  # 0 is the current state
             self.stale_answers += 1
         return answer

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from playground.core import Ask
 from playground.maelstrom.process import SECOND
-from playground.maelstrom.settling import TIMEOUT
+from playground.maelstrom.settling import SHORT_RUN_LAGS, TIMEOUT
 from playground.protocol import Model, Pid
 
 NEMESIS_INTERVAL = 10 * SECOND
@@ -91,6 +91,7 @@ class TimedSchedule:
     end          when the faults stop
     jitter       the most that a message takes beyond the latency
     duplication  the share of messages between nodes that arrive twice
+    lag          how many old answers in a row seq-kv gives to each final read; at least one
     is_full      it is Maelstrom's whole test: with its mix of requests and its 10 s of recovery
     """
 
@@ -100,6 +101,7 @@ class TimedSchedule:
     load: Load
     jitter: int = 0
     duplication: float = 0
+    lag: int = 0
     is_full: bool = False
 
 
@@ -133,9 +135,9 @@ def draw_short_schedule(
     events = tuple(merge(faults, requests, key=lambda event: event.at))
     jitter = random.choice(JITTERS)
     share = random.choice(SHORT_DUPLICATIONS)
-    return TimedSchedule(
-        events, end, seed, load, jitter, share if "duplicating" in model.links else 0.0
-    )
+    duplication = share if "duplicating" in model.links else 0.0
+    lag = random.choice(SHORT_RUN_LAGS)
+    return TimedSchedule(events, end, seed, load, jitter, duplication, lag)
 
 
 def _draw_request_times(random: Random, count: int, end: int) -> list[int]:

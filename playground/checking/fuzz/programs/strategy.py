@@ -32,6 +32,8 @@ from playground.core.choices import pending_options
 from playground.maelstrom.clients import Client
 from playground.maelstrom.node import Node, Wake
 from playground.maelstrom.run import SteppedRun
+from playground.maelstrom.services import Lag, SeqKv
+from playground.maelstrom.settling import SHORT_RUN_LAGS
 from playground.maelstrom.workloads.base import Workload
 from playground.protocol import Pid
 
@@ -107,6 +109,9 @@ class ProgramStrategy:
         while self._asks:
             self._send_request(focus)
             self._deliver_burst()
+        lag = self._random.choice(SHORT_RUN_LAGS)
+        for store in self._run.world.up(SeqKv) if lag else ():
+            self._run.apply(Ask(store.pid, Lag(lag)))
 
     def _complete_setup(self) -> None:
         """Deliver until all nodes have answered `init`, before which they may call others.
