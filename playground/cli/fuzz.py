@@ -170,10 +170,17 @@ def command(
         except FailingRun as failing:
             return shared.print_exception(failing, destination, verbose, as_json)
         # A program's default file gets no warning, since the user has not asked for it.
-        has_run = bool(result.violation) or not is_save_given
+        has_run = _can_save(result, destination) or not is_save_given
         shared.warn_if_unsaved(destination, force, has_run)
         reported += result.remarks
         return _report(ctx, result, target, destination)
+
+
+def _can_save(result: FuzzResult, save: shared.Destination | None) -> bool:
+    """Return whether there is a run for this file. A test needs a violated property."""
+    if save is None:
+        return False
+    return bool(result.violation or (result.failed_run and save.path.suffix.lower() != ".py"))
 
 
 def _report(
@@ -182,14 +189,14 @@ def _report(
     """Save and print the result, and return the exit status."""
     from playground.checking.fuzz.result import format_finding
 
-    has_violation = bool(result.violation)
-    saved = shared.try_saving(partial(format_finding, result), save) if has_violation else None
-    saving_failed = has_violation and save is not None and saved is None
+    can_save = _can_save(result, save)
+    saved = shared.try_saving(partial(format_finding, result), save) if can_save else None
+    saving_failed = can_save and saved is None
     if ctx.params["as_json"]:
         print_json(result.report())
     else:
         _print_result(ctx, result, saved)
-        if has_violation:
+        if result.violation:
             shared.print_mask(result.session, target)
     return _choose_status(result, saving_failed)
 
@@ -276,6 +283,10 @@ def _print_result(ctx: typer.Context, result: FuzzResult, save: Path | None) -> 
     verdict = describe_verdict(result, SHELL)
     verbose = ctx.params["verbose"]
     found = result.violation
+    if found is None and result.complaints:  # a longer run would only fail more requests
+        shared.print_sentences([*verdict, Sentence(result.summary())])
+        shared.print_saved(save)
+        return
     if found is None:
         verdict.append(Sentence(result.summary(), is_detail=True))
         shared.print_answer(ctx, result.session, verdict, _write_next_command(ctx, result))

@@ -148,3 +148,59 @@ def test_a_timed_failure_that_needs_more_stale_answers_than_finish_gives_is_conf
     assert found["violation"]["confirmed"] and len(found["why"]["stale_answers"]) >= reads
     assert any(f"ask {store} Lag" in line for line in found["violation"]["trace"])
     assert cli("play", "a.toml", "--allow-programs").status == 0
+
+
+@pytest.mark.parametrize("reads", [2, 3])
+def test_short_runs_let_seq_kv_lag(cli: Cli, reads: int) -> None:
+    echo_program(READS_REPEATEDLY.replace("STORE", "'seq-kv'").replace("READS", str(reads)))
+    found = cli("fuzz", "node.py", "-wg-counter", "--nodes=2", "--steps=2000", "--json").json
+    assert any("ask seq-kv Lag" in line for line in found["violation"]["trace"])
+
+
+def test_a_delay_is_named_as_the_fault_and_the_timed_run_gets_its_own_verdict(cli: Cli) -> None:
+    ran = cli("fuzz", "--bin", EXAMPLES / "kv_false_failure.py", "--nodes=3", "--time-limit=2")
+    report = " ".join(ran.out.split())
+    assert ran.status == 1 and "to n0 is delayed by 1.000 s" in report
+    assert "no faults" not in report and "as Maelstrom would make it, passes" in report
+
+
+def test_a_timed_run_that_agrees_with_a_short_run_says_so(cli: Cli) -> None:
+    ran = cli("fuzz", "--bin", EXAMPLES / "echo_same_type.py", "-wecho", "--nodes=1", "--json")
+    assert ran.json["notes"][-1].endswith("fails too: it violates well_behaved.")
+
+
+KEEPS_OWN_LOG = """
+log = globals().setdefault("log", [])
+reply = {}
+if body["type"] == "send":
+    reply = {"offset": len(log)}
+    log.append((body["key"], body["msg"]))
+elif body["type"] == "poll":
+    if FAILS_ON_POLL and any(body["offsets"].values()):
+        raise KeyError
+    reply = {"msgs": {
+        key: [[at, msg] for at, (k, msg) in enumerate(log) if k == key and at >= start]
+        for key, start in body["offsets"].items()
+    }}
+elif body["type"] == "list_committed_offsets":
+    reply = {"offsets": {}}
+elif not FAILS_ON_POLL:
+    raise KeyError
+send(src, type=body["type"] + "_ok", in_reply_to=body["msg_id"], **reply)
+"""
+
+
+@pytest.mark.parametrize("last", ["CommitOffsets", "Poll"])
+@pytest.mark.parametrize("options", [(), ("--time=0", "--time-limit=2", "--rate=300")])
+def test_a_shrunk_run_only_uses_offsets_that_were_polled(cli: Cli, last: str, options) -> None:
+    echo_program(KEEPS_OWN_LOG.replace("FAILS_ON_POLL", str(last == "Poll")))
+    found = cli("fuzz", "node.py", "-wkafka", "--nodes=1", *options, "--json").json["violation"]
+    requests = [line.split()[2] for line in found["trace"] if line.startswith("ask")]
+    assert found["confirmed"] and requests == ["Send", "Poll", last]
+
+
+def test_requests_that_the_user_gives_are_not_adapted(cli: Cli) -> None:
+    echo_program(KEEPS_OWN_LOG.replace("FAILS_ON_POLL", "False"))
+    asks = '--ask=c0 send key="0" msg=1', '--ask=c0 CommitOffsets offsets={"0": 5}'
+    found = cli("fuzz", "node.py", "-wkafka", "--nodes=1", *asks, "--json").json["violation"]
+    assert len(found["trace"]) == 2 and "CommitOffsets" in found["trace"][0]

@@ -51,6 +51,7 @@ class Finding:
     replayable false for a program that runs in real time, whose replay may differ
     doubt      why a replay has not confirmed it, which can only happen with a program
     timeline   the faults and operations of the timed run that it comes from
+    quotes     the errors that a program itself has given in the run
     actions    a protocol's run as core actions, without its ending
     wait       how long a goal is missed without a proof, as a clause
     is_out_of_events  the run had neither ended nor repeated itself when its check was over
@@ -68,6 +69,7 @@ class Finding:
     replayable: bool = True
     doubt: str = ""
     timeline: tuple[str, ...] = ()
+    quotes: tuple[str, ...] = ()
     actions: tuple[Action, ...] = ()
     wait: str = ""
     is_out_of_events: bool = False

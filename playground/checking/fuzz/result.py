@@ -64,6 +64,13 @@ class OutsideFailure(NamedTuple):
         return {"property": self.name, "why": self.headline, "bug": False, **run}
 
 
+class FailedRun(NamedTuple):
+    """A run of a program whose last request fails, and what the program has said about that."""
+
+    run: Counterexample
+    quotes: tuple[str, ...]
+
+
 @dataclass(frozen=True)
 class FuzzResult:
     """The result of a fuzzing campaign.
@@ -89,7 +96,8 @@ class FuzzResult:
     checks      in how many runs each property was checked
     gave_up     in how many its check gave up; `obstacle` says why, and what to change
     complaints  that too few requests succeeded, which fails a program without a violation
-    notes       how it had to be run, if not in the usual way
+    failed_run  shows one of those failures, if a replay could repeat it
+    notes       how it had to be run, if not in the usual way, and whether the timed run agrees
     at_once     the most runs that ran at the same time
     timed       the figures of the timed run, if one was asked for and could be decided
     """
@@ -122,6 +130,13 @@ class FuzzResult:
     untested: tuple[str, ...] = ()
     remarks: tuple[Remark, ...] = ()
     dispatches: frozenset[Dispatch] = field(default=frozenset(), repr=False)
+    failed_run: FailedRun | None = None
+
+    @property
+    def quotes(self) -> tuple[str, ...]:
+        """The errors that a program itself has given in its failure."""
+        failure = self.violation or self.failed_run
+        return failure.quotes if failure else ()
 
     def describe_goals(self) -> list[Sentence]:
         """Describe the runs that reached a goal only after further requests."""
@@ -216,12 +231,12 @@ class FuzzResult:
             head = f"{self.headline()} {self.summary()}"
             outside = self.outside.describe() if self.outside else []
             notes = [" " * each.indent + each.text for each in self.describe_goals()]
-            return "\n".join([head, *remarks, *outside, *notes, *self.coverage()])
+            return "\n".join([head, *self.quotes, *remarks, *outside, *notes, *self.coverage()])
         found = self.violation
         # If the replayed steps do not end in the violation, the timed run's timeline stands in.
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
         notes = [] if found.minimal else ["The run is only partly shrunk."]
-        verdict = [found.headline(), found.assessment(), *remarks]
+        verdict = [found.headline(), found.assessment(), *self.quotes, *remarks]
         return "\n".join([*verdict, *steps, *notes, *found.hints()])
 
     @property
@@ -314,7 +329,7 @@ class FuzzResult:
             "gave_up": dict(self.gave_up),
             "gave_up_because": self.obstacle or None,
             "timed_run": self.timed and self.timed.report(),
-            "notes": list(self.notes),
+            "notes": [*self.quotes, *self.notes],
         }
 
     def save(self, path: str | PathLike[str]) -> None:
@@ -325,6 +340,11 @@ class FuzzResult:
 def format_finding(result: FuzzResult, path: str | PathLike[str]) -> str:
     """Return the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
     found = result.violation
+    if result.failed_run and Path(path).suffix.lower() != ".py":  # a test needs a property
+        lesson = f"Found by fuzzing: {result.headline()} On the screen, enter lists a node's log."
+        run = result.failed_run.run
+        scenario = build_scenario(run, "A request that fails", lesson)
+        return format_scenario(scenario, check_destination(path, run))
     if found is None:
         raise BadInput("the fuzzer found no run to save")
     path = check_destination(path, found.counterexample)

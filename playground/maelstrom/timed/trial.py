@@ -1,8 +1,8 @@
 """One timed run: its requests and faults, its end, and the check of its history.
 
 The run follows its schedule, and then settles: the faults stop, and every node is asked. The
-properties are checked once, on the whole history, since checking along the way could not keep up
-with real time. Missing answers do not count if the machine has delayed the run.
+properties are checked at the end, on the whole history, since checking along the way could not keep
+up with real time. Missing answers do not count if the machine has delayed the run.
 
 A *full* run imitates Maelstrom's test, and a *short* one is the fuzzer's own. Times are in
 microseconds. The cluster's clock includes booting the nodes; the times of the schedule and of the
@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from random import Random
@@ -34,6 +34,7 @@ from playground.maelstrom.settling import (
     settle,
 )
 from playground.maelstrom.timed.cluster import NodeMisbehaved, SlowMachine, TimedCluster
+from playground.maelstrom.timed.hosts import VirtualHosts
 from playground.maelstrom.timed.measures import Measures, has_succeeded, measure
 from playground.maelstrom.timed.schedule import Restart, TimedInput, TimedPartition, TimedSchedule
 from playground.maelstrom.workloads.base import History, Undecided, Workload
@@ -41,6 +42,9 @@ from playground.protocol import Pid, Property
 
 IMPATIENCE = 0.3
 """In a short run, how often a waiting client may be given a new request, so that more overlap."""
+
+EARLY_CHECKS = (500, 4_000)
+"""After this many inputs a run in virtual time is checked, which spares a failing one the rest."""
 
 
 class _Position(NamedTuple):
@@ -129,6 +133,7 @@ class TimedTrial:
         self._schedule = schedule
         self._random = Random(f"requests {schedule.seed}")
         self._generator = workload.generator(self._random)
+        self._adapter = workload.adapter() if workload.adapter else None
         self._cluster = TimedCluster(start, schedule, poll)
         self._asked: dict[Pid, int] = {}  # the position of each client's last request
         self._events: list[TimedInput] = []
@@ -158,8 +163,8 @@ class TimedTrial:
                 cluster.boot()
                 self.has_booted = True
                 self._began = cluster.now
-                self._play()
-                measures = self._settle()
+                if self._play():
+                    measures = self._settle()
         except NodeMisbehaved as error:
             misbehaved = error.fact
         except Abandoned as error:
@@ -184,7 +189,7 @@ class TimedTrial:
             requested=sum(1 for op in operations if op.invoked < end.entries),
             actions=tuple(cluster.actions[: end.actions]),
             violation=violation,
-            has_settled=not (misbehaved or abandoned),
+            has_settled=self.is_settling and not (misbehaved or abandoned),
             abandoned=abandoned,
             undecided=undecided,
             measures=measures,
@@ -196,14 +201,18 @@ class TimedTrial:
     def _read_position(self) -> _Position:
         return _Position(len(self._cluster.actions), len(self._cluster.told))
 
-    def _play(self) -> None:
-        """Carry out the schedule's requests and faults, each at its time."""
+    def _play(self) -> bool:
+        """Carry out the schedule's requests and faults. Return False if a check has ended it."""
         cluster = self._cluster
         schedule = self._schedule
-        for at, planned in schedule.events:
+        for number, (at, planned) in enumerate(schedule.events):
+            if number in EARLY_CHECKS and isinstance(cluster.hosts, VirtualHosts):
+                with suppress(Undecided):
+                    if self._find_violation(None):
+                        return False
             self._run_until(at)
             # A schedule may fix only the time of a request, and leave its content to be drawn now.
-            what = self._draw_request() if planned is None else planned
+            what = self._draw_request() if planned is None else self._adapt(planned)
             match what:
                 case Ask():
                     self._send(what)
@@ -211,7 +220,7 @@ class TimedTrial:
                     cluster.partition = what
                 case Restart():
                     cluster.restart(what.node)
-                case None:  # every client is busy
+                case None:  # every client is busy, or could not send that request
                     continue
                 case _:
                     assert_never(what)
@@ -219,6 +228,22 @@ class TimedTrial:
         self._run_until(schedule.end)
         if schedule.is_full:  # as in Maelstrom, the last requests end before the partition does
             cluster.pass_time(TIMEOUT, until=lambda: not any(map(self._is_busy, self._asked)))
+        return True
+
+    def _adapt(
+        self, planned: Ask | TimedPartition | Restart
+    ) -> Ask | TimedPartition | Restart | None:
+        """Adapt a request of a shrunk schedule, which may have lost the answer that it rests on."""
+        if not (self._adapter and isinstance(planned, Ask) and isinstance(planned.input, Request)):
+            return planned
+        request = self._adapter(planned.input, self._list_last_operations())
+        if request != planned.input:  # that answer may still be on its way
+            self._cluster.pass_time(TIMEOUT, until=lambda: not self._is_busy(planned.pid))
+            request = self._adapter(planned.input, self._list_last_operations())
+        return None if request is None else Ask(planned.pid, request)
+
+    def _list_last_operations(self) -> History:
+        return [op for pid in self._asked if (op := self._find_last_operation(pid))]
 
     def _run_until(self, at: int) -> None:
         """Let time pass until `at`. In a full run, a client whose operation has a second request

@@ -20,6 +20,10 @@ History = Sequence[Operation]
 RequestGenerator = Callable[[Pid, Operation | None], Request]
 """Returns a client's next request, given its previous operation and the outcome."""
 
+RequestAdapter = Callable[[Request, History], Request | None]
+"""Turns a request of another run into one that a client could send in this run, if there is any.
+It is given the operations so far, and may be spared those that it has seen complete."""
+
 DEFAULT_ASSUMPTIONS = frozenset[Assumption]({*TRUST, "crash bound"})
 """Programs have no disk, so no property is expected to survive a crash that the model excludes."""
 
@@ -45,6 +49,7 @@ class Workload:
     example    the request that the screen opens with
     generate   a random request for a short run, given a number that no other request has used
     generator  creates the generator of a long run, with Maelstrom's mix of requests
+    adapter    creates the adapter of a run, if requests depend on earlier answers
     continues  whether a client of a long run sends another request as part of this operation
     probe      the request that every node must answer once the faults have stopped
     scan       replaces the probe where one request cannot read everything; it is given a function
@@ -64,6 +69,7 @@ class Workload:
     properties: tuple[Property, ...]
     scan: Callable[[Callable[[], History]], Iterator[Request]] | None = None
     current: Callable[[Operation, History], Verdict] = always_current
+    adapter: Callable[[], RequestAdapter] | None = None
     continues: Callable[[Operation], bool] | None = None
     answers: tuple[str, ...] = ()
     fragile: bool = False

@@ -348,6 +348,32 @@ class _Generator:
         return {}
 
 
+class _Adapter:
+    """A client only commits an offset that was polled, and polls from 0 or from the next offset."""
+
+    def __init__(self) -> None:
+        self._polled: dict[str, set[int]] = {}
+
+    def __call__(self, request: Request, ops: History) -> Request | None:
+        for _, key, log in _polled_logs(ops):
+            for offset, _ in log:
+                self._polled.setdefault(key, set()).add(offset)
+        if isinstance(request, Poll):
+            later = {key: at for key, at in request.offsets.items() if at > 0}
+            starts = {key: self._find_polled(key, at - 1) + 1 for key, at in later.items()}
+            return Poll(request.offsets | starts)
+        if isinstance(request, CommitOffsets):
+            keys = [key for key in request.offsets if key in self._polled]
+            offsets = Map((key, self._find_polled(key, request.offsets[key])) for key in keys)
+            return CommitOffsets(offsets) if offsets else None
+        return request
+
+    def _find_polled(self, key: str, wanted: int) -> int:
+        """Return this offset if it was polled, and else the highest that was, or -1."""
+        polled = self._polled.get(key, ())
+        return wanted if wanted in polled else max(polled, default=-1)
+
+
 def is_followed_by_commit(op: Operation) -> bool:
     return op.outcome == "ok" and isinstance(op.request, Poll) and any(op.result.values())
 
@@ -372,6 +398,7 @@ KAFKA = Workload(
     example=Send(KEYS[0], 1),
     generate=generate,
     generator=_Generator,
+    adapter=_Adapter,
     continues=is_followed_by_commit,
     probe=Poll(Map({KEYS[0]: 0})),
     properties=(consistent_offsets, no_lost_write, monotonic_offsets, safe_commits, converged),

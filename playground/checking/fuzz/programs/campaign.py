@@ -12,21 +12,28 @@ Maelstrom's options, such as the request rate, and asks for its full test as one
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
 from dataclasses import replace
 from itertools import count
 from math import inf
 
 from playground.checking.fuzz.finding import Finding
+from playground.checking.fuzz.programs.checks import CheckCounts, Complaint
+from playground.checking.fuzz.programs.failed_requests import repeat_failure
+from playground.checking.fuzz.programs.reduction import limit_time
 from playground.checking.fuzz.programs.sampler import ProgramSampler
 from playground.checking.fuzz.programs.subject import Subject
 from playground.checking.fuzz.programs.timed_report import TimedReport, complain_of_availability
 from playground.checking.fuzz.programs.timed_sampler import TimedSampler
-from playground.checking.fuzz.result import FuzzResult
+from playground.checking.fuzz.result import FailedRun, FuzzResult
 from playground.checking.model_checker.random_runs.campaign import Budget, Campaign, Status
 from playground.checking.model_checker.random_runs.tally import Effort
+from playground.checking.search.counterexample import replay_actions
+from playground.checking.search.folding import fold_run
 from playground.core import CannotStep, World
 from playground.maelstrom.clients import history
 from playground.maelstrom.node import Node
+from playground.maelstrom.quotes import quote_errors
 from playground.maelstrom.settling import FINAL_PROPERTIES
 from playground.maelstrom.timed.schedule import (
     Load,
@@ -38,6 +45,9 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 
 Progress = Callable[[Status], None]
+
+REPEAT_SECONDS = 30
+"""The time for finding a run that shows a complaint."""
 
 
 def fuzz_program(
@@ -56,7 +66,7 @@ def fuzz_program(
         is_final = result.violation or result.stopped == "interrupt"
         # The verdict "bounded" is a clean result, which virtual time can't have spoilt.
         if is_final or result.verdict == "bounded" or not _is_doubtful(subject):
-            return replace(result, notes=tuple(_list_notes(subject)))
+            return replace(result, notes=(*result.notes, *_list_notes(subject)))
     except _DoubtfulFailure:
         pass
     except CannotStep as error:
@@ -129,25 +139,44 @@ class _ProgramCampaign:
 
     def run(self, load: Load | None) -> FuzzResult:
         subject = self._subject
-        complaints = []
+        complaints: list[Complaint] = []
         if subject.real_time:
             self._sample_in_real_time(load or Load())
         else:
             with subject.program.prefetch_processes():
                 sampler = ProgramSampler(subject, self._budget.clock)
                 self._run_campaign(Campaign(sampler, self._budget, self._progress))
-        # Maelstrom's full test follows only if the short runs have found nothing.
-        if load and not self._result.violation and self._result.stopped != "interrupt":
+        if load and self._result.violation:
+            self._result = replace(self._result, notes=tuple(self._compare_with_full_test(load)))
+        elif load and self._result.stopped != "interrupt":
             complaints = self._run_full_test(load)
         checks = subject.checks
+        complaints += checks.list_complaints()
+        # A doubtful campaign is repeated, and the result of that counts.
+        is_shown = complaints and not (self._result.violation or _is_doubtful(subject))
         return replace(
             self._result,
             checked=tuple(p.name for p in subject.properties if checks.decided[p.name]),
             checks=dict(checks.decided),
             gave_up=dict(checks.abandoned),
             obstacle=checks.reason and f"{checks.reason}. {self._advise(load)}",
-            complaints=(*complaints, *checks.list_complaints()),
+            complaints=tuple(each.text for each in complaints),
+            failed_run=self._show_failure(complaints) if is_shown else None,
         )
+
+    def _show_failure(self, complaints: list[Complaint]) -> FailedRun | None:
+        """Return a run with a request that fails as in the first complaint that has one."""
+        subject = self._subject
+        complaint = next((each for each in complaints if each.ops), None)
+        status = Status(self._result.effort, self._result.seconds, False)
+        poll = limit_time(lambda: self._progress(status), self._budget.clock, REPEAT_SECONDS)
+        run = repeat_failure(subject, complaint, poll) if complaint else None
+        if run is None:
+            return None
+        session = subject.start.fork()
+        replay_actions(session, tuple(run.actions))
+        quotes = quote_errors(run.world, run.actions, has_failed_request=True)
+        return FailedRun(fold_run(session, subject.session.state.step, None), quotes)
 
     def _advise(self, load: Load | None) -> str:
         if load:
@@ -166,14 +195,41 @@ class _ProgramCampaign:
         sampler = self._sample_timed(schedules, self._budget)
         self._result = replace(self._result, at_once=sampler.pool.busiest)
 
-    def _run_full_test(self, load: Load) -> list[str]:
-        """Do the timed run that Maelstrom's options ask for, and return the complaints about it."""
+    def _draw_full_test(self, load: Load) -> TimedSchedule:
         subject = self._subject
-        subject.program.stop()
         load = replace(load, concurrency=load.concurrency or len(self._nodes))
         if subject.workload.name == "echo":  # Maelstrom's checker fails any echo that is not ok
             load = replace(load, availability=1)
-        schedule = draw_full_schedule(load, self._nodes, self._model, str(subject.seed))
+        return draw_full_schedule(load, self._nodes, self._model, str(subject.seed))
+
+    def _compare_with_full_test(self, load: Load) -> Iterator[str]:
+        """Say whether Maelstrom's test fails too, since a short run goes beyond what that tries."""
+        subject = self._subject
+        subject.program.stop()
+        unlimited = replace(self._budget, seconds=inf, steps=inf)
+        sampler = TimedSampler(subject, [self._draw_full_test(load)], unlimited)
+        with suppress(CannotStep):
+            Campaign(sampler, unlimited, self._progress).sample()
+        outcome = sampler.last
+        if outcome is None:
+            return
+        counts = CheckCounts(subject.workload, ())
+        counts.count_history(outcome.operations)
+        if outcome.violation:
+            ending = f"fails too: it violates {outcome.violation.property.name}"
+        elif outcome.abandoned:
+            ending = f"gave up, because {outcome.abandoned}"
+        elif counts.list_complaints() or not outcome.is_available:
+            ending = "fails too: too few requests succeed"
+        else:
+            ending = f"passes with seed {subject.seed}"
+        yield f"A short run found this. The timed run, as Maelstrom would make it, {ending}."
+
+    def _run_full_test(self, load: Load) -> list[Complaint]:
+        """Do the timed run that Maelstrom's options ask for, and return the complaints about it."""
+        subject = self._subject
+        subject.program.stop()
+        schedule = self._draw_full_test(load)
         unlimited = replace(self._budget, seconds=inf, steps=inf)
         outcome = self._sample_timed([schedule], unlimited).last  # the result of its one run
         if outcome and outcome.abandoned and outcome.is_delayed and not outcome.violation:
@@ -183,7 +239,7 @@ class _ProgramCampaign:
         if outcome.abandoned or outcome.undecided or outcome.measures is None:
             self._result = replace(self._result, is_timed_run_undecided=True)
             return []
-        timed = TimedReport(load, subject.real_time, outcome.measures)
+        timed = TimedReport(schedule.load, subject.real_time, outcome.measures)
         self._result = replace(self._result, timed=timed)
         return complain_of_availability(outcome)
 

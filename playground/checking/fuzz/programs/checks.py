@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Sequence
+from typing import NamedTuple
 
+from playground.maelstrom.clients import Operation
 from playground.maelstrom.settling import FINAL_PROPERTIES
+from playground.maelstrom.timed.schedule import TimedPartition
 from playground.maelstrom.workloads.base import History, Workload
 from playground.protocol import Property
+from playground.text.english import join_words
 
 MIN_REQUESTS = 10
 """Requests of one type, of which at least one should be answered."""
@@ -15,6 +19,24 @@ MIN_REQUESTS = 10
 MIN_REFUSALS = 50
 """Answers to one type of request, of which at least one should be a success.  A correct store
 refuses four of five random compare-and-set requests."""
+
+
+class Complaint(NamedTuple):
+    """That too few requests have succeeded.
+
+    ops        a history that ends with such a request; empty if all got regular refusals
+    partition  the state of the network during that request
+    """
+
+    text: str
+    ops: tuple[Operation, ...] = ()
+    partition: TimedPartition = TimedPartition()
+
+
+def describe_errors(errors: Counter[str]) -> str:
+    """Count failed requests by their error, which is "" for those without an answer."""
+    counts = errors.most_common()
+    return join_words(f"{count:,} got {error or 'no answer'}" for error, count in counts)
 
 
 class CheckCounts:
@@ -32,17 +54,21 @@ class CheckCounts:
         self.reason = ""
         self._requested = Counter[str]()
         self._answered = Counter[str]()
-        self._succeeded = Counter[str]()
+        self._errors = defaultdict[str, Counter[str]](Counter)  # of the requests that failed
+        # For each type of request and irregular error, the first history that ends with it.
+        self._examples: dict[tuple[str, str], tuple[Operation, ...]] = {}
 
     def count_history(self, ops: History, gave_up: str = "") -> None:
         """Count a run for the properties that are checked all along."""
-        for op in ops:
+        for index, op in enumerate(ops):
             kind = op.request.__type__
             self._requested[kind] += 1
             if self._workload.is_answered(op):
                 self._answered[kind] += 1
-            if op.outcome == "ok":
-                self._succeeded[kind] += 1
+            elif (kind, op.error) not in self._examples:
+                self._examples[kind, op.error] = tuple(ops[: index + 1])
+            if op.outcome != "ok":
+                self._errors[kind][op.error] += 1
         # Without a single result, a property about results has had nothing to check.
         has_results = any(op.outcome == "ok" for op in ops)
         names = (name for name in self._names if name not in FINAL_PROPERTIES)
@@ -67,12 +93,16 @@ class CheckCounts:
         else:
             self.decided.update(names)
 
-    def list_complaints(self) -> list[str]:
+    def list_complaints(self) -> list[Complaint]:
         """Name the types of request that never succeed, which would pass every safety check."""
         complaints = []
         for kind, count in self._requested.items():
             is_ignored = count >= MIN_REQUESTS and not self._answered[kind]
-            is_refused = self._answered[kind] >= MIN_REFUSALS and not self._succeeded[kind]
+            errors = self._errors[kind]
+            is_refused = self._answered[kind] >= MIN_REFUSALS and errors.total() == count
             if is_ignored or is_refused:
-                complaints.append(f"None of the {count:,} {kind} requests succeeded.")
+                examples = (self._examples.get((kind, error)) for error, _ in errors.most_common())
+                counts = describe_errors(errors)
+                text = f"None of the {count:,} {kind} requests succeeded: {counts}."
+                complaints.append(Complaint(text, next(filter(None, examples), ())))
         return complaints

@@ -15,7 +15,6 @@ from playground.checking.fuzz.programs.subject import Subject
 from playground.checking.model_checker.traces.replay import Actions
 from playground.core import World
 from playground.maelstrom.finishing import MAX_STEPS, finish
-from playground.maelstrom.node import Node
 from playground.maelstrom.run import ProgramViolated, SteppedRun
 from playground.maelstrom.settling import Abandoned
 from playground.protocol import Property
@@ -89,9 +88,6 @@ class ProgramFuzzer:
         subject = self._subject
         random = Random(f"{subject.seed} {self.runs}")
         self.runs += 1
-        # A node's past is the root of a tree, which remembers its reactions to all later inputs.
-        pasts = [node.past for node in self._start.all(Node) if node.past]
-        earlier_children = [dict(past.children) for past in pasts]
         run = SteppedRun(self._start, subject.properties, self.poll)
         self._run = run
         length = None  # of the run before it settles
@@ -113,9 +109,7 @@ class ProgramFuzzer:
             self._run = None
             if run.actions:
                 subject.checks.count_history(run.operations)
-        subject.program.stop()
-        for past, children in zip(pasts, earlier_children, strict=True):
-            past.children = children  # forgets the run's reactions, to free their memory
+        subject.forget_runs()  # which frees their memory
         return None
 
     def _settle(self, run: SteppedRun, is_essential: bool) -> None:

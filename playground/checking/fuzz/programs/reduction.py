@@ -23,6 +23,7 @@ from playground.core.choices import pending_options
 from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.node import Node, Wake
+from playground.maelstrom.quotes import quote_errors
 from playground.maelstrom.run import ProgramViolated, SteppedRun
 from playground.maelstrom.services import Lag, StaleKv
 from playground.maelstrom.settling import Abandoned
@@ -94,6 +95,7 @@ class ProgramReduction:
         on, that becomes the doubt. If it just ends, neither changes, and the next lag is tried.
         """
         subject = self._subject
+        workload = subject.workload
         length = None  # of the run before `finish`; None until it gets there
         run = SteppedRun(subject.start.world, [self._failure.property], poll)
         try:
@@ -102,12 +104,12 @@ class ProgramReduction:
                     while run.world.choosing:  # a service has yet to pick its answer
                         run.apply(Fire(*pending_options(run.world)[0]))
                     if find_most_similar(run, action.envelope) is None:
-                        apply_if_possible(run, Fire(action.envelope.src, Wake()))
-                apply_if_possible(run, action)
+                        apply_if_possible(run, workload, Fire(action.envelope.src, Wake()))
+                apply_if_possible(run, workload, action)
             for service in run.world.up(StaleKv) if lag else ():
-                apply_if_possible(run, Ask(service.pid, Lag(lag)))
+                apply_if_possible(run, workload, Ask(service.pid, Lag(lag)))
             length = len(run.actions)
-            finish(run, subject.workload)
+            finish(run, workload)
         except ProgramViolated as violated:
             self._failure = describe_failure(run, violated, length)
         except Abandoned as error:
@@ -155,6 +157,8 @@ class ProgramReduction:
             self._doubt = f"The replay did not violate the property; the bug may depend on {cause}."
         # Without a violation in the session, nothing can be assessed, so the first verdict stands.
         blamed = blame(session.state, failure.property, broken) if broken else Blame(bug=True)
+        actions = *failure.actions, *failure.settling
+        quotes = quote_errors(failure.world, actions, name == "available") if failure.world else ()
         return Finding(
             kind="safety",
             property=failure.property,
@@ -166,6 +170,7 @@ class ProgramReduction:
             ending=(ending,) if failure.finish else (),
             replayable=not subject.real_time,
             doubt=self._doubt,
+            quotes=quotes,
         )
 
     def _verify(self) -> None:

@@ -3,8 +3,9 @@
 Each pass tries three kinds of cut: whole groups of related steps, such as all deliveries to one
 node; ever smaller chunks, by delta debugging; and single requests with their delivery. It repeats
 until a pass removes nothing. A replay skips the steps that have become impossible, and delivers the
-most similar message where the original is gone. Only a shorter run that violates the same property
-is kept, so the result is a real failure whatever those guesses were.
+most similar message where the original is gone. It adapts a request that rests on an earlier
+answer. Only a shorter run that violates the same property is kept, so the result is a real failure
+whatever those guesses were.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from playground.checking.model_checker.random_runs.campaign import Poll
 from playground.checking.model_checker.traces.minimise import delta_debug
 from playground.checking.model_checker.traces.replay import Actions
 from playground.core import Action, Ask, Deliver, Drop, Duplicate, Envelope, Fire, NotEnabled, World
+from playground.maelstrom.clients import Request
 from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.messages import ID_KEYS
@@ -74,7 +76,7 @@ def _replay(
     try:
         for action in actions:
             if not (isinstance(action, Fire) and _overtakes_service(run, action)):
-                apply_if_possible(run, action)
+                apply_if_possible(run, workload, action)
         if finishes and run.world.down <= down:  # a node that lost its recovery would fail anyway
             length = len(run.actions)
             with suppress(Abandoned):
@@ -120,8 +122,20 @@ def _without_one_request(actions: Actions) -> Iterator[Actions]:
                 yield (*actions[:index], *rest)
 
 
-def apply_if_possible(run: SteppedRun, action: Action) -> None:
-    """Take an action, with the most similar message in flight, or skip it. Raises CannotRun."""
+def adapt_ask(run: SteppedRun, workload: Workload, ask: Ask) -> Ask | None:
+    """Return the most similar request that a client could send now, if there is one."""
+    if not (workload.adapter and isinstance(ask.input, Request)):
+        return ask
+    request = workload.adapter()(ask.input, run.operations)
+    return None if request is None else Ask(ask.pid, request)
+
+
+def apply_if_possible(run: SteppedRun, workload: Workload, action: Action) -> None:
+    """Take an action, with the most similar request or message, or skip it. Raises CannotRun."""
+    if isinstance(action, Ask):
+        if (ask := adapt_ask(run, workload, action)) is None:
+            return
+        action = ask
     if isinstance(action, Deliver | Drop | Duplicate):
         envelope = find_most_similar(run, action.envelope)
         if envelope is None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from playground.catalog.program_file import ProgramFile
 from playground.checking.fuzz.planning import Scope
 from playground.checking.fuzz.programs.checks import CheckCounts
@@ -28,8 +30,19 @@ class Subject:
         named = tuple(map(session.protocol.property, scope.properties))
         self.properties = named or session.properties
         self.asks = None if scope.vary else scope.asks
+        if self.asks is not None:  # the user's own requests stay as they are
+            self.workload = replace(self.workload, adapter=None)
         self.real_time = start.world.all(Node)[0].real_time
         self.checks = CheckCounts(self.workload, self.properties)
+        # A node's past is the root of a tree, which remembers its reactions to all later inputs.
+        pasts = [node.past for node in start.world.all(Node) if node.past]
+        self._earlier_children = {past: dict(past.children) for past in pasts}
+
+    def forget_runs(self) -> None:
+        """Stop the processes, and forget what they have done since the start."""
+        self.program.stop()
+        for past, children in self._earlier_children.items():
+            past.children = dict(children)
 
     def list_fault_kinds(self) -> tuple[str, ...]:
         model = self.start.world.rules.model

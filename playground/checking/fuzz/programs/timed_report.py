@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from playground.checking.fuzz.programs.checks import Complaint, describe_errors
 from playground.maelstrom.clients import Operation
 from playground.maelstrom.errors import excerpt
 from playground.maelstrom.node import format_seconds
@@ -55,8 +57,8 @@ def _describe_latencies(name: str, found: Latencies | None) -> list[str]:
     return [f"{name}: median {found.median:,} ms, maximum {found.max:,} ms"] if found else []
 
 
-def complain_of_availability(outcome: TrialResult) -> list[str]:
-    """Return a sentence if fewer requests have succeeded than the load demands."""
+def complain_of_availability(outcome: TrialResult) -> list[Complaint]:
+    """Complain if fewer requests have succeeded than the load demands."""
     if outcome.is_available:
         return []
     failed = outcome.unsuccessful
@@ -70,11 +72,14 @@ def complain_of_availability(outcome: TrialResult) -> list[str]:
     demanded = "total availability" if wanted == 1 else f"an availability of {wanted:g}"
     during = f", during {partition}" if partition.groups else ""
     answer = first.error or f"no answer within {TIMEOUT // SECOND} s"
-    return [
+    errors = describe_errors(Counter(op.error for op in failed))
+    text = (
         f"The program lacks {demanded}: {len(failed):,} of {outcome.requested:,} requests did not "
-        f"succeed. The first was {first.client}'s {excerpt(describe(first.request))} at "
+        f"succeed; {errors}. The first was {first.client}'s {excerpt(describe(first.request))} at "
         f"{format_seconds(at)}{during}; it got {answer}."
-    ]
+    )
+    ops = tuple(op for op in outcome.operations if op.invoked <= first.invoked)
+    return [Complaint(text, ops, partition)]
 
 
 def list_timeline(outcome: TrialResult) -> tuple[str, ...]:
