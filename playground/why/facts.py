@@ -97,7 +97,7 @@ def list_changes(before: World, after: World) -> Iterator[tuple[Variable, Any, A
     if after.nodes is before.nodes:
         return
     for pid, node in after.nodes.items():
-        if node is before.nodes[pid]:
+        if node is before.nodes.get(pid, node):  # a program's service starts on demand
             continue
         for path, part in stack(node):
             earlier = layer_at(before.nodes[pid], path) or part

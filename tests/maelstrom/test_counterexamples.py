@@ -6,9 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from playground.protocol import Map
+from playground.values import replace
 from playground.why import analysis
+from playground.why.facts import list_changes
 from tests.cli.running import Cli
-from tests.maelstrom.programs import EXAMPLES, echo_program, opened, violations
+from tests.maelstrom.programs import EXAMPLES, echo_program, opened, violations, wrap
 
 STALE_READ = "fuzz", EXAMPLES / "counter_stale_read.py", "-wg-counter", "--nodes=2", "--save=a.toml"
 
@@ -148,6 +151,21 @@ def test_a_timed_failure_that_needs_more_stale_answers_than_finish_gives_is_conf
     assert found["violation"]["confirmed"] and len(found["why"]["stale_answers"]) >= reads
     assert any(f"ask {store} Lag" in line for line in found["violation"]["trace"])
     assert cli("play", "a.toml", "--allow-programs").status == 0
+
+
+@pytest.mark.slow
+def test_an_executable_gets_a_replay_for_each_lag(cli: Cli) -> None:
+    source = echo_program(READS_REPEATEDLY.replace("STORE", "'seq-kv'").replace("READS", "2"))
+    options = "--nodes=2", "--time=30", "--save=a.toml", "--json"
+    found = cli("fuzz", wrap(source), "-wg-counter", *options).json["violation"]
+    assert found["confirmed"] and any("ask seq-kv Lag" in line for line in found["trace"])
+
+
+def test_a_service_that_starts_in_a_step_has_no_changes() -> None:
+    session = opened("counter_stale_read.py", "g-counter", "ask c0 add delta=1", "finish", nodes=1)
+    after = session.world
+    before = replace(after, nodes=Map({"n0": after.nodes["n0"], "c0": after.nodes["c0"]}))
+    assert "seq-kv" in after.nodes and not list(list_changes(before, after))
 
 
 @pytest.mark.parametrize("reads", [2, 3])

@@ -97,6 +97,8 @@ class ProgramReduction:
         subject = self._subject
         workload = subject.workload
         length = None  # of the run before `finish`; None until it gets there
+        if subject.real_time:  # it cannot branch off from an earlier attempt
+            subject.forget_runs()
         run = SteppedRun(subject.start.world, [self._failure.property], poll)
         try:
             for action in actions:
@@ -119,7 +121,8 @@ class ProgramReduction:
         except (Stopped, KeyboardInterrupt):
             self._doubt = "The replay was stopped before its end."
         finally:
-            if self._failure.world is None and not lag:  # keep the plainest attempt, to show it
+            # Keep the plainest attempt that can still be replayed, to show it.
+            if self._failure.world is None and (subject.real_time or not lag):
                 self._failure = replace(self._failure, actions=tuple(run.actions[:length]))
 
     def shrink(self, poll: Poll) -> Iterator[int]:
