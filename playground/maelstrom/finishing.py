@@ -214,7 +214,7 @@ class _VirtualCluster(_SteppedCluster):
         self._waited = {
             node.pid: max(began[node.pid] + elapsed - node.clock, 0)
             for node in run.nodes
-            if node.deadline is not None
+            if node.deadline is not None and node.shims > 2  # a saved run keeps its steps
         }
 
     def provoke_retransmissions(self) -> None:

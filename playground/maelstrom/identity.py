@@ -9,7 +9,8 @@ from playground.values import Record
 
 SHIMS_VERSION = 3
 """The newest version of the random values, process ids and clocks that programs see. Version 3
-differs from 2 only in the service lww-kv, and in stopping a Go program that needs files."""
+differs from 2 only in lww-kv, the pauses of `finish`, and stopping a Go program that needs files.
+"""
 
 EPOCH = 1_700_000_000
 LIFETIME_SECONDS = 3_600

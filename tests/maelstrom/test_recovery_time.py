@@ -108,3 +108,10 @@ def test_gossip_converges_if_its_period_is_within_the_recovery_time(file, period
     program.write_text(SOURCES[file].replace("PERIOD", str(period)))
     session = opened(program, "g-set", "ask c0 add element=1", "finish", nodes=2)
     assert [*violations(session)] == (["converged"] if period > 10_000 else [])
+
+
+def test_a_run_that_was_saved_with_version_2_keeps_its_ending():
+    program = Path("node.py").resolve()
+    program.write_text(SOURCES["node.py"].replace("PERIOD", "8000"))
+    session = opened(program, "g-set", "ask c0 add element=1", "finish", nodes=2, shims=2)
+    assert [*violations(session)] == ["converged"]
