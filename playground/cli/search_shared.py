@@ -255,11 +255,14 @@ def _list_flag_words(flag: str, value: object) -> list[str]:
 def write_command(ctx: typer.Context, **changes: object) -> str:
     """Return the command as it was typed, but with these values of some flags. () omits one."""
     target = [ctx.params["target"]] if ctx.params["target"] else []
+    arguments = [*(ctx.params.get("arguments") or ())]
+    if ctx.params.get("bin_"):  # then every word is an argument of that program
+        target, arguments = [], [*target, *arguments]
     flags = _list_typed_flags(ctx, ctx.params.keys() - {"target", "arguments", *changes})
     for name, value in changes.items():
         flags += _list_flag_words(f"--{name}", value)
-    arguments = ["--", *ctx.params["arguments"]] if ctx.params.get("arguments") else []
-    return join(["playground", str(ctx.info_name), *target, *flags, *arguments])
+    ending = ["--", *arguments] if arguments else []
+    return join(["playground", str(ctx.info_name), *target, *flags, *ending])
 
 
 def write_other_command(ctx: typer.Context, name: str, *further: str) -> str:

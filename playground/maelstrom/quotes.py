@@ -44,10 +44,10 @@ def _quote_last_request(world: World) -> Iterator[str]:
         yield f"{node.pid} answered {request} with {op.error}{_quote_text(body_of(node.answer))}."
     else:
         yield f"{node.pid} did not answer {request}."
-    lines = join_log(node.past).strip().splitlines() if node.past else []
-    if lines:
+    log = join_log(node.past).strip() if node.past else ""
+    if log and not describe_logged_error(log):  # which says more than the end of a stack trace
         yield f"The last lines of {node.pid} on stderr:"
-        yield from (f"| {excerpt(line, MAX_LENGTH)}" for line in lines[-LOG_LINES:])
+        yield from (f"| {excerpt(line, MAX_LENGTH)}" for line in log.splitlines()[-LOG_LINES:])
 
 
 def _quote_logged_error(world: World) -> Iterator[str]:

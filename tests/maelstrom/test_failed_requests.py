@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -44,7 +45,22 @@ def test_a_request_without_an_answer_is_explained_by_the_log(cli):
     write_counter(MISSPELT_ADD, LOGS)
     report = cli(*FUZZ, "--json").json
     assert report["verdict"] == "failed" and "got no answer" in report["complaints"][0]
-    assert "| NameError: name 'amuont' is not defined" in report["notes"]
+    [_unanswered, logged] = report["notes"]
+    assert logged.startswith("n0 logged NameError: name 'amuont' is not defined (node.py:")
+
+
+def test_a_log_without_an_exception_is_quoted_by_its_last_lines(cli):
+    write_counter(MISSPELT_ADD, 'print("oops,", error, file=sys.stderr)')
+    assert "| oops, name 'amuont' is not defined" in cli(*FUZZ, "--json").json["notes"]
+
+
+def test_a_pass_counts_its_failed_requests_and_suggests_the_same_program(cli):
+    write_counter('total += body.get("delta", 0) if body.get("delta") != 3 else amuont', ANSWERS)
+    ran = cli(
+        "fuzz", "-wg-counter", "--bin=node.py", "--nodes=1", "--time=0", "--rate=20", "--", "x"
+    )
+    assert ran.status == 0 and re.search(r"succeeded; \d+ got crash", ran.out)
+    assert re.search(r"Next: playground fuzz --.* -- x\n", ran.out)
 
 
 def test_a_failed_request_is_not_saved_as_a_test(cli):

@@ -93,6 +93,7 @@ class TimedSchedule:
     duplication  the share of messages between nodes that arrive twice
     lag          how many old answers in a row seq-kv gives to each final read; at least one
     is_full      it is Maelstrom's whole test: with its mix of requests and its 10 s of recovery
+    early_checks after these numbers of events the history is checked, and a violation ends the run
     """
 
     events: tuple[TimedInput, ...]
@@ -103,6 +104,7 @@ class TimedSchedule:
     duplication: float = 0
     lag: int = 0
     is_full: bool = False
+    early_checks: tuple[int, ...] = ()
 
 
 def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str) -> TimedSchedule:

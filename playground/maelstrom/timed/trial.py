@@ -34,7 +34,6 @@ from playground.maelstrom.settling import (
     settle,
 )
 from playground.maelstrom.timed.cluster import NodeMisbehaved, SlowMachine, TimedCluster
-from playground.maelstrom.timed.hosts import VirtualHosts
 from playground.maelstrom.timed.measures import Measures, has_succeeded, measure
 from playground.maelstrom.timed.schedule import Restart, TimedInput, TimedPartition, TimedSchedule
 from playground.maelstrom.workloads.base import History, Undecided, Workload
@@ -42,9 +41,6 @@ from playground.protocol import Pid, Property
 
 IMPATIENCE = 0.3
 """In a short run, how often a waiting client may be given a new request, so that more overlap."""
-
-EARLY_CHECKS = (500, 4_000)
-"""After this many inputs a run in virtual time is checked, which spares a failing one the rest."""
 
 
 class _Position(NamedTuple):
@@ -206,7 +202,7 @@ class TimedTrial:
         cluster = self._cluster
         schedule = self._schedule
         for number, (at, planned) in enumerate(schedule.events):
-            if number in EARLY_CHECKS and isinstance(cluster.hosts, VirtualHosts):
+            if number in schedule.early_checks:
                 with suppress(Undecided):
                     if self._find_violation(None):
                         return False

@@ -11,6 +11,7 @@ Maelstrom's options, such as the request rate, and asks for its full test as one
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
@@ -48,6 +49,9 @@ Progress = Callable[[Status], None]
 
 REPEAT_SECONDS = 30
 """The time for finding a run that shows a complaint."""
+
+EARLY_CHECKS = (500, 4_000)
+"""These spare a timed run the rest of its time, if only its verdict is wanted."""
 
 
 def fuzz_program(
@@ -104,6 +108,8 @@ def _list_notes(subject: Subject) -> Iterator[str]:
     wait = subject.program.uncovered_wait
     if wait and subject.real_time:
         yield f"It ran in real time, because virtual time does not cover {wait}."
+        if wait == "files":
+            yield "Each run finds the files that earlier runs have left, which can make it fail."
     elif wait:
         yield f"Virtual time does not cover {wait}; also try --set real_time=true."
     if not subject.program.sends_ids:
@@ -207,18 +213,19 @@ class _ProgramCampaign:
         subject = self._subject
         subject.program.stop()
         unlimited = replace(self._budget, seconds=inf, steps=inf)
-        sampler = TimedSampler(subject, [self._draw_full_test(load)], unlimited)
+        schedule = replace(self._draw_full_test(load), early_checks=EARLY_CHECKS)
+        sampler = TimedSampler(subject, [schedule], unlimited)
         with suppress(CannotStep):
             Campaign(sampler, unlimited, self._progress).sample()
         outcome = sampler.last
-        if outcome is None:
+        if outcome is None or _is_doubtful(subject):
             return
         counts = CheckCounts(subject.workload, ())
         counts.count_history(outcome.operations)
         if outcome.violation:
             ending = f"fails too: it violates {outcome.violation.property.name}"
-        elif outcome.abandoned:
-            ending = f"gave up, because {outcome.abandoned}"
+        elif reason := outcome.abandoned or outcome.undecided:
+            ending = f"gave up, because {reason}"
         elif counts.list_complaints() or not outcome.is_available:
             ending = "fails too: too few requests succeed"
         else:
@@ -239,7 +246,8 @@ class _ProgramCampaign:
         if outcome.abandoned or outcome.undecided or outcome.measures is None:
             self._result = replace(self._result, is_timed_run_undecided=True)
             return []
-        timed = TimedReport(schedule.load, subject.real_time, outcome.measures)
+        errors = Counter(op.error for op in outcome.operations if op.outcome != "ok")
+        timed = TimedReport(schedule.load, subject.real_time, outcome.measures, errors)
         self._result = replace(self._result, timed=timed)
         return complain_of_availability(outcome)
 

@@ -30,6 +30,7 @@ class TimedReport:
     load: Load
     real_time: bool
     measures: Measures
+    errors: Counter[str]  # of the operations that failed
 
     def describe(self) -> list[str]:
         """Return a heading, and then one line for each figure."""
@@ -37,10 +38,12 @@ class TimedReport:
         measures = self.measures
         latency = f", latency {load.latency:g} ms" if load.latency else ""
         clients = format_count(load.concurrency, "client")
+        errors = f"; {describe_errors(self.errors)}" if self.errors else ""
         lines = [
             f"Timed run, {load.time_limit:g} s of {'real' if self.real_time else 'virtual'} time, "
             f"{clients}, rate {load.rate:g}/s{latency}:",
-            f"operations: {measures.operations:,}, of which {measures.succeeded:,} succeeded",
+            f"operations: {measures.operations:,}, of which {measures.succeeded:,} succeeded"
+            f"{errors}",
             f"messages per operation: {measures.messages_per_operation:.2f}, without the clients'",
             *_describe_latencies("stable latency", measures.stable),
             *_describe_latencies("response time", measures.response),
