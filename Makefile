@@ -1,9 +1,8 @@
-# `make play` needs Python 3.11 or newer, and nothing else: what it installs goes into .venv.
+# `make play` needs Python 3.15 or newer, and nothing else: what it installs goes into .venv.
 # ARGS is passed on:  make play ARGS=consensus/paxos    make test ARGS=tests/protocols/test_paxos.py
 
 VENV ?= .venv
 PYTHON ?= .ci/python
-VERSIONS ?= 3.11 3.12 3.13 3.14 3.15
 BIN := $(VENV)/bin
 
 # On Windows, run make from Git Bash. The tests read and write text as UTF-8.
@@ -12,7 +11,7 @@ BIN := $(VENV)/Scripts
 export PYTHONUTF8 := 1
 endif
 
-.PHONY: help play test thorough lint check coverage slow pythons mutants bench docs manual clean
+.PHONY: help play test thorough lint check coverage slow mutants bench docs manual clean
 
 help:
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-8s %s\n", $$1, $$2 }' Makefile
@@ -47,9 +46,6 @@ coverage: $(VENV)/.dev ## the quick and thorough tests, and the lines that none 
 slow: $(VENV)/.dev ## the tests that `make check` leaves out; ARGS=--resume goes on after a stop
 	$(PYTEST) -m slow -p tests.resuming --timeout 1200 $(ARGS)
 
-pythons: ## the tests that depend on Python's version, on each of VERSIONS="3.11 3.12 3.13 3.14 3.15"
-	@MAKE="$(MAKE_COMMAND)" .ci/pythons "$(VENV)/pythons" "$(VERSIONS)" $(ARGS)
-
 mutants: $(VENV)/.dev ## changes in a protocol that its tests do not notice: ARGS=consensus/paxos
 	"$(BIN)/python" -m tests.mutants $(ARGS)
 
@@ -70,7 +66,7 @@ clean: ## remove .venv and all caches
 # The stamps make a second start immediate, and a changed pyproject.toml install again.
 # uv is faster, but knows nothing of pip's configuration: if it fails, pip has the last word.
 define install
-	@"$(BIN)/python" -c "import sys; sys.exit(sys.version_info < (3, 11))" 2>/dev/null \
+	@"$(BIN)/python" -c "import sys; sys.exit(sys.version_info < (3, 15))" 2>/dev/null \
 	|| $(PYTHON) -m venv --clear "$(VENV)"
 	@echo "Installing into $(VENV) ..."
 	@uv pip install --quiet --python "$(BIN)/python" --editable "$(1)" 2>/dev/null \

@@ -96,7 +96,7 @@ def _fails_within(seconds: float, session: Session, seed: int) -> bool:
     try:
         budget = Budget(seconds, clock=process_time)
         return bool(fuzz(session, Scope(seed=seed), budget, stop_at_failure).violation)
-    except (_Failed, FailingRun):
+    except _Failed, FailingRun:
         return True
 
 
@@ -167,7 +167,7 @@ def judge(bug: Planted, done: int, rounds: int) -> Result:
             signal.setitimer(signal.ITIMER_PROF, ROUND_SECONDS)
             if found := _find_witness(bug, points, number):
                 return _confirm(bug, found) | {"rounds": number + 1}
-    except (CannotStep, FailingRun):
+    except CannotStep, FailingRun:
         return {"outcome": "raises"}
     except BadInput as error:  # such as a run that the notation cannot repeat
         return {"outcome": "open", "rounds": rounds, "error": str(error)}

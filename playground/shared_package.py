@@ -8,7 +8,7 @@ only modules that Python has loaded by then, and not even `__future__`.
 
 import os
 import sys
-from importlib.machinery import ModuleSpec, PathFinder
+from importlib import machinery  # to import names from it would load `warnings`
 
 PACKAGE = "protocols"
 
@@ -19,12 +19,15 @@ _ROOT = os.path.dirname(os.path.dirname(__file__))  # noqa: PTH120
 class _NamesakeFinder:
     """Finds a module that the imported `protocols` lacks in the other packages of that name."""
 
-    def find_spec(self, name: str, path: object, target: object = None) -> ModuleSpec | None:
+    def find_spec(
+        self, name: str, path: object, target: object = None
+    ) -> machinery.ModuleSpec | None:
         parents = name.split(".")[:-1]
         if parents[:1] != [PACKAGE]:
             return None
         roots = [_ROOT, *map(str, sys.path)]
-        return PathFinder.find_spec(name, [os.path.join(root, *parents) for root in roots])  # noqa: PTH118
+        folders = [os.path.join(root, *parents) for root in roots]  # noqa: PTH118
+        return machinery.PathFinder.find_spec(name, folders)
 
 
 def share_package_name() -> None:

@@ -123,33 +123,33 @@ class Map(dict[K, V]):
         return text(self)
 
 
-def _wrap_sorted(items: dict[K, V]) -> Map[K, V]:
+def _wrap_sorted[K, V](items: dict[K, V]) -> Map[K, V]:
     """Build a Map from items that are already sorted."""
     result: Map[K, V] = Map.__new__(Map)
     dict.update(result, items)
     return result
 
 
-def _sort_by_key(items: dict[K, V]) -> dict[K, V]:
+def _sort_by_key[K, V](items: dict[K, V]) -> dict[K, V]:
     """Return the items sorted by key: the same dict if they already are."""
     keys = _sort_items(items)
     return items if keys == [*items] else {key: items[key] for key in keys}
 
 
-def _fix_values(items: Mapping[K, V]) -> dict[K, V]:
+def _fix_values[K, V](items: Mapping[K, V]) -> dict[K, V]:
     """Apply `fixed` to the values. A plain dict that needs no change is returned as it is."""
     if type(items) is dict and UNFIXED_TYPES.isdisjoint(map(type, items.values())):
         return items
     return {key: fixed(value) for key, value in items.items()}
 
 
-def _sort_items(items: Collection[V]) -> list[V]:
+def _sort_items[V](items: Collection[V]) -> list[V]:
     """Sort items by `<` where that is a total order, and otherwise by their text."""
     by_text = not _SCALAR_TYPES.issuperset(map(type, items)) and any(map(_holds_sets, items))
     key: Any = text if by_text else None
     try:
         return sorted(items, key=key)
-    except (TypeError, AttributeError):  # items of different types are not comparable
+    except TypeError, AttributeError:  # items of different types are not comparable
         return sorted(items, key=_sort_key)
 
 
@@ -345,7 +345,7 @@ def format_time(time: Instant) -> str:
     return text(round(time, 2) or round(time, 4) or round(time, 9))  # a short time is not zero
 
 
-def naturally(values: Iterable[V]) -> list[V]:
+def naturally[V](values: Iterable[V]) -> list[V]:
     """Sort in natural order, in which a2 comes before a10."""
     return sorted(values, key=lambda value: _natural(repr(value)))
 

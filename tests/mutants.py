@@ -24,7 +24,7 @@ from itertools import pairwise
 from multiprocessing import get_context
 from pathlib import Path
 from random import Random
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import pytest
 
@@ -59,8 +59,6 @@ PATIENCE = 120
 """Processor seconds for the tests of one protocol; a change that makes them endless is noticed."""
 
 BOUNDARIES = {ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt}
-
-T = TypeVar("T")
 
 
 class Mutant(NamedTuple):
@@ -261,7 +259,7 @@ def outcomes(protocol: str, module: str, source: str, runs: list[Run]) -> list[C
 # ---- the command
 
 
-def apart(function: Callable[..., T], *arguments: Any) -> T:
+def apart[T](function: Callable[..., T], *arguments: Any) -> T:
     """In a process of its own, which may import changed protocols.  Raises BrokenProcessPool."""
     with ProcessPoolExecutor(1, get_context("fork"), confine) as pool:
         return pool.submit(function, *arguments).result()

@@ -20,29 +20,25 @@ defaults:
 jobs:
   make:
     if: github.event_name != 'schedule'
-    name: make ${{ matrix.run.target }}, Python ${{ matrix.run.python }}, ${{ matrix.system }}
+    name: make ${{ matrix.target }}, ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, macos-latest, windows-latest]
-        run:
-          - { target: test, python: "3.11" } # `check` includes it, but it answers sooner
-          - { target: check, python: "3.11" }
-          - { target: pythons, python: "3.11" }
-          - { target: pythons, python: "3.12" }
-          - { target: pythons, python: "3.13" }
-          - { target: pythons, python: "3.14" }
-          - { target: pythons, python: "3.15" }
+        target: [test, check] # `check` includes `test`, which answers sooner
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: ${{ matrix.run.python }}
+          python-version: "3.15"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - if: runner.os == 'Windows'
         run: choco install make --no-progress
-      - run: make ${{ matrix.run.target }} PYTHON=python VERSIONS=${{ matrix.run.python }}
+      - run: make ${{ matrix.target }} PYTHON=python
 
   slow:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -53,7 +49,10 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - uses: actions/setup-go@v6
         with:
           go-version: "1.21"

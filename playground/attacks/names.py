@@ -14,7 +14,6 @@ from functools import lru_cache
 from types import ModuleType
 from typing import Any
 
-from playground.protocol.accidents.sources import parse_python
 from playground.protocol.typed_values import (
     arguments_of,
     has_mark,
@@ -88,8 +87,8 @@ def _to_words(name: str) -> str:
 def _read_annotations(module: ModuleType | None) -> Annotations:
     """Return a module's annotations by (class, field), and its aliases' arguments by type."""
     try:
-        body = parse_python(inspect.getsource(module)).body if module else []
-    except (OSError, TypeError, SyntaxError):  # it has no source, or the file has changed
+        body = ast.parse(inspect.getsource(module)).body if module else []
+    except OSError, TypeError, SyntaxError:  # it has no source, or the file has changed
         return {}
     found: Annotations = {}
     for statement in body:

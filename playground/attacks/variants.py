@@ -20,7 +20,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.attacks.forger import (
     INVENTED_VALUES,
@@ -48,8 +48,6 @@ from playground.protocol.execution import copy_in_handler, find_handling_layer, 
 from playground.protocol.typed_values import has_mark
 from playground.text.english import add_article
 from playground.text.syntax_trees import BracketedItems, Tree
-
-T = TypeVar("T")
 
 Variant = tuple[str, Draft]
 """A title for the user, such as "Claim a later term", and the changed message."""
@@ -235,7 +233,7 @@ def _with_article(name: str) -> str:
     return f"the {name}" if is_noun else name
 
 
-def interleave(sources: Sequence[Iterator[T]]) -> Iterator[T]:
+def interleave[T](sources: Sequence[Iterator[T]]) -> Iterator[T]:
     """Yield the first of each source, then the second of each, and so on."""
     sources = list(sources)
     while sources:

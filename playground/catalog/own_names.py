@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields
 from types import FunctionType
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from playground.catalog.modules import import_sibling, list_classes
 from playground.catalog.role_code import find_mentions, list_methods, list_strings
@@ -173,7 +173,7 @@ def rename(value: Any, kind: Any, names: Names) -> Any:
 
 def rename_ask(ask: Ask, names: Names) -> Ask:
     pid, *inputs = ask
-    return (names.get(pid, pid), *rename(tuple(inputs), Any, names))
+    return cast("Ask", (names.get(pid, pid), *rename(tuple(inputs), Any, names)))
 
 
 def rename_showpiece(piece: Showpiece, names: Names) -> Showpiece:

@@ -13,7 +13,6 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from playground.protocol.accidents.sources import parse_python
 from playground.shared_package import PACKAGE
 
 SIBLING_ENDINGS = ("_wrong", "_traitor")
@@ -82,8 +81,8 @@ def needs_package(path: Path, member: Member) -> bool:
 def _list_imports(file: Path) -> Iterator[str]:
     """Yield the dotted names that a file may import as modules; a relative one starts with "."."""
     try:
-        tree = parse_python(file.read_bytes())
-    except (OSError, SyntaxError, ValueError):  # importing it reports that
+        tree = ast.parse(file.read_bytes())
+    except OSError, SyntaxError, ValueError:  # importing it reports that
         return
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):

@@ -38,7 +38,7 @@ def file_of(module: str) -> Path | None:
     top, *rest = module.split(".")
     try:
         spec = find_spec(top)  # imports nothing, and knows editable installs, unlike sys.path
-    except (ImportError, ValueError):
+    except ImportError, ValueError:
         return None
     if spec is None:
         return None

@@ -71,7 +71,7 @@ def refuse_bare_program(path: Path) -> None:
     """Raise BadInput for a program that was named as a protocol.  Importing it would hang."""
     try:
         source = path.read_bytes() if path.suffix in SUFFIXES else None
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return
     if source is None or re.search(_SIGNS_OF_PROTOCOL, source):
         return

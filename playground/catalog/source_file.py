@@ -11,8 +11,6 @@ from itertools import islice
 from pathlib import Path
 from types import ModuleType
 
-from playground.protocol.accidents.sources import parse_python
-
 WAIVER = "# unused"
 """The comment on a definition that is left out of force on purpose."""
 
@@ -31,7 +29,7 @@ class SourceFile:
         with suppress(OSError, SyntaxError, ValueError):
             # The loader of a protocol file has the text that runs, even after an edit.
             source = getattr(module.__loader__, "source", None) or Path(self.path).read_bytes()
-            self.tree = parse_python(source)
+            self.tree = ast.parse(source)
             self._lines = source.splitlines()
 
     def has_comment(self, comment: str, first: int, last: int | None = None) -> bool:

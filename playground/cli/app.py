@@ -104,11 +104,17 @@ class PlaygroundCommand(TyperCommand):
         return next(each for each in self.params if each.param_type_name == "argument")
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
-        """Show required arguments without braces, as man pages do."""
-        return [piece.strip("{}") for piece in super().collect_usage_pieces(ctx)]
+        """Show the arguments as they are declared, without Typer's further brackets."""
+        arguments = (each for each in self.params if each.param_type_name == "argument")
+        return ["[OPTIONS]", *map(_spell_argument, arguments)]
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         _write_parameters(self, ctx, formatter)
+
+
+def _spell_argument(argument: Any) -> str:
+    name: str = argument.metavar
+    return name if argument.required or name.startswith("[") else f"[{name}]"
 
 
 def _list_program_arguments(values: Mapping[str, Any]) -> list[str]:
@@ -126,7 +132,8 @@ def _write_parameters(command: Any, ctx: Any, formatter: Any) -> None:
     for parameter in command.get_params(ctx):
         if record := parameter.get_help_record(ctx):
             if parameter.param_type_name == "argument":
-                arguments.append(record)
+                _name_and_type, text = record
+                arguments.append((parameter.metavar, text))
             else:
                 options[long_flags(parameter)[0]] = record
     groups = OPTION_GROUPS.get(command.name, {})

@@ -10,7 +10,7 @@ from playground.catalog.parts import Until
 from playground.catalog.spelling import has_phrase
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
-from playground.cli.options import JSON, UntilOption, Verbose, argument, check_speed, option
+from playground.cli.options import JSON, UntilOption, Verbose, argument, option
 from playground.cli.out import EXIT_FAILED, EXIT_OK, print_json, print_warning
 from playground.text.errors import BadInput
 from playground.text.shell import quote
@@ -52,7 +52,6 @@ def command(
 
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
-    check_speed(speed, "steps")
     lane = lane or []
     if not script:
         script, *lane = _require_script(lane)

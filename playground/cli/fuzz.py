@@ -153,7 +153,7 @@ def command(
     is_time_given = time is not None
     if time is None:
         time = SECONDS_BEFORE_TIMED_RUN if timed_run else DEFAULT_SECONDS
-    destination = shared.check_options(time, save, force, is_default=not is_save_given)
+    destination = shared.check_options(save, force, is_default=not is_save_given)
     jobs = _choose_jobs(jobs, cluster)
 
     reported = ctx.with_resource(shared.hold_warnings(as_json))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import os
 import sys
 from collections.abc import Sequence
@@ -73,7 +72,7 @@ def command(
     from playground.teaching.grading.submissions import collect
     from playground.teaching.grading.worker import JobLimits
 
-    _check_options(as_json, as_csv, time)
+    _check_options(as_json, as_csv)
     challenges = [name for name in challenge or () if name]
     if not (file or challenges):
         raise BadInput("missing argument 'FILE...'; try playground grade --help")
@@ -95,11 +94,9 @@ def command(
     return _print_report(rows, chosen, warnings, as_json, as_csv)
 
 
-def _check_options(as_json: bool, as_csv: bool, time: float) -> None:
+def _check_options(as_json: bool, as_csv: bool) -> None:
     if as_json and as_csv:
         raise BadInput("--json and --csv can't be combined; choose one")
-    if math.isnan(time):
-        raise BadInput("--time should be a number of seconds, not nan")
 
 
 def _is_one_unreadable_file(rows: list[GradeRow], submissions: Sequence[Submission]) -> bool:

@@ -116,8 +116,6 @@ def command(
     from playground.formats.jepsen.loading import load
     from playground.formats.timeline.reading import is_timeline, read_timeline
 
-    if not time > 0:  # also rejects nan
-        raise BadInput("--time needs a number of seconds above 0")
     if guarantee not in GUARANTEES:
         raise BadInput(describe_unknown("guarantee", guarantee, GUARANTEES))
     source = open_source(file)

@@ -24,7 +24,6 @@ from playground.catalog.idle_members import find_rival
 from playground.catalog.settings import parse_settings
 from playground.cli.out import print_text
 from playground.protocol import Role
-from playground.protocol.accidents.sources import parse_python
 from playground.protocol.role import kinds
 from playground.session.simulate_setups import list_values
 from playground.text.english import join_words
@@ -228,6 +227,6 @@ class ChangeDraft:
 
 def _list_globals(source: str, function: Any) -> Iterator[str]:
     """Yield the globals that a method uses, also in its decorators and annotations."""
-    names = (node.id for node in ast.walk(parse_python(source)) if isinstance(node, ast.Name))
+    names = (node.id for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name))
     local = {*function.__code__.co_varnames, *function.__code__.co_cellvars}
     return (n for n in dict.fromkeys(names) if n in function.__globals__ and n not in local)

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from itertools import takewhile
-from math import isnan
 from typing import Annotated, Any
 
 import typer
 
 from playground.catalog.parts import Until, parse_until
 from playground.cli import names
-from playground.text.errors import BadInput
 
 Completer = Callable[[str], Sequence[Any]]
 
@@ -45,11 +43,6 @@ def _parse(typed: Until) -> Until:
         return parse_until(str(typed))
     except ValueError as error:
         raise typer.BadParameter(str(error)) from None
-
-
-def check_speed(speed: float | None, unit: str) -> None:
-    if speed is not None and isnan(speed):  # nan passes the check of the range
-        raise BadInput(f"--speed should be a number of {unit} per second, not nan")
 
 
 JSON = Annotated[bool, typer.Option("--json", help="Print one JSON object.")]

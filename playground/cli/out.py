@@ -177,7 +177,7 @@ def are_streams_merged() -> bool:
     """Check whether stdout and stderr are the same terminal, pipe or file."""
     try:
         return os.path.sameopenfile(sys.stdout.fileno(), sys.stderr.fileno())
-    except (OSError, ValueError, AttributeError):  # one of them is closed, or is no file
+    except OSError, ValueError, AttributeError:  # one of them is closed, or is no file
         return False
 
 

@@ -12,7 +12,7 @@ from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.compare import comparison_json, open_comparison, print_comparison
 from playground.cli.interrupts import PartialResult, report_exception, report_interrupt
-from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, check_speed, option
+from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, option
 from playground.cli.out import (
     EXIT_BAD_INPUT,
     EXIT_FAILED,
@@ -55,8 +55,6 @@ def command(
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
     _check_seed(scenario, seed)
-    if not as_json:
-        check_speed(speed, "events")
     if len(scenario) == 1:
         if as_json:
             return _print_one_as_json(scenario[0], until, seed)

@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from inspect import Parameter, signature
 from pathlib import Path
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
 
 import typer
 
 from playground.checking.search.option_table import OPTIONS, Option
 from playground.cli.options import option, until_option
-
-C = TypeVar("C", bound=Callable[..., Any])
 
 
 def make_flag(row: Option) -> Any:
@@ -21,7 +19,7 @@ def make_flag(row: Option) -> Any:
     return typer.Option(*spellings, min=minimum, metavar=row.metavar or None, help=row.help)
 
 
-def with_search_options(command: C) -> C:
+def with_search_options[C: Callable[..., Any]](command: C) -> C:
     """Replace a command's `**` parameter by a flag for each option in the table."""
     declared = signature(command, eval_str=True)
     own = [p for p in declared.parameters.values() if p.kind != p.VAR_KEYWORD]

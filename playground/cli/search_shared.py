@@ -9,9 +9,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, redirect_stdout
 from dataclasses import replace
 from itertools import count
-from math import isnan
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 import typer
 
@@ -43,7 +42,6 @@ if TYPE_CHECKING:
     from playground.protocol.remarks import Remark
     from playground.session.session import Session
 
-P = TypeVar("P")
 
 LONGER = 5
 """The factor by which a suggested command raises a limit, since twice as much finds little more."""
@@ -56,17 +54,13 @@ class Destination(NamedTuple):
     force: bool
 
 
-def check_options(
-    time: float, save: Path | None, force: bool, is_default: bool = False
-) -> Destination | None:
+def check_options(save: Path | None, force: bool, is_default: bool = False) -> Destination | None:
     """Reject options that would otherwise fail only after the search.
 
     `is_default` says that the user has not chosen the name, so that another one will do.
     """
     from playground.checking.search.save_run import SIGNATURE
 
-    if isnan(time):
-        raise BadInput("--time should be a number of seconds, not nan")
     if save is None:
         return None
     if save.suffix.lower() not in (".toml", ".py"):
@@ -182,7 +176,7 @@ def _with_auth(session: Session, given: str) -> Model:
 
 
 @contextmanager
-def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]:
+def progress_line[P](describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]:
     """Show a progress line on stderr, if that is a terminal."""
     if not is_terminal(sys.stderr):
         yield lambda _: None

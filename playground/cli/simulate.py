@@ -87,8 +87,6 @@ def command(
     from playground.session.simulate import Plan
     from playground.session.simulate_setups import variations
 
-    _check_probability("--loss", loss)
-    _check_probability("--duplicate", duplicate)
     if schedule not in SCHEDULES:
         raise BadInput(describe_unknown("schedule", schedule, SCHEDULES))
     odds = Odds(loss, duplicate, parse_by_role("--crash", crash))
@@ -109,11 +107,6 @@ def command(
     if as_json:
         print_json(_report(summaries, vary, drawn))
     return EXIT_FAILED if _has_bug(summaries) else EXIT_OK
-
-
-def _check_probability(flag: str, value: float) -> None:
-    if not 0 <= value <= 1:  # also rejects nan
-        raise BadInput(f"{flag} should be a probability from 0 to 1, not {value}")
 
 
 def _run_plans(plans: Mapping[str, Plan], first_seed: int, runs: int) -> dict[str, Summary]:

@@ -40,6 +40,14 @@ MAELSTROM_ONLY_WORDS = (
 )
 """The flags of `maelstrom test` that have no counterpart, though some resemble another flag."""
 
+PLAIN_WORDS = {
+    "a valid number": "a number",
+    "a valid integer": "an integer",
+    "greater than or equal to": "at least",
+    "less than or equal to": "at most",
+}
+"""What Typer demands of a value, and the same in fewer words."""
+
 
 def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[str]:
     """Yield a warning for each option that takes one value and is given several."""
@@ -65,8 +73,9 @@ def describe_usage_error(bad: typer.TyperException) -> str:
     if isinstance(bad, NoSuchOption) and ctx:
         advice = _suggest_flag(bad.option_name, flags, ctx.info_name)
         message = f"{bad.message} ({advice})" if advice else bad.message
-    for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):
-        message = re.sub(f"a valid {name}( range)?", words, message)
+    message = re.sub(r"Invalid value for '(\S+)': Input (should be [^,]*).*", r"\1 \2", message)
+    for theirs, plain in PLAIN_WORDS.items():
+        message = message.replace(f"should be {theirs}", f"should be {plain}")
     message = re.sub(
         r"Got unexpected extra argument\(s\) \((.*)\)", r"unexpected argument \1", message
     )

@@ -77,7 +77,7 @@ def _call_handler(
 ) -> NodeStep:
     try:
         after, effects = run(before, call, clock)
-    except (Overrun, NotEnabled):
+    except Overrun, NotEnabled:
         raise
     except (Exception, SystemExit) as error:
         raise HandlerFailed(before.pid, event, error) from error

@@ -1,18 +1,13 @@
 """Persistent maps, in which every update returns a new map. Networks and sessions use them.
 
-The default is `immutables.Map`, a C implementation with structural sharing. It lacks wheels for
-Python 3.14 and for Windows on ARM. Without it, an update copies a small dict: the whole map, or one
-shard of a large one.
+An update copies a small dict: the whole map, or one shard of a large one.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from itertools import chain
-from typing import TYPE_CHECKING, Any, TypeVar
-
-K = TypeVar("K")
-V = TypeVar("V")
+from typing import Any, cast
 
 MAX_COPIED_SIZE = 100
 """The size up to which copying a whole dict is faster than finding and copying a shard."""
@@ -21,25 +16,27 @@ SHARD_COUNT = 251
 """A prime, so that keys at regular intervals spread over all shards."""
 
 
-class CopiedMap(dict[K, V]):
-    """A dict with the methods of `immutables.Map` that are used here."""
+class PersistentMap[K, V](dict[K, V]):
+    """A dict that is never changed. An update of a large one returns a ShardedMap, which has the
+    same methods for reading and updating.
+    """
 
     __slots__ = ("_hash",)
 
     _hash: int
 
-    def set(self, key: K, value: V) -> CopiedMap[K, V] | ShardedMap[K, V]:
+    def set(self, key: K, value: V) -> PersistentMap[K, V]:
         if len(self) > MAX_COPIED_SIZE:
-            return ShardedMap.of(self).set(key, value)
-        copy = CopiedMap(self)
+            return cast("PersistentMap[K, V]", ShardedMap.of(self).set(key, value))
+        copy = PersistentMap(self)
         copy[key] = value
         return copy
 
-    def delete(self, key: K) -> CopiedMap[K, V] | ShardedMap[K, V]:
+    def delete(self, key: K) -> PersistentMap[K, V]:
         """Return a copy without the key. Raises KeyError if it is missing."""
         if len(self) > MAX_COPIED_SIZE:
-            return ShardedMap.of(self).delete(key)
-        copy = CopiedMap(self)
+            return cast("PersistentMap[K, V]", ShardedMap.of(self).delete(key))
+        copy = PersistentMap(self)
         del copy[key]
         return copy
 
@@ -52,11 +49,11 @@ class CopiedMap(dict[K, V]):
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Omit the cached hash, which differs between processes."""
-        return CopiedMap, (dict(self),)
+        return PersistentMap, (dict(self),)
 
 
-class ShardedMap(Mapping[K, V]):
-    """A large persistent map, split into dicts by key hash. It equals a CopiedMap with the same
+class ShardedMap[K, V](Mapping[K, V]):
+    """A large persistent map, split into dicts by key hash. It equals a PersistentMap with the same
     items.
     """
 
@@ -110,15 +107,4 @@ class ShardedMap(Mapping[K, V]):
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Pickle without the shards, because key hashes differ between processes."""
-        return CopiedMap, (dict(self),)
-
-
-if TYPE_CHECKING:
-    from immutables import Map
-
-    PersistentMap = Map
-else:
-    try:
-        from immutables import Map as PersistentMap
-    except ImportError:
-        PersistentMap = CopiedMap
+        return PersistentMap, (dict(self),)

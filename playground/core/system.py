@@ -6,9 +6,9 @@ from collections.abc import Iterable, Sequence, Set
 from typing import Any, NoReturn, TypeVar
 
 from playground.core.network import Envelope
-from playground.protocol import Pid, Role
+from playground.protocol import Message, Pid, Role
 from playground.protocol.containment import NODE_LOOKUP_HINT
-from playground.protocol.observations import F, InFlight, M, Observation, Trace
+from playground.protocol.observations import F, InFlight, Observation, Trace
 
 R = TypeVar("R", bound=Role)
 
@@ -42,7 +42,7 @@ class SystemView:
         events: tuple[tuple[Pid, F], ...] = self.recorded(trace)
         return events
 
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+    def in_flight[M: Message](self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         kind = messages.kind
         envelopes = self.envelopes(messages)
         return [(e.src, e.dst, e.message) for e in envelopes if isinstance(e.message, kind)]

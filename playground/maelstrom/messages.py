@@ -159,7 +159,7 @@ def parse_line(line: str, src: Pid) -> tuple[Pid, JsonMessage]:
     """Return the receiver and the message of a line of output.  Raises ValueError with a phrase."""
     try:
         found = _DECODER.decode(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise ValueError("is not JSON; log to stderr instead") from None
     if not isinstance(found, dict):
         raise ValueError("is not a JSON object; log to stderr instead")

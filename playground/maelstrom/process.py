@@ -211,7 +211,7 @@ class Process:
         """Write a chunk of input, unless the program has stopped reading."""
         try:
             count = os.write(self._stdin, self._unsent[:CHUNK_BYTES])
-        except (BlockingIOError, BrokenPipeError):
+        except BlockingIOError, BrokenPipeError:
             return False
         del self._unsent[:count]
         self._written += count
@@ -385,7 +385,7 @@ class VirtualProcess(Process):
                 self._collect(USAGE_CHECK_MS)
         try:
             deadline, unflushed, threaded = map(int, self._control.recv(64).split())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             raise self._exit_error() from None
         self._deadline = None if deadline < 0 else deadline
         self._unflushed = bool(unflushed)

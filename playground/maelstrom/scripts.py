@@ -46,7 +46,7 @@ def read_start(path: Path) -> bytes:
     try:
         with path.open("rb") as file:
             return file.read(512)
-    except (FileNotFoundError, IsADirectoryError):  # the runtime reports a deleted file
+    except FileNotFoundError, IsADirectoryError:  # the runtime reports a deleted file
         return b""
 
 

@@ -15,12 +15,9 @@ from functools import lru_cache
 from inspect import unwrap
 from traceback import walk_tb
 from types import FrameType
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from playground.values import FixedSet, Record, text
-
-T = TypeVar("T")
-E = TypeVar("E", bound=BaseException)
 
 MAX_LINES = 1_000_000
 """Lines of protocol code that one call may execute.  Unlike a timeout, a count is reproducible."""
@@ -68,7 +65,7 @@ def is_accident(error: BaseException | None) -> bool:
     return error is not None and (isinstance(error, Accident) or is_accident(error.__cause__))
 
 
-def bounded(run: Callable[[], T], inputs: object = None, lines: int = 0) -> T:
+def bounded[T](run: Callable[[], T], inputs: object = None, lines: int = 0) -> T:
     """Call the pure function `run` with a limit on the number of lines that it may execute.
 
     Raises Overrun if it exceeds the limit. The function's own exceptions propagate. `inputs` are
@@ -96,7 +93,7 @@ def bounded(run: Callable[[], T], inputs: object = None, lines: int = 0) -> T:
     return run()
 
 
-def _run_with_limit(run: Callable[[], T], inputs: object, limit: int) -> T:
+def _run_with_limit[T](run: Callable[[], T], inputs: object, limit: int) -> T:
     total = 0
     frame_limit = 0  # 0 until a function runs long enough to need it
 
@@ -139,7 +136,7 @@ def is_protocol_module(name: str) -> bool:
     return package != "playground" and package not in sys.stdlib_module_names
 
 
-def point_at(error: E, function: Any, line: int = 0) -> E:
+def point_at[E: BaseException](error: E, function: Any, line: int = 0) -> E:
     """Locate an error in a function that is not running: at a line, or else at its definition."""
     if code := getattr(unwrap(function), "__code__", None):
         vars(error)["_location"] = code.co_filename, line or code.co_firstlineno

@@ -16,18 +16,11 @@ from collections import OrderedDict
 from collections.abc import Iterator, Set
 from functools import lru_cache
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any
 
 from playground.protocol.events import Event, Pid
 from playground.protocol.model import Auth
 from playground.values import Map, parts_of, text
-
-if TYPE_CHECKING:  # a bare `Signed` means `Signed[Any]`
-    from typing_extensions import TypeVar as _TypeVar
-
-    B = _TypeVar("B", default=Any)
-else:
-    B = TypeVar("B")
 
 Digest = str
 """The hash of a value."""
@@ -50,7 +43,7 @@ def digest(value: Any) -> Digest:
     return hashed
 
 
-class Signed(Event, Generic[B]):
+class Signed[B = Any](Event):
     """A `body` signed by the node `by`. A signed body forms a signature chain.
 
     The type parameter is the type of the body, as in `proofs: frozenset[Signed[Prepare]]`.

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.protocol.events import Event, Pid
 from playground.protocol.execution import stack
 from playground.protocol.observations import NodeStep, Told, Trace
 from playground.protocol.role import Role
-
-R = TypeVar("R", bound=Role)
 
 
 @dataclass(frozen=True)
@@ -31,7 +29,7 @@ class _StateHistory(Trace[Any]):
         return told
 
 
-def diary(role: type[R], entry: Callable[[R, Event | None], Any]) -> Trace[Any]:
+def diary[R: Role](role: type[R], entry: Callable[[R, Event | None], Any]) -> Trace[Any]:
     """Observe `(pid, entry(node, event))` after each event at a node of this role, unless the
     entry is None or equals the node's previous one.
     """

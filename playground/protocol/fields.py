@@ -6,11 +6,10 @@ from collections.abc import Callable, Container, Mapping
 from dataclasses import MISSING, Field, field
 from dis import opmap
 from types import FunctionType
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.values import fixed
 
-T = TypeVar("T")
 First = Callable[[Any], Any]
 """A function from a node to the initial value of one of its variables."""
 
@@ -20,13 +19,13 @@ GIVEN = "_given"
 """The attribute in which a node keeps the initial values that setup() passed."""
 
 
-def stable(default: T) -> T:
+def stable[T](default: T) -> T:
     """Declare a field in stable storage, which a crash does not reset."""
     default_field: T = field(default=default, metadata={"stable": True})
     return default_field
 
 
-def initially(first: Callable[[Any], T], kept: Callable[[Any], Any] | None = None) -> T:
+def initially[T](first: Callable[[Any], T], kept: Callable[[Any], Any] | None = None) -> T:
     """Declare a variable whose initial value is computed from the fields above it.
 
     Example: `state: Value = initially(lambda self: OBJECTS[self.kind].first)`. The value is

@@ -9,14 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
 from math import isqrt
-from typing import TypeVar
 
 from playground.protocol.events import Pid
 from playground.values import Map
 
 Graph = Map[Pid, tuple[Pid, ...]]
 Edge = tuple[Pid, Pid]
-T = TypeVar("T")
 
 
 def complete(pids: Sequence[Pid]) -> Graph:
@@ -104,7 +102,7 @@ def way(graph: Graph, src: Pid, dst: Pid) -> tuple[Pid, ...] | None:
     return paths.get(dst)
 
 
-def cycle(waits: Mapping[T, T]) -> list[T]:
+def cycle[T](waits: Mapping[T, T]) -> list[T]:
     """Return a cycle in a wait-for graph, or [] if there is none."""
     for first in waits:
         chain = [first]

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction, signature, unwrap
-from typing import Any, Concatenate, ParamSpec, TypeVar, overload
+from typing import Any, Concatenate, TypeVar, overload
 
 from playground.protocol.containment import point_at
 from playground.protocol.events import Event, Input, Message, Output, Pid, Tick, Timer
 
-P = ParamSpec("P")
 R = TypeVar("R")
 F = TypeVar("F", bound=Callable[..., None])
 
@@ -18,11 +17,11 @@ Heard = tuple[str, type[Event]]
 
 
 @overload
-def upon(
+def upon[**P](
     event: Callable[P, Message],
 ) -> Callable[[Callable[Concatenate[R, Pid, P], None]], Callable[Concatenate[R, Pid, P], None]]: ...
 @overload
-def upon(
+def upon[**P](
     event: Callable[P, Timer] | Callable[P, Input] | Callable[P, Output] | Callable[P, Tick],
 ) -> Callable[[Callable[Concatenate[R, P], None]], Callable[Concatenate[R, P], None]]: ...
 @overload

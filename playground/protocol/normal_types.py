@@ -14,9 +14,9 @@ Only `typed_values` uses this module. A type in normal form is one of these:
 from __future__ import annotations
 
 import builtins
-import inspect
 import sys
 import typing
+from annotationlib import Format, get_annotations
 from collections import abc
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
@@ -77,12 +77,7 @@ class Scope:
 
 def read_own(scope: Scope) -> dict[str, Any]:
     """Return the types that a function or the body of a class declares, by name."""
-    if sys.version_info >= (3, 14):  # annotations are evaluated now, and a name may be missing
-        from annotationlib import Format
-
-        written = inspect.get_annotations(scope.owner, format=Format.FORWARDREF)
-    else:
-        written = inspect.get_annotations(scope.owner)
+    written = get_annotations(scope.owner, format=Format.FORWARDREF)  # a name may be missing
     return {name: normalise(annotation, scope) for name, annotation in written.items()}
 
 

@@ -15,12 +15,12 @@ from playground.protocol.clashes import Dispute as Dispute
 from playground.protocol.clashes import Unchecked as Unchecked
 from playground.protocol.containment import bounded, in_plain_words, location, point_at
 from playground.protocol.declared import record_property
-from playground.protocol.events import Pid
+from playground.protocol.events import Message, Pid
 from playground.protocol.execution import pair_layers, stack
 from playground.protocol.labels import describe_distinctly, describe_in_full
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.non_verdicts import review_result
-from playground.protocol.observations import F, InFlight, M, Observation, Trace
+from playground.protocol.observations import F, InFlight, Observation, Trace
 from playground.protocol.role import Role
 from playground.values import Instant
 
@@ -48,7 +48,7 @@ class System(Protocol):
     def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
         """Return the events of a trace in order. The property must list the trace in `sees`."""
 
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+    def in_flight[M: Message](self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         """Return (sender, receiver, message) for each message in flight. The property must list
         `messages` in `sees`, as in sees=[transfers] for transfers = in_flight(Transfer).
         """

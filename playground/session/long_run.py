@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Sequence
 from inspect import GEN_CREATED, getgeneratorstate
 from time import perf_counter
-from typing import Generic, TypeVar
+from typing import TypeVar
 
 from playground.core import CannotStep
 from playground.session.history import RESTORED_STATES
@@ -31,7 +31,7 @@ class Cancelled(Exception):
     """Thrown into a task to stop it. Finished steps are kept and recorded."""
 
 
-class LongTask(Generic[T]):
+class LongTask[T]:
     """Drives a task in slices. Its session must not be used for anything else meanwhile.
 
     over    the task has finished or was stopped

@@ -201,7 +201,7 @@ class Resolver:
             oldest.setdefault(_identify_up_to_copies(flight.envelope, wanted), flight)
         return list(oldest.values())
 
-    def describe(self, command: c.S, among: Sequence[InFlightMessage]) -> c.S:
+    def describe[S: c.SelectingCommand](self, command: S, among: Sequence[InFlightMessage]) -> S:
         """Replace a command's id by the shortest selector of the same message, if there is one.
 
         There is none for the later of two identical copies.

@@ -13,10 +13,10 @@ from importlib.util import find_spec
 from playground.text.shell import chain_commands
 
 REQUIREMENTS = {
-    "cluster": {"distributed": "distributed>=2024.1"},
-    "go": {"wasmtime": "wasmtime>=25"},
+    "cluster": {"distributed": "distributed>=2027.1"},
+    "go": {"wasmtime": "wasmtime>=51"},
     "pptx": {"pptx": "python-pptx>=1.0.2,<2"},
-    "web": {"aiohttp": "aiohttp>=3.9", "textual_serve": "textual-serve>=1.1.2,<=1.1.3"},
+    "web": {"aiohttp": "aiohttp>=3.14", "textual_serve": "textual-serve==1.1.3"},
 }
 """The requirements of each extra that a command may need, by the module that each provides.
 

@@ -26,7 +26,7 @@ def parse_fraction(word: str) -> Fraction:
             number = Fraction(word)
             if abs(number) <= 10**MAX_EXPONENT:
                 return number
-    except (ValueError, ZeroDivisionError):
+    except ValueError, ZeroDivisionError:
         raise BadInput(f"{word} is not a number, such as 10, 0.5 or 1/3") from None
     raise BadInput(f"{word} is out of range; stay between 1e-{MAX_EXPONENT} and 1e{MAX_EXPONENT}")
 

@@ -95,8 +95,8 @@ class BaseApp(TypedAhead, RecoveringApp):
     def get_screen(self, screen: Any, screen_class: Any = None) -> Any:
         """Load a screen's style sheet when Textual looks the screen up, before it is mounted.
 
-        Textual loads it afterwards.  From Python 3.12 on its tasks start eagerly, so the widgets
-        that are mounted by then would stay unstyled.
+        Textual loads it afterwards.  Its tasks start eagerly, so the widgets that are mounted by
+        then would stay unstyled.
         """
         found = super().get_screen(screen, screen_class)
         if unread := [path for path in found.css_path if not self.stylesheet.has_source(str(path))]:

@@ -18,14 +18,11 @@ from functools import lru_cache
 from pathlib import Path
 from tokenize import TokenError
 from types import CodeType, FrameType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from playground.protocol import Role
-from playground.protocol.accidents.sources import parse_python
 from playground.protocol.execution import run_on_copy
 from playground.views.guards import Guard, find_guards
-
-T = TypeVar("T")
 
 MAX_CALLS = 60
 MAX_DEPTH = 6
@@ -77,7 +74,7 @@ class TracedCall:
         return self.code.co_qualname.rpartition("<locals>.")[2]
 
 
-def trace_handlers(run: Callable[[], T]) -> tuple[T, list[TracedCall]]:
+def trace_handlers[T](run: Callable[[], T]) -> tuple[T, list[TracedCall]]:
     """Return the result of `run` and the handlers that it called, in order."""
     tracer = _Tracer()
     previous = sys.gettrace()
@@ -170,9 +167,9 @@ def _read_source(code: CodeType, _file: str) -> Source:
     try:
         text, first = inspect.getsourcelines(code)
         # Dedenting fails on a string with unindented lines; a block around the method does not.
-        tree = parse_python(("if 1:\n" if text[0][0].isspace() else "\n") + "".join(text))
+        tree = ast.parse(("if 1:\n" if text[0][0].isspace() else "\n") + "".join(text))
         function = next(node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef))
-    except (OSError, SyntaxError, StopIteration, TokenError):
+    except OSError, SyntaxError, StopIteration, TokenError:
         return Source("", {}, {}, {})
     ast.increment_lineno(function, first - 2)  # the source began in line 2 of what was parsed
     docstring = " ".join((ast.get_docstring(function) or "").split())

@@ -169,7 +169,7 @@ def _decompress(packed: str) -> str:
     inflater = zlib.decompressobj()
     try:
         text = inflater.decompress(urlsafe_b64decode(f"{packed}=="), MAX_LENGTH).decode()
-    except (ValueError, zlib.error):
+    except ValueError, zlib.error:
         raise BadInput("its run is damaged; ask for the link again") from None
     if inflater.unconsumed_tail:
         raise BadInput("it is too long")

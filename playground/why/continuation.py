@@ -7,7 +7,7 @@ the verdicts agree. Here its steps are also recorded, and count against the budg
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from playground.protocol import Property
 from playground.session.budget import LOOKAHEAD_WORK, WorkBudget
@@ -19,8 +19,6 @@ from playground.why.run import ReplayedStep
 
 CYCLE_STEPS = 100
 """How many of its last steps are searched for a cycle, if a continuation was given up."""
-
-T = TypeVar("T")
 
 
 class Continuation(NamedTuple):
@@ -66,7 +64,7 @@ def continue_fairly(
     return Continuation(steps, future.state, bool(future.period), is_undecided)
 
 
-def _count(computation: Computation[T], spend: Callable[[], int]) -> Slices[T]:
+def _count[T](computation: Computation[T], spend: Callable[[], int]) -> Slices[T]:
     """Run a computation, and count each of its steps against the budget of replays."""
     while True:
         try:

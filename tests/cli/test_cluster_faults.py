@@ -247,7 +247,6 @@ def test_a_long_lived_worker_searches_the_edited_code(own_rig, tmp_path, what):
         ("missing", "needs the same packages and files"),
         ("playground", "(playground.core.step differs); install this one there"),
         ("older", "install this version of the playground there, and restart it"),
-        ("python", "the package immutables; use the same on both"),
     ],
 )
 def test_a_worker_with_other_code_is_refused_with_the_remedy(own_rig, tmp_path, what, remedy):
@@ -256,9 +255,6 @@ def test_a_worker_with_other_code_is_refused_with_the_remedy(own_rig, tmp_path, 
         edit(other, what)  # its code has a bug, which must not be reported
     elif what == "missing":
         (other / "pick_rule.py").unlink()
-    elif what == "python":
-        pytest.importorskip("immutables")
-        (other / "immutables.py").write_text("raise ImportError")
     else:
         shutil.copytree(ROOT / "playground", copy := other / "playground")
         (copy / "core/step.py").write_text((copy / "core/step.py").read_text() + "\n# changed\n")

@@ -62,7 +62,7 @@ def test_workers_give_the_result_of_one_process(cli, two_workers, command):
 @pytest.mark.parametrize(
     ("options", "message"),
     [
-        (["--time", "nan"], "number of seconds"),
+        (["--time", "nan"], "--time should be at least 0"),
         (["--property", "agrement"], "agreement"),
         (["--jobs", "2", "--cluster", "local"], "leave out --jobs"),
         (["--save", "found.txt"], ".toml or .py"),

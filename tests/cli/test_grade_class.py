@@ -160,7 +160,7 @@ def test_brightspace_may_write_the_date_in_other_ways(date, file):
 
 
 def test_the_time_limit_must_be_a_number(cli):
-    assert "not nan" in cli("grade", "task.toml", "--time", "nan").err
+    assert "--time should be at least" in cli("grade", "task.toml", "--time", "nan").err
 
 
 def test_only_the_challenge_option_runs_python(cli):

@@ -189,7 +189,7 @@ def test_the_models_that_help_names_are_those_there_are() -> None:
         (("nowhere.edn",), "nowhere.edn can't be read: No such file or directory"),
         (("{stale}", "--model", "registre"), "unknown model 'registre'; did you mean register?"),
         (("{stale}", "--model", "mutex"), ":1:1: unknown operation of a mutex 'write'"),
-        (("{stale}", "--time", "soon"), "'soon' is not a number"),
+        (("{stale}", "--time", "soon"), "--time should be a number"),
         (("{stale}", "--time", "nan"), "--time"),
         (("{stale}", "--time", "0"), "0"),
         (("{stale}", "--init", "[1"), "--init:1:1: the vector that begins here is never closed"),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -28,7 +27,6 @@ IMPORTS = """
 import typing
 from collections import abc
 from typing import *
-from typing_extensions import TypeAliasType
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Output, Pid, Record, Role
 from playground.protocol import System, Verdict, always, ranked, stable, upon
 T = TypeVar("T")
@@ -155,9 +153,8 @@ SPELLINGS = {
     "postponed": Spelling("{kind}", header=POSTPONED),
     "type checking": Spelling("{name}", "if TYPE_CHECKING:\n    {name} = {kind}", POSTPONED),
     "nested": Spelling("Final[Annotated[Same['{name}'], 0]]", ALIAS, POSTPONED),
+    "statement": Spelling("{name}", "type {name} = {kind}"),
 }
-if sys.version_info >= (3, 12):
-    SPELLINGS["statement"] = Spelling("{name}", "type {name} = {kind}")
 
 SYNONYMS = {
     "typing": {

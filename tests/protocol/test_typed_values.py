@@ -1,6 +1,5 @@
 """Reading declared types, and taking values apart by them, as ranks and forgeries do."""
 
-import sys
 from collections import abc
 from typing import (
     TYPE_CHECKING,
@@ -14,11 +13,11 @@ from typing import (
     NewType,
     Protocol,
     Self,
+    TypeAliasType,
     TypeVar,
 )
 
 import pytest
-from typing_extensions import TypeAliasType
 
 from playground.core.marks import survey
 from playground.protocol import Map, Pid, Record, Signed, ranked
@@ -168,7 +167,6 @@ def test_a_parameter_may_name_a_guarded_import_but_not_an_undefined_type():
         parameters_of(misspelt)
 
 
-@pytest.mark.skipif(sys.version_info < (3, 12), reason="the syntax is new in Python 3.12")
 def test_type_statements_may_be_generic_recursive_or_faulty():
     names = dict(globals())
     source = """

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, combinations, product
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
 from playground.core import (
@@ -23,8 +23,6 @@ from playground.core import (
 from playground.core.assumptions import find_breaches
 from playground.core.step import perform
 from playground.protocol import Input, Message, Pid, Role
-
-T = TypeVar("T")
 
 
 def started(protocol: ProtocolFile, asks: Iterable[tuple[Pid, Input]], **setup: Any) -> World:
@@ -51,7 +49,7 @@ def delivered(world: World) -> World:
     return world
 
 
-def subsets(of: Sequence[T], most: int | None = None) -> Iterator[tuple[T, ...]]:
+def subsets[T](of: Sequence[T], most: int | None = None) -> Iterator[tuple[T, ...]]:
     sizes = range(min(len(of), len(of) if most is None else most) + 1)
     return chain.from_iterable(combinations(of, size) for size in sizes)
 

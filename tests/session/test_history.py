@@ -90,7 +90,7 @@ def wander(line: History, choices: Iterable[tuple[str, int]]) -> list[State]:
             continue
         try:
             line.do(action)
-        except (NotEnabled, HandlerFailed):
+        except NotEnabled, HandlerFailed:
             assert line.state is states[-1]
             continue
         states.append(line.state)
@@ -140,7 +140,7 @@ def test_the_past_is_reported_as_it_happened(choices: list[tuple[str, int]]) -> 
         action = actions(line.state, last, which).get(kind)
         try:
             results += [line.do(action)] if action else []
-        except (NotEnabled, HandlerFailed):
+        except NotEnabled, HandlerFailed:
             continue
         assert line.again() == (results[-1] if results else None)
     assert [result for _, result in line.walk(1, line.step)] == results

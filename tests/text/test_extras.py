@@ -50,7 +50,7 @@ def test_an_extra_is_missing_until_all_its_modules_are_installed(advise):
 
 def test_powershell_gets_the_operator_that_runs_a_quoted_path(advise):
     python = f'& "{PYTHON}"'
-    expected = f'{python} -I -m ensurepip; {python} -P -m pip install "wasmtime>=25"'
+    expected = f'{python} -I -m ensurepip; {python} -P -m pip install "wasmtime>=51"'
     assert advise("go", set(), Shell.WINDOWS_POWERSHELL) == expected
 
 

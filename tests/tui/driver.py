@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from pathlib import Path
 from time import monotonic
-from typing import Any, ParamSpec
+from typing import Any
 
 from textual._context import visible_screen_stack
 from textual.pilot import Pilot
@@ -23,15 +23,13 @@ from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
 from tests.tui.clock import clock, run_ready_tasks
 
-P = ParamSpec("P")
-
 DUEL = "consensus/px_duel"
 
 PATIENCE = 150
 """The seconds after which a wait counts as a hang."""
 
 
-def on_screen(test: Callable[P, Awaitable[None]]) -> Callable[P, None]:
+def on_screen[**P](test: Callable[P, Awaitable[None]]) -> Callable[P, None]:
     """Run an async test in its own event loop."""
 
     @functools.wraps(test)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 from playground import core
 from playground.catalog.catalog import ProtocolFile
@@ -23,8 +23,8 @@ from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.node_names import name_text
 
-Properties: TypeAlias = str | Property | Iterable[str | Property] | None
-Inputs: TypeAlias = str | Ask | Iterable[str | Ask] | None
+type Properties = str | Property | Iterable[str | Property] | None
+type Inputs = str | Ask | Iterable[str | Ask] | None
 
 _INPUT_FORMS = 'text such as "p1 Propose value=A", or a tuple such as ("p1", Propose("A"))'
 

@@ -9,14 +9,14 @@ from functools import cached_property
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
-from typing import Any, TypeAlias
+from typing import Any
 
 from playground.catalog import catalog, program_names, protocol_index
 from playground.catalog.catalog import ProtocolFile
 from playground.protocol import Layers, Property
 from playground.text.errors import BadInput, shorten
 
-ProtocolLike: TypeAlias = str | os.PathLike[str] | ModuleType | ProtocolFile
+type ProtocolLike = str | os.PathLike[str] | ModuleType | ProtocolFile
 
 MAX_QUOTED_LENGTH = 80
 

@@ -227,8 +227,6 @@ def list_cached_properties(kind: Any) -> dict[str, cached_property[Any]]:
 
 def _find_pickling_methods(kind: type) -> list[Callable[[Any], Any]]:
     """Return the method by which a library's class, or such a base, describes an instance."""
-    if kind.__module__ == "itertools":  # Python 3.12 warns of these methods, and 3.14 has none
-        return []
     bases = [vars(base) for base in kind.__mro__[:-1] if not is_own(base)]
     return [base[name] for name in _PICKLING_METHODS for base in bases if name in base][:1]
 

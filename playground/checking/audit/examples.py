@@ -12,7 +12,7 @@ from typing import Any
 
 from playground.values import Map, fixed, parts_of
 
-Place = Hashable | type  # mypy confuses the hash of a class with that of its instances
+Place = Hashable | type | tuple[type, str]  # mypy confuses a class's hash with its instances'
 
 
 class Examples:

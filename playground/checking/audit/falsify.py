@@ -127,7 +127,7 @@ class _Attempt:
                 return False
             try:
                 outcome = self._try()
-            except (OutOfLines, EndlessLoop):
+            except OutOfLines, EndlessLoop:
                 return False
             if outcome == "error":
                 errors += 1

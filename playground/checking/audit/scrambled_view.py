@@ -17,9 +17,9 @@ from playground.checking.audit.trial import AuditRuns
 from playground.checking.model_checker.properties.view import ALL_FIELDS
 from playground.core import World
 from playground.core.system import SystemView
-from playground.protocol import Instant, Map, Pid, Role
+from playground.protocol import Instant, Map, Message, Pid, Role
 from playground.protocol.execution import with_fields
-from playground.protocol.observations import InFlight, M, Observation, granted
+from playground.protocol.observations import InFlight, Observation, granted
 from playground.values import replace
 
 R = TypeVar("R", bound=Role)
@@ -107,7 +107,7 @@ class ScrambledView(SystemView):
         self._reads.add(observation)
         return self._facts[observation]
 
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+    def in_flight[M: Message](self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         return list(self.recorded(messages))
 
     def _scramble(self, place: Place, value: Any) -> Any:
@@ -120,7 +120,8 @@ class ScrambledView(SystemView):
     def _scramble_node(self, node: Role) -> Role:
         role = type(node)
         if (role, ALL_FIELDS) in self._reads:
-            self._reads.update((role, name) for name in node.variables())
+            for name in node.variables():
+                self._reads.add((role, name))
         state = vars(node)
         values = {name: self._scramble_layers(state[name]) for name in role.layers}
         for name in role.variables():

@@ -198,7 +198,7 @@ def _reduce_bug(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding:
     try:
         for _ in reduction.shrink(lambda: None):
             pass
-    except (KeyboardInterrupt, Stopped):
+    except KeyboardInterrupt, Stopped:
         return reduction.confirm(minimal=False)
     return reduction.confirm(minimal=True)
 

@@ -24,11 +24,8 @@ from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from math import inf
 from time import monotonic, process_time
-from typing import TypeVar
 
 from playground.checking.model_checker.errors import Stopped
-
-T = TypeVar("T")
 
 FINISHING_SECONDS = 1.0
 """How long after a given limit the deadline is. Confirming and printing a run, which are never left
@@ -40,7 +37,7 @@ _given_end = ContextVar("given_end", default=inf)  # when the user's limit ends,
 
 
 @contextmanager
-def _assign(variable: ContextVar[T], value: T) -> Iterator[None]:
+def _assign[T](variable: ContextVar[T], value: T) -> Iterator[None]:
     token = variable.set(value)
     try:
         yield
@@ -96,7 +93,7 @@ def stop_if_overdue() -> None:
         raise Stopped
 
 
-def run_until_deadline(computation: Generator[object, None, T]) -> T:
+def run_until_deadline[T](computation: Generator[object, None, T]) -> T:
     """Run an incremental computation and return its result. Raises Stopped at the deadline."""
     while True:
         stop_if_overdue()

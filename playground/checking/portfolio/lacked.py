@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import Any
 
 from playground.checking.fuzz.finding import Finding
 from playground.checking.model_checker.result import SkippedCheck
@@ -78,7 +79,7 @@ def _compare_faults(
     used = count_used(start, run, is_goal)
     used["corrupt"] = len(used["corrupt"])
     crashes = total_crashes(options.crashes)
-    bounds = vars(options) | {
+    bounds: dict[str, Any] = vars(options) | {
         "corrupt": 0,
         "forgeries": None if used["corrupt"] else options.forgeries,
         "crashes": crashes,

@@ -159,7 +159,7 @@ def _read_method(role: type, name: str) -> str | None:
         return None
     try:
         definition = ast.parse(dedent(inspect.getsource(method))).body[0]
-    except (OSError, SyntaxError):  # it has no file, or a string in it prevents the dedent
+    except OSError, SyntaxError:  # it has no file, or a string in it prevents the dedent
         return None
     if not isinstance(definition, ast.FunctionDef):
         return None

@@ -314,7 +314,7 @@ class _Run:
         try:
             replay_actions(session, actions)
             ending = [line._replace(steps=session.say(line.command)) for line in self.ending]
-        except (BadInput, CannotStep):
+        except BadInput, CannotStep:
             return None
         other = _Run(session, self.first, self.failed, ending)
         if violation := self._violation:

@@ -263,7 +263,7 @@ class _Reader:
                 return Fraction(int(found[1]), int(found[2]))
             if found := _DECIMAL.fullmatch(word):
                 return Decimal(found[1]) if found[2] else float(found[1])
-        except (ValueError, ArithmeticError):  # thousands of digits, or a huge exponent
+        except ValueError, ArithmeticError:  # thousands of digits, or a huge exponent
             pass
         raise self.error_at(f"{clip_quotation(word)} is not a number", at)
 

@@ -65,7 +65,7 @@ def parse_initial_state(words: str) -> Hashable:
     words = straighten_quotes(words)
     try:
         return freeze(json.loads(words))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         pass
     forms = read(SourceText(words, "--init"))
     if len(forms) != 1:

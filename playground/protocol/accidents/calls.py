@@ -10,15 +10,13 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Hashable
 from functools import lru_cache, partial
-from typing import Any, TypeVar
+from typing import Any
 from warnings import warn_explicit
 
 from playground.protocol.accidents.chance import call_checked, may_use_chance
 from playground.protocol.accidents.sources import name_place, read_file, read_files
 from playground.protocol.accidents.watchdog import ShareUsed, call_watched, watchdog
 from playground.protocol.containment import EndlessLoop, find_line, protocol_tracer
-
-T = TypeVar("T")
 
 FULL_SHARE = 1
 """The share of a loop's time limit that a call at full speed gets: all of it."""
@@ -31,7 +29,7 @@ reports an endless loop sooner, and repeats more calls that are only slow.
 _endless_displays: dict[Hashable, EndlessLoop] = {}
 
 
-def supervise(owner: Hashable | type, function: Callable[..., T], *arguments: Any) -> T:
+def supervise[T](owner: Hashable | type, function: Callable[..., T], *arguments: Any) -> T:
     """Call a function that runs the code of `owner`: a role, function or module of a protocol.
 
     Raises EndlessLoop or NotDeterministic, and whatever the function raises. It may be called more
@@ -47,7 +45,7 @@ def supervise(owner: Hashable | type, function: Callable[..., T], *arguments: An
     return _call_slowed(None, function, arguments)
 
 
-def call_traced(tracer: Callable[..., Any], function: Callable[..., T], *arguments: Any) -> T:
+def call_traced[T](tracer: Callable[..., Any], function: Callable[..., T], *arguments: Any) -> T:
     before = sys.gettrace()
     sys.settrace(tracer)
     try:
@@ -64,7 +62,7 @@ def _prepare(owner: Hashable) -> frozenset[str] | None:
     return files if may_use_chance(files) else None
 
 
-def _call_slowed(
+def _call_slowed[T](
     files: frozenset[str] | None, function: Callable[..., T], arguments: tuple[Any, ...]
 ) -> T:
     """Make a call under a tracer or profiler, which may slow a loop down a hundredfold. So only a
@@ -105,7 +103,7 @@ def supervise_import(file: str, execute: Callable[[], None]) -> None:
         watched()
 
 
-def supervise_display(function: Callable[..., T], *arguments: Any) -> T:
+def supervise_display[T](function: Callable[..., T], *arguments: Any) -> T:
     """Call a function that only draws something. Its caller has a fallback, and calls it for every
     frame; so if it loops, it is reported in a warning and not called again.
     """

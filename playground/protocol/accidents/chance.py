@@ -14,14 +14,12 @@ from collections.abc import Callable
 from functools import lru_cache
 from itertools import islice
 from types import CodeType, FrameType
-from typing import Any, Literal, NamedTuple, TypeVar
+from typing import Any, Literal, NamedTuple
 
 from playground.protocol.accidents import sources
 from playground.protocol.accidents.influence import affects_node
 from playground.protocol.containment import NotDeterministic
 from playground.protocol.remarks import Remark, note_remark
-
-T = TypeVar("T")
 
 _IMPORT = re.compile(
     r"\b(import ([\w. ]+, *)*|from )(random|secrets|uuid|time|timeit|datetime)\b"
@@ -62,7 +60,7 @@ def _has_import(text: str) -> bool:
     return any(map(_IMPORT.search, lines))
 
 
-def call_checked(files: frozenset[str], call: Callable[[], T]) -> T:
+def call_checked[T](files: frozenset[str], call: Callable[[], T]) -> T:
     """Call the code in these files. If it uses a random number or the time, raise NotDeterministic
     if that can affect a node, and note a remark otherwise.
     """

@@ -75,18 +75,6 @@ def _name_package(module: ModuleType) -> str:
     return module.__name__.partition(".")[0]
 
 
-def parse_python(source: str | bytes, file: str = "<unknown>") -> ast.Module:
-    """Parse like `ast.parse`, which some releases of CPython 3.11 and 3.12 cannot always do.
-
-    They share one depth counter among all calls, and raise SystemError if another thread or a
-    finalizer parses at the same time. That is rare, so a second attempt is enough.
-    """
-    try:
-        return ast.parse(source, file)
-    except SystemError:
-        return ast.parse(source, file)
-
-
 def parse_file(file: str) -> ast.Module:
     """Return the syntax tree of a file, which is empty if the file has no valid source."""
     return _parse(texts.get(file) or "".join(linecache.getlines(file)))
@@ -95,8 +83,8 @@ def parse_file(file: str) -> ast.Module:
 @lru_cache(maxsize=64)
 def _parse(text: str) -> ast.Module:
     try:
-        return parse_python(text)
-    except (SyntaxError, ValueError):
+        return ast.parse(text)
+    except SyntaxError, ValueError:
         return ast.Module([], [])
 
 

@@ -32,14 +32,11 @@ from dataclasses import dataclass
 from functools import cached_property, partial
 from time import monotonic, process_time, sleep
 from types import CodeType, FrameType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from playground.protocol.accidents import sources
 from playground.protocol.accidents.loops import Loop, find_loop, measure_distance
 from playground.protocol.containment import EndlessLoop, is_protocol_module
-from playground.values import pause_gc
-
-T = TypeVar("T")
 
 LIMIT_VARIABLE = "PLAYGROUND_LOOP_SECONDS"
 
@@ -105,7 +102,7 @@ class ShareUsed(Exception):
     """A loop has used the share of the limit that its call was given."""
 
 
-def call_watched(share: float, function: Callable[..., T], arguments: tuple[Any, ...]) -> T:
+def call_watched[T](share: float, function: Callable[..., T], arguments: tuple[Any, ...]) -> T:
     """Call protocol code. Raises EndlessLoop.
 
     With a `share` below 1, a loop raises ShareUsed after that share of its limit. A larger one than
@@ -404,15 +401,12 @@ class _Watchdog:
 
     def _look_at_others(self) -> None:
         """Look at every thread from this one, which needs the GIL."""
-        # Python 3.11 may collect garbage in the middle of reading a frame. If a finalizer then
-        # lets the frame's thread run on, the frame is gone, and the interpreter crashes.
-        with pause_gc():
-            tops = sys._current_frames()
-            for ended in self._watches.keys() - tops.keys():
-                del self._watches[ended]
-            for thread, top in tops.items():
-                if stop := self._look_at(thread, top):
-                    raise_in(thread, stop.interrupt, partial(_is_running, thread, stop.frame))
+        tops = sys._current_frames()
+        for ended in self._watches.keys() - tops.keys():
+            del self._watches[ended]
+        for thread, top in tops.items():
+            if stop := self._look_at(thread, top):
+                raise_in(thread, stop.interrupt, partial(_is_running, thread, stop.frame))
 
     def _look_at(self, thread: int, top: FrameType) -> _Stop | None:
         """Look at one thread's stack. A new call of protocol code is only noted, not charged."""

@@ -229,7 +229,7 @@ def _find_shortest_prefix(
                 # If the guess is exact, the prefix just before it confirms that in one check.
                 probe = high if probe == guess else (low + high) // 2
                 is_galloping = False
-    except (OutOfTime, TooLarge):
+    except OutOfTime, TooLarge:
         return replace(best, shortest=False)
     return best
 
@@ -258,7 +258,7 @@ def _build_refutation(prefix: _Prefix, tried: int, deadline: float | None) -> Li
     offender = prefix.offender
     try:
         found = _try_candidate_reads(prefix, deadline) or _find_possible_states(prefix, deadline)
-    except (OutOfTime, TooLarge):
+    except OutOfTime, TooLarge:
         found = None
     others = [op for op in prefix.operations if op is not offender and op.outcome != "fail"]
     others.sort(key=lambda op: op.invoked)

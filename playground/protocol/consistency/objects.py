@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable
 from dataclasses import dataclass, replace
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import Any, ClassVar
 
 from playground.protocol.consistency.errors import BadHistory, unknown
 from playground.protocol.consistency.history import (
@@ -31,11 +31,9 @@ from playground.protocol.consistency.lookahead import (
 )
 from playground.values import Map
 
-S = TypeVar("S", bound=Hashable)
-
 
 @dataclass(frozen=True)
-class Sequential(Generic[S]):
+class Sequential[S: Hashable]:
     """The sequential specification of an object, with its initial state."""
 
     initial: S

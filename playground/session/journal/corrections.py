@@ -23,7 +23,7 @@ def adopt_correction(journal: Path, own: Sequence[str] = ()) -> tuple[Path | Non
         path = find_script(header)
         old = scenario.parse(header["source"], path).scenario
         now = scenario.load(path)
-    except (OSError, ValueError, KeyError, TypeError, BadInput):  # free play, or nothing to adopt
+    except OSError, ValueError, KeyError, TypeError, BadInput:  # free play, or nothing to adopt
         return journal, ""
     is_same = scenario.omit_notes(now.scenario) == scenario.omit_notes(old)
     if is_same or any(path == Path.cwd() / name for name in own):

@@ -113,7 +113,7 @@ def find_all(where: Path | None = None) -> Iterator[LastSession]:
             settings = {} if about.get("scenario") else about.get("setup", {})
             setup = ", ".join(format_settings(settings))
             subject = Path(about.get("scenario") or about["protocol"]).name
-        except (OSError, ValueError, KeyError, AttributeError, TypeError):
+        except OSError, ValueError, KeyError, AttributeError, TypeError:
             continue
         if lines and not is_alive(path):
             source = str(about.get("source") or "")
@@ -138,7 +138,7 @@ def read_headers() -> Iterator[tuple[dict[str, Any], list[Path]]]:
     for paths in journals.values():
         try:
             header, _ = read(paths[0])
-        except (OSError, ValueError):
+        except OSError, ValueError:
             continue
         yield header, paths
 

@@ -194,7 +194,7 @@ def save_in_slices(
     executed: Sequence[tuple[range, ScenarioStep]] = (),
     solves: str = "",
     impossible: bool = False,
-) -> Generator[int, None, None]:
+) -> Generator[int]:
     """Save the session atomically, yielding the number of steps converted so far.
 
     `solves` names the attempted challenge, and `impossible` is a claim about it. Raises BadInput.

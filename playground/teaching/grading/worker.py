@@ -48,7 +48,7 @@ class Worker:
         try:
             self._child = self._child or _LimitedChild()
             reply: T | BadInput = self._child.call(job, limits)
-        except (EOFError, OSError, psutil.Error):
+        except EOFError, OSError, psutil.Error:
             self.close()
             raise BadInput("the grading process ended unexpectedly") from None
         except BadInput:

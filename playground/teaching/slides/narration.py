@@ -18,7 +18,6 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum, auto
 from itertools import groupby
-from typing import TypeVar
 
 from playground.teaching.slides.clauses import drop_asides, is_filler, keep_outcome, keep_statement
 from playground.teaching.slides.code_mask import is_command, mask_code
@@ -26,8 +25,6 @@ from playground.teaching.slides.instructions import find_instruction
 from playground.text.blocks import Block, Paragraph, split_tag
 from playground.text.markdown import read_paragraphs, spell_out_links
 from playground.text.styled_text import Line, line, merge_cells, plain_text, slice_line
-
-B = TypeVar("B", bound=Block)
 
 
 class _SentenceKind(Enum):
@@ -76,7 +73,7 @@ def parse_narration(text: str) -> list[Line]:
     return [spell_out_links(paragraph.marked_cells) for paragraph in paragraphs]
 
 
-def omit_instructions(blocks: Iterable[B]) -> list[B | Paragraph]:
+def omit_instructions[B: Block](blocks: Iterable[B]) -> list[B | Paragraph]:
     """Return the blocks of a text without its instructions. Tables and images stay as they are."""
     kept: list[B | Paragraph] = []
     follows_instruction = False
@@ -136,7 +133,7 @@ def _are_commands(rows: Sequence[Block]) -> bool:
     return bool(texts) and all(map(is_command, texts))
 
 
-def _drop_introduction(blocks: list[B | Paragraph]) -> None:
+def _drop_introduction[B: Block](blocks: list[B | Paragraph]) -> None:
     """Remove the last sentence of the blocks, if it ends in a colon and has no link."""
     last = blocks[-1] if blocks else None
     if not (isinstance(last, Paragraph) and plain_text(last.cells).endswith(":")):

@@ -75,7 +75,7 @@ def _find_file(address: str, folder: Path) -> Path:
     try:
         path = (folder / address.replace("\\", "/")).resolve()
         is_file = path.is_file()
-    except (OSError, ValueError, RuntimeError):  # too long a name, a null byte, a loop of links
+    except OSError, ValueError, RuntimeError:  # too long a name, a null byte, a loop of links
         raise BadInput("its path is not valid") from None
     if not path.is_relative_to(folder.resolve()):
         raise BadInput("it is outside the course's folder; copy it there")
@@ -89,7 +89,7 @@ def _identify(data: bytes, path: Path) -> tuple[ImageFormat, int, int]:
         if data.startswith(signature):
             try:
                 width, height = measure(data)
-            except (struct.error, ValueError):
+            except struct.error, ValueError:
                 width = height = 0
             if not (width and height):
                 raise BadInput("its file is damaged or cut short; save it again")

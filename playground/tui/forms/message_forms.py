@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TypeVar
-
 from playground.protocol import Event, Input, Pid
 from playground.session.session import Session
 from playground.text.commands import ReplayCommand, Selector
@@ -24,13 +22,11 @@ from playground.tui.forms.request_defaults import (
     with_default_value,
 )
 
-E = TypeVar("E", bound=Event)
-
 SAME_NODE_LABEL = "the same node"
 """The choice that replays a message to its original receiver."""
 
 
-def event_kinds(session: Session, base: type[E]) -> dict[str, type[E]]:
+def event_kinds[E: Event](session: Session, base: type[E]) -> dict[str, type[E]]:
     return {n: e for n, e in session.protocol.events.items() if issubclass(e, base)}
 
 

@@ -110,7 +110,7 @@ class ValenceBadge(GesturePart):
             request = search_job.SearchTask(self._searching.take_snapshot())
             update = await asyncio.wait_for(self._worker.ask(request), MAX_SECONDS)
             words = update.what if update.kind == "valence" else "valence ?"
-        except (TimeoutError, BadInput):
+        except TimeoutError, BadInput:
             self._worker.kill()
             words = "valence ?"
         self._known[here] = words

@@ -90,7 +90,7 @@ class Menu(ActionScreen):
     class SetUp(Message):
         """A session was started from the set-up form."""
 
-        # From Python 3.15 on, a dataclass looks up a dotted type, which would load a lazy module.
+        # A dataclass looks up a dotted type, which would load a lazy module.
         opened: OpenSession
 
     class Left(Message):

@@ -126,7 +126,7 @@ def list_questions(script: Path) -> tuple[LessonQuestion, ...]:
     try:
         status = script.stat()
         return _read_questions(script.resolve(), status.st_mtime_ns, status.st_size)
-    except (OSError, ValueError, BadInput):  # opening it reports the error
+    except OSError, ValueError, BadInput:  # opening it reports the error
         return ()
 
 

@@ -61,7 +61,7 @@ class AppProcess:
         self._input.close()
         try:
             await asyncio.wait_for(self._process.communicate(), GRACE_SECONDS)
-        except (TimeoutError, RuntimeError):
+        except TimeoutError, RuntimeError:
             with suppress(ProcessLookupError):
                 self._process.kill()
             await self._process.wait()

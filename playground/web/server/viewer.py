@@ -34,7 +34,7 @@ class Viewer:
                 continue
             try:
                 sent = json.loads(message.data)
-            except (ValueError, RecursionError):
+            except ValueError, RecursionError:
                 continue
             match sent:
                 case ["ping", value]:
@@ -69,5 +69,5 @@ async def run_until_first(*work: Coroutine[Any, Any, None]) -> None:
 def _read_number(query: Mapping[str, str], name: str, default: int) -> int:
     try:
         return int(query[name])
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         return default

@@ -24,7 +24,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping
 from itertools import pairwise
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from playground.core import Ask, CannotStep, Deliver, Envelope, World
 from playground.core.step import perform
@@ -40,8 +40,6 @@ from playground.why.run import RecordedRun, route_of
 from playground.why.waiting.repairs import Repair, list_missing
 from playground.why.waiting.standstill import Standstill
 from playground.why.waiting.trial import DeliveryProbe
-
-T = TypeVar("T")
 
 Queue = tuple[Pid, Pid, str]
 """A link's sender and receiver, and a kind of message. The capacity applies to each queue."""
@@ -177,7 +175,7 @@ def _find_queue(envelope: Envelope) -> Queue:
     return route.src, route.dst, route.kind
 
 
-def _find_cycle(successors: Mapping[T, T]) -> tuple[T, ...]:
+def _find_cycle[T](successors: Mapping[T, T]) -> tuple[T, ...]:
     """Return the cycle through the first item that lies on one, or ()."""
     for start in successors:
         path = [start]

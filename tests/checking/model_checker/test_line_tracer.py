@@ -103,7 +103,6 @@ def test_a_debugger_keeps_its_lines():
     assert list_unreturned(tracer) == {"medium", "large"}
 
 
-@pytest.mark.skipif(sys.version_info < (3, 12), reason="needs sys.monitoring")
 def test_an_interrupt_leaves_no_monitor_behind():
     tools = [sys.monitoring.get_tool(tool) for tool in range(6)]
     with suppress(KeyboardInterrupt), LineTracer([NODE]).monitor():

@@ -45,8 +45,6 @@ LOOPS = {
 def looks(request, monkeypatch):
     """Also watch as on a free-threaded Python, where no thread may read another one's frames."""
     if request.param == "own looks":
-        if sys.version_info < (3, 13):
-            pytest.skip("no such Python is free-threaded")
         monkeypatch.setattr(watchdog, "IS_FREE_THREADED", True)
         monkeypatch.delattr(sys, "_current_frames")
 

@@ -59,7 +59,7 @@ class TrialPool:
         schedules: Iterable[TimedSchedule],
         poll: Callable[[], None],
         is_wanted: Callable[[TimedTrial], bool] = lambda _: True,
-    ) -> Generator[TrialResult, None, None]:
+    ) -> Generator[TrialResult]:
         """Yield the outcomes as they come. A run is cancelled once it is not wanted, and all are
         when `poll` raises or the generator is closed. Raises CannotRun.
         """

@@ -118,7 +118,7 @@ class ProgramReduction:
             self._doubt = f"The replay gave up, because {error}."
         except CannotRun as error:
             self._doubt = f"The replay stopped: {error}."
-        except (Stopped, KeyboardInterrupt):
+        except Stopped, KeyboardInterrupt:
             self._doubt = "The replay was stopped before its end."
         finally:
             # Keep the plainest attempt that can still be replayed, to show it.

@@ -54,7 +54,7 @@ def find_acquittal(
         if outcome != "dead_end":
             return outcome
         is_in_doubt = plan.only_proven and may_be_refused(plan.start, trace, goal, plan.past)
-    except (SearchError, CannotStep):  # the random runs report a handler that raises
+    except SearchError, CannotStep:  # the random runs report a handler that raises
         return "unproved"
     return "turned_down" if is_in_doubt else None
 
@@ -72,7 +72,7 @@ def is_released(plan: FuzzPlan, goal: Property, trace: Sequence[Action]) -> bool
     """
     try:
         release = judge_run(plan.start, trace, goal, plan.past).release
-    except (SearchError, CannotStep):
+    except SearchError, CannotStep:
         return False
     return release is not None and not release.recovers
 

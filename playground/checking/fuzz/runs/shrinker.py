@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from copy import copy
 from itertools import chain
-from typing import TypeVar
 
 from playground.checking.fuzz.runs.fuzzer import Fuzzer
 from playground.checking.model_checker.errors import Raised
@@ -23,10 +22,8 @@ from playground.checking.model_checker.traces.replay import Actions, AttemptEnde
 from playground.core import Action, Ask, Envelope, Fire, Tick
 from playground.protocol import Pid
 
-Miss = TypeVar("Miss")
 
-
-def shrink_miss(
+def shrink_miss[Miss](
     fuzzer: Fuzzer, failure: Failure, find: Callable[[Run], Miss | None]
 ) -> Iterator[Miss]:
     """Yield how a run misses a goal, if it does, and then how ever simpler ones do. `find` says

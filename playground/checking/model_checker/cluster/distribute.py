@@ -122,7 +122,7 @@ class DistributedSearch:
                 self._report_progress(self._sum_progress())
             if self._unfinished:
                 stopped = "cluster" if self._cluster.failure else "seconds"
-        except (KeyboardInterrupt, Stopped):
+        except KeyboardInterrupt, Stopped:
             stopped = "interrupt"
         self._cluster.stopped = stopped or self._cluster.stopped
         _stop(self._unfinished.values())

@@ -56,7 +56,7 @@ async def poll(name: str, messages: Sequence[object], seconds: float) -> list[An
             if monotonic() >= ends or (replies and _ends_task(replies[-1])):
                 return replies
             await asyncio.sleep(IDLE_SECONDS)
-    except (KeyError, EOFError, psutil.Error):
+    except KeyError, EOFError, psutil.Error:
         return None
 
 

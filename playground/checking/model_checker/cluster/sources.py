@@ -18,15 +18,12 @@ from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
-from playground.core.persistent import CopiedMap, PersistentMap
 from playground.protocol import Property
 
 Sources = Mapping[str, tuple[str, bytes]]
 """The file and hash of each module, by name."""
 
-PYTHON = "Python {}.{} {} the package immutables".format(
-    *sys.version_info[:2], "without" if PersistentMap.__name__ == CopiedMap.__name__ else "with"
-)
+PYTHON = f"Python {sys.version_info.major}.{sys.version_info.minor}"
 """What else must be the same for the pickles of one process to be valid in another."""
 
 LIBRARIES = {"msgspec", "platformdirs", "psutil", "tomli", "tomli_w", "typing_extensions"}
@@ -91,7 +88,8 @@ def hash_file(file: str | Path, source: bytes | None = None) -> bytes:
 def _has_other_functions(name: str, file: str) -> bool:
     """Check whether a module was edited between its import and its hash, as in a notebook."""
     module = sys.modules.get(name)
-    if module is None or type(module.__loader__) is not SourceFileLoader:
+    loader: object = module and module.__loader__
+    if module is None or type(loader) is not SourceFileLoader:
         return False
     import psutil  # a browser has none
 
@@ -99,7 +97,7 @@ def _has_other_functions(name: str, file: str) -> bool:
         if Path(file).stat().st_mtime < psutil.Process().create_time():
             return False
         codes = [compile(Path(file).read_bytes(), file, "exec", dont_inherit=True)]
-    except (OSError, SyntaxError):
+    except OSError, SyntaxError:
         return True
     for code in codes:  # the list grows, so this reaches all nested functions
         codes += [inner for inner in code.co_consts if isinstance(inner, CodeType)]

@@ -129,7 +129,7 @@ class Search:
         with pause_gc():
             try:
                 self.explore()
-            except (KeyboardInterrupt, Stopped):
+            except KeyboardInterrupt, Stopped:
                 self.stopped = "interrupt"
         outcome: Ending = "bounded" if self.stopped else "complete"
         violation = None
@@ -188,7 +188,7 @@ class Search:
             part = level[at : at + chunk]
             try:
                 self._expand_chunk(part, new)
-            except (_BoundReached, KeyboardInterrupt, Stopped):
+            except _BoundReached, KeyboardInterrupt, Stopped:
                 self._forget_worlds(new[checked:])
                 self.level = level[at:] + new[:checked]
                 self.frontier = len(self.level)

@@ -27,7 +27,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from playground.core import Action, Envelope
 from playground.core.network import Link
@@ -145,7 +145,7 @@ class BitAllocator:
         return self.used - width
 
 
-class Interned(Generic[T]):
+class Interned[T]:
     """The values of the field `name` of `Widths`, numbered in order of discovery."""
 
     def __init__(self, name: str, width: int, *first: T) -> None:

@@ -19,7 +19,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from math import inf
 from time import sleep
-from typing import Generic, Literal, NamedTuple, Protocol, TypeVar
+from typing import Literal, NamedTuple, Protocol, TypeVar
 
 from playground.checking.model_checker.alarm import pause_alarms
 from playground.checking.model_checker.errors import Stopped
@@ -161,7 +161,7 @@ def run_within(sampler: Sampler[object], batch: Batch, tally: Tally, poll: Poll)
         sampler.run_batch(batch.number, tally, poll_within_allowance)
 
 
-class Campaign(Generic[R_co]):
+class Campaign[R_co]:
     """Call `sample`, then `conclude`. `progress` may raise Stopped, which acts like Ctrl-C.
 
     stopped  why sampling ended, unless a failure or the end of the batches did
@@ -212,7 +212,7 @@ class Campaign(Generic[R_co]):
                     sleep(IDLE_SECONDS)
             if self._decisive == inf and self.tally.effort.size >= self._budget.steps:
                 self.stopped = "steps"
-        except (KeyboardInterrupt, Stopped):
+        except KeyboardInterrupt, Stopped:
             self.stopped = self.stopped or ("seconds" if is_overdue() else "interrupt")
         self.seconds = self._budget.clock() - self._began
 

@@ -137,7 +137,7 @@ class Check:
             and all(old.parts(role) == new.parts(role) for role in self.roles)
         )
 
-    def make_key(self, state: VisibleState, after: VisibleState | None = None) -> Hashable:
+    def make_key(self, state: VisibleState, after: VisibleState | None = None) -> tuple[Any, ...]:
         """Return all that the property has read of a state, or of both states of a step."""
         return (
             self._select_watched(state.bodies),
@@ -180,8 +180,7 @@ class Checker:
                     raise Violated(check.property)
 
         # A forged value, such as a huge number, may make a property run without end, so its work is
-        # `bounded`. Since Python 3.12, starting a limit costs more than most checks, so they share
-        # one.
+        # `bounded`. Starting a limit costs more than most checks, so they share one.
         if unknown and state.tampered:
             with suppress(Violated, Overrun):
                 return bounded(check_all)

@@ -40,7 +40,7 @@ def check_replaceable(path: Path) -> None:
         return
     try:
         parts = _read_parts(path)
-    except (OSError, ValueError, EOFError, RuntimeError, BadZipFile, zlib.error):
+    except OSError, ValueError, EOFError, RuntimeError, BadZipFile, zlib.error:
         parts = {}  # unreadable, damaged, encrypted, or no archive
     found = _IDENTIFIER.search(parts.get(_PROPERTIES, b""))
     if not found or found[2] != _compute_checksum(parts):

@@ -68,7 +68,7 @@ class Fields:
         self._read = read
         self._rows: list[dict[int, _Row]] = [{} for _ in behaviour.pids]
         self._names: dict[tuple[str, ...], tuple[str, ...]] = {}
-        self._parts: dict[Hashable, dict[str, Outline]] = {}
+        self._parts: dict[tuple[str, type, Any], dict[str, Outline]] = {}
         self._observations: dict[Hashable, _Observation] = {}
         self._colourings: dict[Hashable, Colouring] = {}
         self._steps: dict[Change, int] = {}

@@ -72,7 +72,7 @@ class Shapes:
     def __init__(self, pids: Sequence[Pid], payloads: Iterable[str]) -> None:
         self._pids = {pid: i for i, pid in enumerate(pids)}
         self._payloads = {text: i for i, text in enumerate(dict.fromkeys(payloads))}
-        self._outlines: dict[Hashable, Outline] = {}
+        self._outlines: dict[tuple[type, Any], Outline] = {}
         self._abstractions: dict[tuple[Outline, ...], dict[Level, Abstraction]] = {}
 
     def outline(self, value: Any) -> Outline:
