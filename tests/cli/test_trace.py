@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from playground.catalog import scenarios
-from playground.cli import out
+from playground.cli import out, play_text
 from tests.cli.running import Cli, process
 from tests.cli.samples import ACTS
 from tests.sweeps import sweep
@@ -143,6 +143,7 @@ def test_a_counterexample_of_a_simulation_is_a_trace(cli: Cli) -> None:
 def test_a_scenario_fits_80_columns_and_omits_no_message(
     name: str, cli: Cli, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(play_text, "is_terminal", lambda: False)  # so that it prints a trace
     monkeypatch.setattr(out, "is_terminal", lambda stream=None: True)
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("NO_COLOR", "1")
