@@ -3,7 +3,8 @@
 A protocol does not say what it waits for, so this is found by experiment. A *trial* applies some
 repairs to the state and continues fairly, as the goal's verdict did without them. Every answer is
 therefore a real run, though it names one way out, and not the only one. Ever larger sets of repairs
-are tried, and the first that reaches the goal loses each repair that it does not need.
+are tried, and the first that reaches the goal loses each repair that it does not need. If it has a
+repeated request, the end of a fault is preferred, and then a pending timeout.
 
 `why` asks another question, namely which faults of the run's *past* a failure needs.
 """
@@ -13,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import product
 
-from playground.core import CannotStep, Heal, Recover
+from playground.core import CannotStep, Fire, Heal, Recover
 from playground.core.monitor import Monitor
 from playground.core.repairs import (
     Release,
@@ -28,6 +29,7 @@ from playground.core.repairs import (
 from playground.protocol import Pid, Property
 from playground.session.budget import WorkBudget
 from playground.session.live import LiveSchedule
+from playground.session.schedule import enabled_timers, find_oldest_deliverable
 from playground.session.state import State
 from playground.session.transitions import SessionAction, advance
 from playground.session.verdicts import (
@@ -57,16 +59,28 @@ class Trials:
         self.fault_ends = Release(state.world, list_fault_ends(state.world))
         is_report_due = _Oracle(properties).next(state) is not None
         self.due_reports = Release(state.world, (Reports(),) if is_report_due else ())
+        # The end of a fault may itself be news to the failure detector.
+        self._later_reports = (Reports(),) if is_report_due or state.reports else ()
 
     def find_release(self, goal: str) -> Computation[Release | None]:
         """Return repairs after which the goal is reached, or None if no trial reaches it."""
-        for repairs in self._list_candidates():
+        first = yield from self._find_first(goal, self._list_candidates())
+        if not first:
+            return None
+        natural = yield from self._find_first(goal, self._list_without_repeats(first))
+        repairs = natural or first
+        are_allowed = yield from self._are_allowed(repairs)
+        substitutes = yield from self._find_substitutes(goal, repairs)
+        return Release(self._state.world, repairs, are_allowed, substitutes, bool(natural))
+
+    def _find_first(
+        self, goal: str, candidates: Iterator[tuple[Repair, ...]]
+    ) -> Computation[tuple[Repair, ...]]:
+        """Return what the goal needs of the first candidate that reaches it, or else ()."""
+        for repairs in filter(None, candidates):
             if (yield from self.reaches(goal, repairs)):
-                needed = yield from self._keep_needed(goal, repairs)
-                are_allowed = yield from self._are_allowed(needed)
-                substitutes = yield from self._find_substitutes(goal, needed)
-                return Release(self._state.world, needed, are_allowed, substitutes)
-        return None
+                return (yield from self._keep_needed(goal, repairs))
+        return ()
 
     def _find_substitutes(
         self, goal: str, repairs: tuple[Repair, ...]
@@ -97,14 +111,25 @@ class Trials:
         """
         reports = self.due_reports.repairs
         repeats = list_repeats(self._state.requests, self._state.world)
-        yield from filter(None, [reports, (*reports, *repeats)])
-        # The end of a fault may itself be news to the failure detector.
-        later_reports = (Reports(),) if reports or self._state.reports else ()
+        yield reports
+        yield (*reports, *repeats)
         heal = (Heal(),) if self.fault_ends.heals else ()
         for ends in filter(None, [heal, self.fault_ends.repairs]):
             yield ends
-            yield (*ends, *later_reports)
-            yield (*ends, *later_reports, *repeats)
+            yield (*ends, *self._later_reports)
+            yield (*ends, *self._later_reports, *repeats)
+
+    def _list_without_repeats(self, repairs: tuple[Repair, ...]) -> Iterator[tuple[Repair, ...]]:
+        """Yield what to try in place of repairs that have a repeated request."""
+        others = tuple(each for each in repairs if not isinstance(each, Repeat))
+        if others == repairs:
+            return
+        may_recover = self._state.world.rules.model.recovery
+        ends = (each for each in self.fault_ends.repairs if may_recover or each == Heal())
+        yield (*ends, *self._later_reports)
+        # A fair run fires the timers too, but only once no message can arrive.
+        if find_oldest_deliverable(self._state) is not None:
+            yield from ((*others, Fire(*timer)) for timer in enabled_timers(self._state))
 
     def _keep_needed(
         self, goal: str, repairs: tuple[Repair, ...]

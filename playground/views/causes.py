@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from playground.core import Fire
 from playground.core.repairs import Release
 from playground.protocol import Pid
 from playground.session.outlook import Retry, Stall
@@ -27,10 +28,10 @@ def describe_cause(stall: Stall) -> str:
 def _describe_release(release: Release) -> str:
     """Say "until" only of repairs that the model allows, since the word promises them.
 
-    A repeated request is only an example: a new one or a pending timeout often does as well.
+    If a request helps, any way out is only an example: a new request often does as well.
     """
     clauses = join_words(list_clauses(release))
-    if release.repeats:
+    if release.yields_to_request:
         is_outside = release.recovers and not release.world.rules.model.recovery
         return f"(one way out{', outside the model' if is_outside else ''}: {clauses})"
     if release.is_allowed:
@@ -47,6 +48,8 @@ def list_clauses(release: Release) -> Iterator[str]:
         yield _describe_recoveries(release)
     if release.reports:
         yield "the failure detector reports"
+    for fire in (each for each in release.repairs if isinstance(each, Fire)):
+        yield f"{fire.pid}'s {type(fire.timer.bare).__name__} timer fires now"
     if release.repeats:
         yield _describe_repeats(release)
 

@@ -52,6 +52,13 @@ def play_lesson(name, until=None):
             "chosen",
             "blocked (one way out: p2 repeats p1's request)",
         ),
+        ("gossip", ("ask p1 Learn", "crash p1"), "all_know", "blocked (one way out: p1 recovers)"),
+        (
+            "two_phase_commit",
+            ("ask c Begin", "drop Prepare c>p2", "forge Vote p2>c vote=yes"),
+            "decided",
+            "blocked (one way out: c's VoteTimeout timer fires now)",
+        ),
         ("paxos", (*PROPOSED, "crash a2", "crash a3"), "chosen", "blocked until a2 or a3 recovers"),
         (
             "raft",
