@@ -119,9 +119,9 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
     world = now.world
     node = world.nodes[pid]
     old_node = before.world.nodes[pid]
-    pane = _find_pane(world, pid)
+    pane = find_pane(world, pid)
     is_unchanged = old_node is node and before.world.time is world.time
-    old_pane = pane if is_unchanged else _find_pane(before.world, pid)
+    old_pane = pane if is_unchanged else find_pane(before.world, pid)
     decision, refused, since = _describe_decision(pid, now)
     program = world.programs.get(pid)
     partition = partition_of(world)
@@ -185,7 +185,7 @@ def _describe_decision(pid: Pid, state: State) -> tuple[str, bool, str]:
     return event_text(decision.output), bool(rule and rule.refusal), since
 
 
-def _find_pane(world: World, pid: Pid) -> Pane:
+def find_pane(world: World, pid: Pid) -> Pane:
     return pane_of(world.nodes[pid], world.time.local(pid) if world.time else None)
 
 

@@ -168,7 +168,8 @@ class _Check:
         else:
             event = self.events[broadcast]
             batch = [each for each in event.after.in_flight() if each.key >= event.before.keys]
-        absent = self.lost.envelope.dst if self.lost else self.fault.action.pid
+        absent = finding.absent
+        is_hit = absent == self.lost.envelope.dst if self.lost else self.holds_up(asker, absent)
         missed = [
             each for each in batch if (each.envelope.src, each.envelope.dst) == (asker, absent)
         ]
@@ -180,7 +181,7 @@ class _Check:
             self.has_gone_on(answers)
             and finding.heard[-1].step == answers[-1].step
             and self.is_all_heard([*map(self.look_up, finding.heard)], broadcast, absent)
-            and finding.absent == absent
+            and is_hit
             and all(each.envelope.src == asker and each.envelope.dst != absent for each in requests)
             and any(type(each.envelope.message) is kind for each in unheard)
             and (self.lost is None or self.lost.number in {each.number for each in unheard})
@@ -299,6 +300,19 @@ class _Check:
 
     # ---- outages
 
+    def holds_up(self, src, dst):
+        action = self.fault.action
+        return (src, dst) in action.links if isinstance(action, Cut) else dst == action.pid
+
+    def has_waited(self, arrival, repair):
+        """Check that a message was in flight, and held up by the fault, until its repair."""
+        flight = _read_flight(arrival)
+        return (
+            self.place(arrival) > self.place(repair)
+            and flight.number in {each.number for each in repair.before.in_flight()}
+            and self.holds_up(flight.envelope.src, flight.envelope.dst)
+        )
+
     def is_out(self, event):
         """Check whether the fault's node is down, or one of its links cut, after an event."""
         action = self.fault.action
@@ -323,6 +337,8 @@ class _Check:
     def check_ended(self, finding):
         event = self.look_up(finding.move)
         action = self.fault.action
+        if not all(self.has_waited(self.look_up(each), event) for each in finding.released):
+            return False
         if isinstance(action, Ask):
             is_later = self.place(event) > self.place(self.fault)
             return is_later and event.action == Ask(action.pid, Clear(action.input.who))

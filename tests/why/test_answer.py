@@ -27,7 +27,7 @@ def test_a_block_that_has_ended_takes_one_line_and_the_later_fault_is_explained(
         "until the network heals.",
         "What became of the 2 faults:",
     ]
-    assert "abort instead of commit" in lines[-2]
+    assert "abort instead of commit" in lines[-1]
 
 
 def test_a_block_that_is_asked_for_is_explained_without_a_count_of_faults():

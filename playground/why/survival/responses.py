@@ -1,0 +1,65 @@
+"""Finds the first timeout and the new leader that follow a fault in the run, but not in its replay.
+
+A report of the failure detector counts as a timeout, since it stands for one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from typing import NamedTuple
+
+from playground.core import Ask, Fire
+from playground.protocol import Pid
+from playground.protocol.detector import Oracle
+from playground.session.transitions import is_choice
+from playground.views.node_view import find_pane
+from playground.why.run import Move
+from playground.why.survival.ledger import list_outputs
+from playground.why.survival.settling import Step
+
+
+class Response(NamedTuple):
+    """Moves of the run. In its `takeover`, the node `leader` begins to lead."""
+
+    timeout: Move | None
+    takeover: Move | None = None
+    leader: Pid = ""
+
+
+def find_response(moves: Sequence[Move], replayed: Sequence[Step]) -> Response | None:
+    """Compare the moves after a fault with the steps that its replays take from there."""
+    usual = {None, *map(_classify_timeout, replayed)}
+    timeout = next((move for move in moves if _classify_timeout(move) not in usual), None)
+    takeovers = [*_list_takeovers(moves)]
+    usual_leaders = {pid for _, pid in _list_takeovers(replayed if takeovers else ())}
+    for move, pid in takeovers:
+        if pid not in usual_leaders:
+            return Response(timeout, move, pid)
+    return Response(timeout) if timeout else None
+
+
+def _classify_timeout(step: Step) -> Hashable:
+    """Return a timeout's node and kind, with the kinds of its messages and outputs. Return None for
+    one that has neither, and for any other step.
+    """
+    match step.action:
+        case Fire(pid, timer) if not is_choice(step.action):
+            cause: Hashable = type(timer.bare)
+        case Ask(pid, Oracle() as report):
+            cause = report
+        case _:
+            return None
+    effects: set[type] = {type(each.message) for each in step.result.step.sent}
+    effects |= {type(output) for _, output in list_outputs(step)}
+    return (pid, cause, frozenset(effects)) if effects else None
+
+
+def _list_takeovers[S: Step](steps: Sequence[S]) -> Iterator[tuple[S, Pid]]:
+    """Yield the steps in which a node's card begins to mark it as leader, with that node."""
+    for step in steps:
+        before, after = step.before.world, step.result.state.world
+        for pid in (each.pid for each in step.result.step.node_steps):
+            # A recovering node only resumes its role.
+            is_up = pid not in before.down | after.down
+            if is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads:
+                yield step, pid

@@ -1,0 +1,59 @@
+"""What `why` says of the timeout and the new leader that follow a fault."""
+
+import pytest
+
+from tests.why.explanations import play, read
+
+ELECTED = "fire p1 ElectionTimeout; finish"
+DEPOSED = (
+    "ask c1 Call f=write value=A; deliver Request c1>r0; deliver PrePrepare r0>r1; "
+    "drop PrePrepare r0>r2; drop Prepare r1>r0; drop Prepare r1>r3; finish"
+)
+SUBMITTED = "ask p1 Submit command=A; ask p3 Submit command=B"
+CONSENSUS = "leader * p1; ask p1 Propose value=A; ask p2 Propose value=B"
+
+
+def list_responses(name, script):
+    lines = (line.strip() for line in read(play(name, script)).splitlines())
+    return [line for line in lines if line.startswith("After ")]
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "line"),
+    [
+        (
+            "pbft_mac",
+            DEPOSED,
+            "After this fault, c1's Retry timer fired at event 15, and c1 sent Request; "
+            "r1 became primary · view 1 at event 55.",
+        ),
+        ("raft", f"{ELECTED}; crash p1; run live 30; recover p1; finish", "p2 became leader"),
+        ("omega_consensus", f"{CONSENSUS}; crash p1; finish", "to suspect p1 at event 7"),
+        (
+            "two_phase_commit",
+            "ask c Begin; drop Prepare c>p1; drop Prepare c>p2; finish",
+            "After these faults, c's VoteTimeout timer fired at event 6, and c decided abort.",
+        ),
+        (
+            "viewstamped_replication",
+            f"{SUBMITTED}; run live 4; cut {{p1}} | {{p2,p3}}; run live 30; heal; finish",
+            "After event 7, p1's Repeat timer fired at event 8",
+        ),
+    ],
+)
+def test_the_first_timeout_and_the_new_leader_are_named_once(name, script, line):
+    [response] = list_responses(name, script)
+    assert line in response
+
+
+@pytest.mark.parametrize(
+    ("name", "script"),
+    [
+        pytest.param("raft", f"{ELECTED}; crash p3; run live 30", id="heartbeats"),
+        pytest.param("raft", "crash p3; run live 30", id="the first election"),
+        pytest.param("raft", f"{ELECTED}; crash p1", id="the future"),
+        pytest.param("pbft", "ask c1 Call f=write value=A; drop m1; finish", id="a retransmission"),
+    ],
+)
+def test_what_happens_anyway_or_is_said_elsewhere_is_left_out(name, script):
+    assert list_responses(name, script) == []
