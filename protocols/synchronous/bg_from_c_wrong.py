@@ -13,4 +13,5 @@ class AnyVoice(Lieutenant):
     @upon(Order)
     def listen(self, src: Pid, value: Value) -> None:
         self.told = value
+        self._awaits_order = False
         self.request("c", 1, Propose(value))

@@ -23,8 +23,9 @@ Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faul
 Aliases  IC from consensus
 """
 
-from playground.protocol import Layers
+from playground.protocol import Layers, Pid, System, agreement
 from playground.protocol.demos import Demo
+from playground.protocol.pictures import Cell, Table, grid, picture
 from protocols.synchronous import bg_from_c, ic_from_bg
 from protocols.synchronous.ic_from_bg import General
 
@@ -41,7 +42,22 @@ workload = ic_from_bg.workload
 one_vector = ic_from_bg.one_vector
 truth = ic_from_bg.truth
 learned = ic_from_bg.learned
-knowledge = ic_from_bg.knowledge
+
+
+@picture(sees=[agreement.vectors])
+def knowledge(system: System) -> Table:
+    """The vector that each general has learned; ? only proposed, and not yet decided."""
+    generals = [*dict.fromkeys(general.pid for general in system.all(General))]
+    cells: dict[tuple[Pid, Pid], Cell] = {}
+    for general in system.all(General):
+        for leader, instance in general.led_by.items():
+            if isinstance(instance, bg_from_c.General) and (value := instance.get_proposal()):
+                cells[general.pid, leader] = Cell(f"{value} ?", "dim")
+    for pid, vector in sorted(system.seen(agreement.vectors), key=repr):
+        for leader, value in vector.values.items():
+            cells[pid, leader] = Cell(value, "strong" if value == "ATTACK" else "")
+    return grid("learned of", generals, generals, cells)
+
 
 demo = Demo(
     speed=20,

@@ -18,9 +18,12 @@ from playground.core import Corrupt, Deliver, Edit, Tick, World
 from playground.protocol import upon
 from playground.protocol.byzantine import ATTACK, RETREAT, Command, Value
 from playground.protocol.consensus import Propose
+from playground.protocol.pictures import Table
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
 from playground.values import replace
+from playground.views.marks import text_of
+from playground.views.pictures import draw_state
 from protocols.synchronous import bg_from_c, bg_from_ic, c_from_ic, ic_from_bg
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, started
@@ -202,3 +205,16 @@ def test_a_general_that_replaces_its_proposal_is_noticed(name: str, role: Any, b
 def test_a_proposal_after_the_first_tick_need_not_be_used(name: str) -> None:
     run = played(name, "tick", "ask p1 Propose value=ATTACK", "finish")
     assert "violated" not in run.verdicts().values()
+
+
+def test_the_table_of_ic_from_c_has_the_proposals_until_the_instances_decide() -> None:
+    def list_row_of_p3() -> list[str]:
+        [picture] = run.protocol.pictures
+        table = draw_state(picture, run.state)
+        assert isinstance(table, Table)
+        return [*map(text_of, table.rows[2])]
+
+    run = played("ic_from_c", "ask p2 Propose value=RETREAT", "tick", "deliver Order p2>*")
+    assert list_row_of_p3() == ["p3", "", "RETREAT ?", "RETREAT ?", ""]
+    run.say("finish")
+    assert list_row_of_p3() == ["p3", *[RETREAT] * 4]

@@ -13,7 +13,7 @@ from playground.views.node_view import node_view
 from playground.views.progress import judge_rows
 from playground.views.selection import Selection
 from playground.views.stage.captions import describe_selection
-from tests.helpers import with_workload
+from tests.helpers import played, with_workload
 
 
 def open_protocol(name):
@@ -83,6 +83,27 @@ def test_a_crashed_commander_shows_no_order_that_it_never_gave(name, pid):
     session = with_workload(catalog.load(name))
     session.say(f"crash {pid}")
     assert all(row.is_empty for row in node_view(pid, None, session.state).rows)
+
+
+@pytest.mark.parametrize("value", ["ATTACK", "RETREAT"])
+@pytest.mark.parametrize(("name", "pid"), [("sm", "c"), ("bg_from_c", "p1")])
+def test_a_commander_shows_its_order_even_if_that_equals_the_default(name, pid, value):
+    session = played(name, f"ask {pid} Command value={value}")
+    assert node_view(pid, None, session.state).rows[0].now == value
+
+
+@pytest.mark.parametrize("value", ["ATTACK", "RETREAT"])
+def test_an_entry_shows_an_order_once_it_arrives_and_the_default_once_it_is_too_late(value):
+    def list_entries():
+        return [node_view(pid, None, session.state).rows[0].now for pid in ("p2", "p3")]
+
+    session = played("ic_from_c", f"ask p1 Propose value={value}", "tick")
+    assert list_entries() == ["-", "-"]
+    session.say("deliver Order p1>p2")
+    assert list_entries() == [value[0], "-"]
+    session.say("drop Order p1>p3")
+    session.say("tick")
+    assert list_entries() == [value[0], "R"]
 
 
 def test_only_a_replica_that_would_act_is_marked_as_the_primary():
