@@ -67,6 +67,11 @@ def test_every_scenario_has_a_first_screen(offered: list[Entry], core: bool) -> 
         assert len(seen) <= MAX_NODES + MAX_MESSAGES + 4, entry.name
 
 
+def test_the_first_screen_shows_a_value_of_zero() -> None:
+    _, p1, _, p3, *_ = map(plain_text, first_screen("impossibility/flp_ben_or"))
+    assert "value 0" in p1 and "value 1" in p3
+
+
 def test_a_scenario_that_cannot_be_opened_has_no_first_screen() -> None:
     assert first_screen("consensus/none") == ()
 

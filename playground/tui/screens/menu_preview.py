@@ -20,8 +20,8 @@ MAX_NODES = 9
 MAX_MESSAGES = 6
 """The most nodes and messages to list; the rest are counted."""
 
-EMPTY_VALUES = ("-", "{}", "()", "0", '""', "false", "idle")
-"""What a card shows for a field in which nothing has happened yet. The preview omits such fields.
+EMPTY_VALUES = ("-", "{}", "()", '""')
+"""What a card shows for a field without a value, which the preview omits. 0 and false are values.
 
 These are texts and not values, since a protocol's own pane may write any of them.
 """
