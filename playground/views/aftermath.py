@@ -110,7 +110,7 @@ def list_changes(before: State, now: State) -> Iterator[Facts]:
     changes = ((pid, tuple(_compare_cards(pid, before, now))) for pid in now.world.rules.pids)
     for phrases, pids in list_nodes_by_fact(changes).items():
         if phrases:
-            yield Facts(line((node_list(pids), "name"), (" now: ", "dim")), phrases)
+            yield Facts(line((node_list(pids), "name"), (" changed: ", "dim")), phrases)
 
 
 def _compare_cards(pid: Pid, before: State, now: State) -> Iterator[Line]:

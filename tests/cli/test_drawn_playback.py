@@ -92,7 +92,7 @@ def test_a_lesson_is_drawn_with_every_output_label_and_fault(
         printer.print_steps(played.taken)
         printed = capsys.readouterr().out
         assert all(width(row) <= COLUMNS for row in printed.splitlines())
-        drawing = re.split(r"\n {5}(?:[!✗] )?(?:events? \d|\S+ now: |in flight: )", printed)[0]
+        drawing = re.split(r"\n {5}(?:[!✗] )?(?:events? \d|\S+ changed: |in flight: )", printed)[0]
         events = [*playback.session.past(played.taken)]
         log = StepLog(playback.session)
         for index, following in enumerate(events[1:]):
@@ -127,7 +127,7 @@ def test_faults_keep_their_particulars(play: Play, tmp_path: Path) -> None:
         "! event 3: a1 receives a duplicate",
         "Prepare (1,p1) (lost)",
         "p1 → a3 Prepare (1,p1) (held)",
-        "a2 now: down",
+        "a2 changed: down",
         "☠ Accept (9,p2) X (forged)",
         "! event 7: outside the model: ",
         "! event 9: a1 crashes after 0 effects of that event",
@@ -141,7 +141,8 @@ def test_faults_keep_their_particulars(play: Play, tmp_path: Path) -> None:
 def test_a_script_that_goes_back_is_drawn_from_there(play: Play, tmp_path: Path) -> None:
     out = play(write_script(tmp_path, [PROPOSE, "deliver Prepare *"], ["goto 1", "deliver m3"]))
     _, after = out.split("Back to event 1.")
-    assert re.search(r"\n   2  p1─ Prepare \(1,p1\) ─+▶●\n     a3 now: promised \(1,p1\)\n", after)
+    arrow = r"\n   2  p1─ Prepare \(1,p1\) ─+▶●\n"
+    assert re.search(arrow + r"     a3 changed: promised \(1,p1\)\n", after)
 
 
 def test_in_ascii_the_lifelines_are_straight_and_the_signs_differ(
