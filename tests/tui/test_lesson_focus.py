@@ -176,3 +176,9 @@ def test_a_demo_does_not_waive_what_a_forgery_violates() -> None:
     session.say("forge Heartbeat p1>p2 incarnation=1 seq=1")
     session.say("deliver Heartbeat p1>p2 incarnation=1")
     assert [each.property for each in session.state.list_alarms()] == ["accuracy"]
+
+
+@on_screen
+async def test_on_a_low_screen_an_empty_table_leaves_its_rows_to_the_events_of_many_nodes() -> None:
+    async with playing("hs_stuck", SMALL, until=2) as d:
+        assert "◀ NewView" in d.text() and "slot  1" not in d.text()
