@@ -46,6 +46,12 @@ def test_the_first_timeout_and_the_new_leader_are_named_once(name, script, line)
     assert line in response
 
 
+def test_a_suspicion_is_not_cited_under_the_crash_of_another_node():
+    script = "leader * p1; finish; ask p1 Submit command=A; crash p2; crash p3; finish; recover p2"
+    _, _, second_crash = read(play("multi_paxos", f"{script}; finish")).partition("p3 crashes")
+    assert "to suspect p3" in second_crash and "to suspect p2" not in second_crash
+
+
 @pytest.mark.parametrize(
     ("name", "script"),
     [

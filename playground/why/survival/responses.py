@@ -29,29 +29,32 @@ class Response(NamedTuple):
 def find_response(moves: Sequence[Move], replayed: Sequence[Step]) -> Response | None:
     """Compare the moves after a fault with the steps that its replays take from there."""
     usual = {None, *map(_classify_timeout, replayed)}
-    timeout = next((move for move in moves if _classify_timeout(move) not in usual), None)
+    effective = (move for move in moves if _list_effects(move))
+    timeout = next((move for move in effective if _classify_timeout(move) not in usual), None)
     takeovers = [*_list_takeovers(moves)]
     usual_leaders = {pid for _, pid in _list_takeovers(replayed if takeovers else ())}
     for move, pid in takeovers:
         if pid not in usual_leaders:
-            return Response(timeout, move, pid)
+            # A later timeout would only be the new leader's routine.
+            return Response(timeout if timeout and timeout.step <= move.step else None, move, pid)
     return Response(timeout) if timeout else None
 
 
 def _classify_timeout(step: Step) -> Hashable:
-    """Return a timeout's node and kind, with the kinds of its messages and outputs. Return None for
-    one that has neither, and for any other step.
-    """
+    """Return what identifies a timeout across runs, or None for any other step."""
     match step.action:
         case Fire(pid, timer) if not is_choice(step.action):
-            cause: Hashable = type(timer.bare)
+            return pid, type(timer.bare), _list_effects(step)  # a periodic one fires in any run
         case Ask(pid, Oracle() as report):
-            cause = report
-        case _:
-            return None
-    effects: set[type] = {type(each.message) for each in step.result.step.sent}
-    effects |= {type(output) for _, output in list_outputs(step)}
-    return (pid, cause, frozenset(effects)) if effects else None
+            return pid, report
+    return None
+
+
+def _list_effects(step: Step) -> frozenset[type]:
+    """Return the kinds of a step's messages and outputs."""
+    messages = [each.message for each in step.result.step.sent]
+    outputs = [output for _, output in list_outputs(step)]
+    return frozenset(map(type, [*messages, *outputs]))
 
 
 def _list_takeovers[S: Step](steps: Sequence[S]) -> Iterator[tuple[S, Pid]]:
