@@ -41,7 +41,8 @@ class Executed(Output):                                      n: int; d: Digest; 
 
 def latest(proposals: Iterable[PrePrepare]) -> dict[int, PrePrepare]:
     """Return the proposal with the highest view for each sequence number."""
-    return {p.n: p for p in sorted(proposals, key=lambda p: p.v)}
+    # Only a broken replica or too many faults cause a tie, which all must still break alike.
+    return {p.n: p for p in sorted(proposals, key=lambda p: (p.v, p.d))}
 
 
 def request_digest(m: Order) -> Digest:

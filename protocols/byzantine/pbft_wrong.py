@@ -1,8 +1,10 @@
 """Known bugs of PBFT: common mistakes, each of which breaks one rule."""
 
-from playground.protocol import Pid, Signed, breaks, upon
+from collections.abc import Iterable
+
+from playground.protocol import Digest, Pid, Signed, breaks, upon
 from playground.protocol.services import Returned, Value
-from protocols.byzantine.pbft import Changes, Client, Operation, Prepared, PrePrepare
+from protocols.byzantine.pbft import Changes, Client, Commit, Operation, Prepared, PrePrepare
 from protocols.byzantine.pbft import Proposals, Replica, Reply, View
 
 
@@ -57,3 +59,21 @@ class Forgetful(Replica):
 
     def is_new(self, m: Signed[Operation]) -> bool:
         return True
+
+
+@breaks("one_certificate", search="--set clients=2 --corrupt r0 --forgeries 2 --timers 0")
+class NoPrepare(Replica):
+    """A replica skips the prepare phase: a PRE-PREPARE alone makes it prepared. An equivocating
+    primary then leaves conflicting certificates for the next view.
+    """
+
+    def accept_pre_prepare(self, proposal: Signed[PrePrepare]) -> None:
+        v, n, d, m = proposal.body
+        self.log |= {proposal}
+        if m:
+            self.wait_for_execution(m)
+        self.send(Commit(v, n, d), to=self.replicas)
+
+    def prepared(self, log: Iterable[Signed]) -> dict[tuple[View, int, Digest], PrePrepare]:
+        proposals = (s for s in log if isinstance(s.body, PrePrepare))
+        return {(p.v, p.n, p.d): p for p, by in proposals if by == self.primary(p.v)}

@@ -1,11 +1,11 @@
 """Known bugs of Synod: why its side conditions and the disk writes matter."""
 
-from playground.protocol import Pid, breaks, upon
+from playground.protocol import Map, Pid, breaks, upon
 from playground.protocol.consensus import Decided, Value
 
 from protocols.consensus.synod_ofcons import Ack, Ballot, Impose, Literal, Process
 
-__all__ = ["DecideOnAccept", "ForgottenBallot", "IdsFromZero", "Literal", "SkipAll"]
+__all__ = ["DecideOnAccept", "ForgottenBallot", "IdsFromZero", "Literal", "OwnValue", "SkipAll"]
 
 
 @breaks(
@@ -68,3 +68,16 @@ class DecideOnAccept(Process):
         if self.decided is None:
             self.decided, self.phase = value, "idle"
             self.output(Decided(value))
+
+
+@breaks(
+    "agreement",
+    "chosen_stays",
+    search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0",
+)
+class OwnValue(Process):
+    """A proposer ignores the estimates that it has gathered, and imposes its own value."""
+
+    def impose(self) -> None:
+        self.states = Map()
+        super().impose()

@@ -2,7 +2,7 @@
 
 from playground.protocol import Map, Pid, breaks, upon
 from playground.protocol.logs import Confirm, Slot
-from protocols.replication.raft import Entry, Heartbeat, HeartbeatReply
+from protocols.replication.raft import AppendEntries, Entry, Heartbeat, HeartbeatReply
 from protocols.replication.raft import RequestVote, Server, Term, Vote
 
 TWO_TERMS = "--set n=3 --set noop=false --ask 'p1 Submit command=A' --timers 2 "
@@ -104,3 +104,40 @@ class OldAcks(Server):
     def on_heartbeat_reply(self, src: Pid, term: Term, read: int) -> None:
         for each in self.reads:
             super().on_heartbeat_reply(src, term, each)
+
+
+@breaks(
+    "log_matching",
+    "same_log",
+    search="rf_unchecked_append --until 3 --ask 'p3 Submit command=C' --timers 1",
+)
+class NoConsistencyCheck(Server):
+    """A follower does not compare the term of the entry before the new ones.  It keeps an entry
+    that conflicts with the leader's, and commits it.
+    """
+
+    @upon(AppendEntries)
+    def on_append_entries(
+        self, src: Pid, term: Term, prev_index: Slot, prev_term: Term,
+        entries: tuple[Entry, ...], commit: Slot,
+    ) -> None:  # fmt: skip
+        own_term = self.term_at(min(prev_index, self.last_log_index()))
+        super().on_append_entries(src, term, prev_index, own_term, entries, commit)
+
+
+@breaks(
+    "leaders_have_it_all",
+    search="--do 'fire p1 ElectionTimeout' --do 'deliver RequestVote p1>p2' "
+    "--do 'deliver Vote p2>p1' --do 'fire p2 ElectionTimeout' --timers 0",
+)
+class ObeysOldLeader(Server):
+    """A server accepts AppendEntries of a lower term, so a deposed leader overwrites newer
+    entries.
+    """
+
+    @upon(AppendEntries)
+    def on_append_entries(
+        self, src: Pid, term: Term, prev_index: Slot, prev_term: Term,
+        entries: tuple[Entry, ...], commit: Slot,
+    ) -> None:  # fmt: skip
+        super().on_append_entries(src, max(term, self.term), prev_index, prev_term, entries, commit)

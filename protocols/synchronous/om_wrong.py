@@ -1,7 +1,7 @@
 """Known bugs of OM; each breaks one rule."""
 
-from playground.protocol import Pid, breaks, upon
-from playground.protocol.byzantine import Value
+from playground.protocol import Pid, Tick, breaks, upon
+from playground.protocol.byzantine import RETREAT, Decided, Value
 from protocols.synchronous.om import Lieutenant, Order, Path
 
 
@@ -48,3 +48,16 @@ class TrustsPath(Lieutenant):
     @upon(Order)
     def hear(self, src: Pid, path: Path, value: Value) -> None:
         super().hear(path[-1] if path else src, path, value)
+
+
+@breaks("agreement", search="--corrupt c --forgeries 1")
+class NoRelay(Lieutenant):
+    """A lieutenant relays nothing: after round 1, it obeys the order that it received."""
+
+    @upon(Tick)
+    def tick(self) -> None:
+        if self.r != 1:
+            return super().tick()
+        self.r = self.m + 2  # past the last round
+        self.decision = self.heard.get(self.generals[:1], RETREAT)
+        self.output(Decided(self.decision))

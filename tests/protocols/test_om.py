@@ -259,6 +259,7 @@ FOUND: dict[str, tuple[int, tuple[str, ...]]] = {
     "counts_itself": (4, halves()),
     "takes_late": (4, late_order()),
     "trusts_path": (4, false_path()),
+    "no_relay": (4, (*halves()[:5], "finish")),
 }
 
 

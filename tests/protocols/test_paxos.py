@@ -271,6 +271,30 @@ FOUND_BY_SEARCH: dict[str, tuple[World, Faults]] = {
     ),
     "stale_promise": (run_of_one(bug="stale_promise"), QUIET),
     "decide_on_accept": (run_of_one(bug="decide_on_accept"), QUIET),
+    "no_prepare": (started(bug="no_prepare"), replace(QUIET, extra=(A,))),
+    "own_value": (
+        started(
+            "ask p1 Propose value=A",
+            "deliver Prepare p1>*",
+            "deliver Promise *>p1",
+            "deliver Accept p1>a1",
+            "drop * *>*",
+            "ask p2 Propose value=B",
+            "drop Prepare p2>a3",
+            bug="own_value",
+        ),
+        QUIET,
+    ),
+    "broken_promise": (
+        started(
+            "ask p1 Propose value=A",
+            "deliver Prepare p1>*",
+            "deliver Promise *>p1",
+            "ask p2 Propose value=B",
+            bug="broken_promise",
+        ),
+        QUIET,
+    ),
 }
 
 SHORTEST = {
@@ -282,6 +306,9 @@ SHORTEST = {
     "reply_before_log": 5,
     "stale_promise": 5,
     "decide_on_accept": 5,
+    "no_prepare": 1,
+    "own_value": 4,
+    "broken_promise": 2,
 }
 
 

@@ -238,6 +238,7 @@ def test_no_random_run_with_two_crashes_breaks_a_property(n: int) -> None:
         ("skip_all", {}, TWO, Faults(), "chosen_stays"),
         ("ids_from_zero", {"skip_first_read": True}, TWO, Faults(), "chosen_stays"),
         ("decide_on_accept", {}, TWO, Faults(), "agreement"),
+        ("own_value", {}, TWO, Faults(), "chosen_stays"),
         (
             "forgotten_ballot",
             {"skip_first_read": True},
