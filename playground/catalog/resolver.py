@@ -298,7 +298,7 @@ def _select_by_spelling(
 ) -> list[Entry]:
     """Return the entries for which one of the texts from `spell` is a spelling of `name`."""
     keys = make_keys(name)
-    found = (entry for entry in listed for text in spell(entry) if keys & make_keys(text))
+    found = (e for e in listed for text in spell(e) if not keys.isdisjoint(make_keys(text)))
     return [*dict.fromkeys(found)]
 
 

@@ -11,6 +11,8 @@ from unicodedata import normalize
 
 WORD = re.compile(r"\d+|[^\W\d_]+")
 
+QUESTION = re.compile(r"(?i)^(what|can |could |must )|\b(why|without|needs?|needed|necessary)\b")
+
 FILLERS = frozenset(
     {"a", "an", "the", "of", "and", "in", "with", "for"}
     | {"algorithm", "protocol", "problem", "theorem", "result", "example", "demo", "lesson"}

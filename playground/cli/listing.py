@@ -7,7 +7,7 @@ from typing import Annotated, NamedTuple
 
 import typer
 
-from playground.catalog import entries, not_included, resolver
+from playground.catalog import entries, not_included, resolver, spelling
 from playground.catalog.entries import Entry
 from playground.cli.options import JSON, argument
 from playground.cli.out import print_json, print_notice, print_text
@@ -45,6 +45,8 @@ def command(words: Filter = None, unfold: All = False, as_json: JSON = False) ->
         return
     if not found:
         raise BadInput(_describe_miss(query, installed))
+    if spelling.QUESTION.search(query):  # the best answer comes first, not its protocol
+        return _print_rows([*map(_Row, found)], by_family=False)
     if query and (caveat := _describe_caveat(query, installed)):
         print_notice(caveat)
     _print_rows([*_arrange(found, installed, unfold or bool(query))], by_family=not query)

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
-from playground.catalog import entry_search, slides
+from playground.catalog import entry_search, scenarios, slides
 from playground.catalog.entries import Entry, describe_file, list_installed
+from playground.cli.run import run
 
 
 @pytest.fixture(scope="module")
@@ -205,10 +208,27 @@ def test_a_known_bug_is_noticed_with_or_without_spaces(line: str) -> None:
         ("lamport vs vector clocks", "happens_before"),
         ("R + W > N", "wv_majority"),
         ("stale read", "dy_sloppy_stale"),
+        ("why paxos needs phase 1", "px_no_prepare"),
+        ("what goes wrong if a proposer skips the prepare round", "px_no_prepare"),
+        ("Why can't the Paxos leader just propose its own value?", "px_own_value"),
+        ("what if raft didn't persist its vote?", "rf_two_votes"),
+        ("is the commit phase of PBFT really necessary", "pbft_no_commit"),
+        ("why two phase commit", "two_phase_commit"),
     ],
 )
 def test_a_students_words_find_the_lesson(entries, query, name):
     assert found(entries, query)[0] == name
+
+
+def test_each_question_about_a_step_in_the_manual_finds_its_lesson(entries):
+    page = (scenarios.ROOT.parent / "docs" / "questions.md").read_text(encoding="utf-8")
+    rows = re.findall(r"\| (Why .*\?) .*`playground (\w+)`", page.split("\n## ")[1])
+    assert rows and [(question, found(entries, question)[0]) for question, _ in rows] == rows
+
+
+def test_list_prints_the_answer_to_a_question_before_its_protocol(capsys):
+    assert run(["list", "why does paxos need a majority"]) == 0
+    assert capsys.readouterr().out.startswith("consensus/px_small_quorum")
 
 
 @pytest.mark.parametrize("query", ["what is fast paxos", "why banana split"])
