@@ -86,7 +86,7 @@ def test_a_crashed_commander_shows_no_order_that_it_never_gave(name, pid):
 
 
 @pytest.mark.parametrize("value", ["ATTACK", "RETREAT"])
-@pytest.mark.parametrize(("name", "pid"), [("sm", "c"), ("bg_from_c", "p1")])
+@pytest.mark.parametrize(("name", "pid"), [("om", "c"), ("sm", "c"), ("bg_from_c", "p1")])
 def test_a_commander_shows_its_order_even_if_that_equals_the_default(name, pid, value):
     session = played(name, f"ask {pid} Command value={value}")
     assert node_view(pid, None, session.state).rows[0].now == value
