@@ -125,11 +125,7 @@ class NoConsistencyCheck(Server):
         super().on_append_entries(src, term, prev_index, own_term, entries, commit)
 
 
-@breaks(
-    "leaders_have_it_all",
-    search="--do 'fire p1 ElectionTimeout' --do 'deliver RequestVote p1>p2' "
-    "--do 'deliver Vote p2>p1' --do 'fire p2 ElectionTimeout' --timers 0",
-)
+@breaks("leaders_have_it_all", search="--set n=3 --timers 2")
 class ObeysOldLeader(Server):
     """A server accepts AppendEntries of a lower term, so a deposed leader overwrites newer
     entries.

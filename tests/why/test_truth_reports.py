@@ -39,7 +39,7 @@ OUT_OF_REACH = {
     "replication/master_lease": "term_from_receipt",
     "replication/megastore": "skip_invalidation",
     "replication/multi_paxos": "forgotten_votes",
-    "replication/raft": "forget_vote",
+    "replication/raft": "forget_vote obeys_old_leader",
     "replication/reconfiguration": "wide_window",
     "replication/viewstamped_replication": "diskless",
 }
