@@ -304,6 +304,11 @@ class _Check:
         action = self.fault.action
         return (src, dst) in action.links if isinstance(action, Cut) else dst == action.pid
 
+    def is_stopped(self, envelope, repair):
+        link = envelope.src, envelope.dst
+        is_cut = isinstance(self.fault.action, Crash) or link in repair.before.world.cuts
+        return is_cut and self.holds_up(*link)
+
     def has_waited(self, arrival, repair):
         """Check that a message was in flight, and held up by the fault, until its repair."""
         flight = _read_flight(arrival)
@@ -337,6 +342,12 @@ class _Check:
     def check_ended(self, finding):
         event = self.look_up(finding.move)
         action = self.fault.action
+        waiting = (each.envelope for each in event.before.in_flight())
+        held_up = (
+            [] if isinstance(action, Ask) else [e for e in waiting if self.is_stopped(e, event)]
+        )
+        if [*finding.held_up] != held_up:
+            return False
         if not all(self.has_waited(self.look_up(each), event) for each in finding.released):
             return False
         if isinstance(action, Ask):

@@ -25,10 +25,10 @@ def list_responses(name, script):
             "pbft_mac",
             DEPOSED,
             "After this fault, c1's Retry timer fired at event 15, and c1 sent Request; "
-            "r1 became primary · view 1 at event 55.",
+            "r1 became primary at event 55.",
         ),
         ("raft", f"{ELECTED}; crash p1; run live 30; recover p1; finish", "p2 became leader"),
-        ("omega_consensus", f"{CONSENSUS}; crash p1; finish", "to suspect p1 at event 7"),
+        ("omega_consensus", f"{CONSENSUS}; crash p1; finish", "to follow p2 at event 8"),
         (
             "two_phase_commit",
             "ask c Begin; drop Prepare c>p1; drop Prepare c>p2; finish",
@@ -46,10 +46,10 @@ def test_the_first_timeout_and_the_new_leader_are_named_once(name, script, line)
     assert line in response
 
 
-def test_a_suspicion_is_not_cited_under_the_crash_of_another_node():
-    script = "leader * p1; finish; ask p1 Submit command=A; crash p2; crash p3; finish; recover p2"
-    _, _, second_crash = read(play("multi_paxos", f"{script}; finish")).partition("p3 crashes")
-    assert "to suspect p3" in second_crash and "to suspect p2" not in second_crash
+def test_the_old_leader_is_not_called_a_new_one():
+    script = "ask c1 Append value=A; run live 1; cut {en2} | {c1,en1,en3,en4,sm}; run live 30"
+    [response] = list_responses("azure_stream", f"{script}; heal; finish")
+    assert "sent SealReq" in response and "became" not in response
 
 
 @pytest.mark.parametrize(
@@ -58,6 +58,7 @@ def test_a_suspicion_is_not_cited_under_the_crash_of_another_node():
         pytest.param("raft", f"{ELECTED}; crash p3; run live 30", id="heartbeats"),
         pytest.param("raft", "crash p3; run live 30", id="the first election"),
         pytest.param("raft", f"{ELECTED}; crash p1", id="the future"),
+        pytest.param("multi_paxos", "leader * p1; finish; crash p2; finish", id="a mere suspicion"),
         pytest.param("pbft", "ask c1 Call f=write value=A; drop m1; finish", id="a retransmission"),
     ],
 )

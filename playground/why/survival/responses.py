@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Sequence
 from typing import NamedTuple
 
-from playground.core import Ask, Fire
+from playground.core import Ask, Fire, World
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.transitions import is_choice
@@ -26,15 +26,15 @@ class Response(NamedTuple):
     leader: Pid = ""
 
 
-def find_response(moves: Sequence[Move], replayed: Sequence[Step]) -> Response | None:
-    """Compare the moves after a fault with the steps that its replays take from there."""
+def find_response(start: World, moves: Sequence[Move], replayed: Sequence[Step]) -> Response | None:
+    """Compare the moves after a fault in the world `start` with its replays' steps from there."""
     usual = {None, *map(_classify_timeout, replayed)}
-    effective = (move for move in moves if _list_effects(move))
+    effective = filter(_has_effect, moves)
     timeout = next((move for move in effective if _classify_timeout(move) not in usual), None)
     takeovers = [*_list_takeovers(moves)]
     usual_leaders = {pid for _, pid in _list_takeovers(replayed if takeovers else ())}
     for move, pid in takeovers:
-        if pid not in usual_leaders:
+        if pid not in usual_leaders and not find_pane(start, pid).leads:
             # A later timeout would only be the new leader's routine.
             return Response(timeout if timeout and timeout.step <= move.step else None, move, pid)
     return Response(timeout) if timeout else None
@@ -48,6 +48,11 @@ def _classify_timeout(step: Step) -> Hashable:
         case Ask(pid, Oracle() as report):
             return pid, report
     return None
+
+
+def _has_effect(move: Move) -> bool:
+    """A detector's layer outputs each of its reports, so for those only messages count."""
+    return bool(move.result.step.sent if isinstance(move.action, Ask) else _list_effects(move))
 
 
 def _list_effects(step: Step) -> frozenset[type]:
