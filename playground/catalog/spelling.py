@@ -11,7 +11,9 @@ from unicodedata import normalize
 
 WORD = re.compile(r"\d+|[^\W\d_]+")
 
-QUESTION = re.compile(r"(?i)^(what|can |could |must )|\b(why|without|needs?|needed|necessary)\b")
+QUESTION = re.compile(
+    r"(?i)^(what|can |could |must )|\b(why|without|need(s|ed)?|necessary|enough)\b"
+)
 
 FILLERS = frozenset(
     {"a", "an", "the", "of", "and", "in", "with", "for"}

@@ -45,10 +45,10 @@ def command(words: Filter = None, unfold: All = False, as_json: JSON = False) ->
         return
     if not found:
         raise BadInput(_describe_miss(query, installed))
-    if spelling.QUESTION.search(query):  # the best answer comes first, not its protocol
-        return _print_rows([*map(_Row, found)], by_family=False)
     if query and (caveat := _describe_caveat(query, installed)):
         print_notice(caveat)
+    if spelling.QUESTION.search(query):  # the best answer comes first, not its protocol
+        return _print_rows([*map(_Row, found)], by_family=False)
     _print_rows([*_arrange(found, installed, unfold or bool(query))], by_family=not query)
     if not query and not unfold:
         print_text()
