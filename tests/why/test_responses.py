@@ -2,6 +2,9 @@
 
 import pytest
 
+from playground.session.verdicts import run_to_end
+from playground.text.styled_text import plain_text
+from playground.why import answer_why
 from tests.why.explanations import play, read
 
 ELECTED = "fire p1 ElectionTimeout; finish"
@@ -44,6 +47,11 @@ def list_responses(name, script):
 def test_the_first_timeout_and_the_new_leader_are_named_once(name, script, line):
     [response] = list_responses(name, script)
     assert line in response
+
+
+def test_the_line_leads_to_its_first_event():
+    rows = run_to_end(answer_why(play("pbft_mac", DEPOSED))).rows()
+    assert [row.step for row in rows if "After this fault" in plain_text(row.text)] == [15]
 
 
 def test_the_old_leader_is_not_called_a_new_one():

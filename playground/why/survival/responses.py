@@ -25,6 +25,10 @@ class Response(NamedTuple):
     takeover: Move | None = None
     leader: Pid = ""
 
+    @property
+    def step(self) -> int:
+        return min(move.step for move in (self.timeout, self.takeover) if move)
+
 
 def find_response(start: World, moves: Sequence[Move], replayed: Sequence[Step]) -> Response | None:
     """Compare the moves after a fault in the world `start` with its replays' steps from there."""
