@@ -215,12 +215,12 @@ def _abridge_trouble(entries: Sequence[list[Line]], columns: int) -> list[Line]:
     heights = accumulate(map(len, entries))
     kept = max(sum(1 for height in heights if height <= LOW_TROUBLE_ROWS), 1)
     lines = [*chain(*entries[:kept])][:LOW_TROUBLE_ROWS]
-    more = line((f" {_offer_more(max(len(entries) - kept, 1))}", "dim"))
+    more = line((f" {_offer_more(max(len(entries) - kept, 1))}".rstrip(), "dim"))
     if len(lines) < LOW_TROUBLE_ROWS:
         lines.append(())
     # The count stands beside the shorter line, so that it rarely takes any words.
     n = min(range(len(lines)), key=lambda n: line_width(lines[n]))
-    lines[n] = justify(elide_line(lines[n], columns - line_width(more)), more, columns + 1)
+    lines[n] = justify(elide_line(lines[n], columns - line_width(more) - 1), more, columns)
     return lines
 
 
