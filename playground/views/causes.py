@@ -49,7 +49,7 @@ def list_clauses(release: Release) -> Iterator[str]:
     if release.reports:
         yield "the failure detector reports"
     for fire in (each for each in release.repairs if isinstance(each, Fire)):
-        yield f"{fire.pid}'s {type(fire.timer.bare).__name__} timer fires now"
+        yield f"{fire.pid}'s {type(fire.timer.bare).__name__} fires now"
     if release.repeats:
         yield _describe_repeats(release)
 

@@ -57,7 +57,7 @@ def play_lesson(name, until=None):
             "two_phase_commit",
             ("ask c Begin", "drop Prepare c>p2", "forge Vote p2>c vote=yes"),
             "decided",
-            "blocked (one way out: c's VoteTimeout timer fires now)",
+            "blocked (one way out: c's VoteTimeout fires now)",
         ),
         ("paxos", (*PROPOSED, "crash a2", "crash a3"), "chosen", "blocked until a2 or a3 recovers"),
         (
