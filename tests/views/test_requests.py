@@ -52,7 +52,7 @@ def run_workload(name):
             f"ignored: p1 has stands true{AGAIN}",
         ),
         ("raft", [RUN, "ask p2 RemoveServer server=p3"], "ignored: nothing changed at p2"),
-        ("om", [RETREAT], "changed nothing at c"),  # RETREAT is the default
+        ("om", [RETREAT], "pending"),  # it is an order, although RETREAT is the default
         ("om", [RETREAT, "finish"], "decided RETREAT at c,l1,l2,l3"),
         ("om", [RETREAT, "finish", RETREAT], f"ignored: already decided RETREAT{AGAIN}"),
     ],
