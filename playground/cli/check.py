@@ -17,6 +17,7 @@ from playground.cli.options import JSON, argument
 from playground.cli.out import (
     EXIT_BAD_INPUT,
     EXIT_OK,
+    ProgressBar,
     print_error,
     print_json,
     print_text,
@@ -46,14 +47,16 @@ def command(file: Files, as_json: JSON = False) -> int:
     a warning. Exits with 0 if all files are valid, and with 2 otherwise. To test that a script runs
     to its end, use `play`.
     """
-    checker = _Checker()
     printed = set[str]()
     results: list[_Checked] = []
     try:
-        for name in file:
-            results.append(checker.check(name))
-            if not as_json:
-                _print_result(results[-1], printed)
+        with ProgressBar("checking files") as bar:
+            checker = _Checker(bar)
+            for name in file:
+                bar.update("checking files", len(results), len(file))
+                results.append(checker.check(name))
+                if not as_json:
+                    _print_result(results[-1], printed)
     except KeyboardInterrupt:
         sentence = f"Interrupted after {len(results)} of {format_count(len(file), 'file')}."
         raise PartialResult(sentence, _report(results)) from None
@@ -93,7 +96,8 @@ class _Checked(NamedTuple):
 class _Checker:
     """Checks each script once, however many arguments and parts of courses name it."""
 
-    def __init__(self) -> None:
+    def __init__(self, bar: ProgressBar) -> None:
+        self._bar = bar
         self._scripts: dict[Path, _Checked] = {}
 
     def check(self, name: str) -> _Checked:
@@ -133,6 +137,7 @@ class _Checker:
         file = course.parse(courses.find(name))
         lessons: dict[Path | str, _Checked] = {}  # by file; a missing one by its name
         for place in file.places:
+            self._bar.update("checking parts", place.number, len(file.course.part))
             try:
                 if (script := place.script) and script.resolve() not in lessons:
                     lessons[script.resolve()] = self._check_lesson(place, script)

@@ -64,4 +64,6 @@ def _ask_consent(request: consent.ConsentRequest) -> bool:
         "Allow it from now on? [y/N] "
     )
     sys.stderr.flush()
-    return sys.stdin.readline().strip().lower() in ("y", "yes")
+    answer = sys.stdin.readline()
+    sys.stderr.write("\r" if answer else "")  # a progress bar can't see the echo of the line's end
+    return answer.strip().lower() in ("y", "yes")

@@ -22,6 +22,7 @@ from playground.cli.options import UntilOption, argument, complete_among, option
 from playground.cli.out import (
     EXIT_FAILED,
     EXIT_OK,
+    ProgressBar,
     is_terminal,
     print_error,
     print_notice,
@@ -30,6 +31,7 @@ from playground.cli.out import (
 )
 from playground.cli.play import open_playback, script_json
 from playground.cli.table import DECK_FORMATS
+from playground.text.english import format_total
 from playground.text.errors import BadInput, suggest_choice
 from playground.text.signing import Signature, check_replaceable
 from playground.text.writing import find_descriptor, write_text
@@ -186,9 +188,11 @@ def export_deck(wanted: ExportSubject, to: str, force: bool) -> int:
         from playground.teaching.slides.powerpoint import check_installed
 
         check_installed()  # before a course is played, which takes a while
-    deck = _make_deck(wanted)
     write = {"slides": _write_slides, "markdown": _write_markdown, "pptx": _write_pptx}[to]
-    write(deck.pages, output, force)
+    with ProgressBar("playing") as bar:
+        deck = _make_deck(wanted, bar)
+        bar.update(f"writing {format_total(len(deck.pages), 'slide')}")
+        write(deck.pages, output, force)
     for warning in deck.warnings:
         print_warning(str(warning))
     for sentence in deck.unmet:
@@ -200,7 +204,7 @@ def _write_slides(pages: Sequence[Page], folder: Path, force: bool) -> None:
     from playground.teaching.slides.folder import INDEX_NAME, NOTES_NAME, write_slides
 
     write_slides(pages, folder, force)
-    print_text(f"Wrote {_count_slides(pages)}; open {folder / INDEX_NAME}")
+    print_text(f"Wrote {format_total(len(pages), 'slide')}; open {folder / INDEX_NAME}")
     if any(page.speaker_notes for page in pages):
         print_text(f"Your notes are in {folder / NOTES_NAME}; leave it out when you publish.")
 
@@ -217,14 +221,10 @@ def _write_pptx(pages: Sequence[Page], path: Path, force: bool) -> None:
     from playground.teaching.slides.powerpoint import write_presentation
 
     write_presentation(pages, path, force)
-    print_text(f"Wrote {_count_slides(pages)} to {path}")
+    print_text(f"Wrote {format_total(len(pages), 'slide')} to {path}")
 
 
-def _count_slides(pages: Sequence[Page]) -> str:
-    return "1 slide" if len(pages) == 1 else f"{len(pages):,} slides"
-
-
-def _make_deck(wanted: ExportSubject) -> Deck:
+def _make_deck(wanted: ExportSubject, bar: ProgressBar) -> Deck:
     from playground.catalog.course import load
     from playground.teaching.slides.deck import Deck
 
@@ -233,7 +233,10 @@ def _make_deck(wanted: ExportSubject) -> Deck:
     if courses.exists(name) and not wanted.compared:
         if wanted.until is not None:
             raise BadInput(f"--until counts the steps of one script, and {name} is a course")
-        deck.add_course(load(courses.find(name)), wanted.week)
+        file = load(courses.find(name))
+        parts = file.places if wanted.week is None else file.list_week(wanted.week)
+        deck.on_part = lambda part: bar.update("playing parts", parts.index(part), len(parts))
+        deck.add_course(file, wanted.week)
     elif wanted.week is not None:
         raise BadInput(f"--week selects a week of a course, and {name} is not a course")
     else:
@@ -244,7 +247,8 @@ def _make_deck(wanted: ExportSubject) -> Deck:
 
 def export_text(wanted: ExportSubject, to: str, force: bool) -> int:
     """Write or print one of FORMATS, and return the exit status. Raises BadInput."""
-    written = FORMATS[to](wanted)
+    with ProgressBar("exporting"):
+        written = FORMATS[to](wanted)
     output = wanted.output
     if output is None:
         if not is_terminal() and (reconfigure := getattr(sys.stdout, "reconfigure", None)):

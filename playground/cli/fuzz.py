@@ -30,6 +30,7 @@ from playground.cli.out import (
     EXIT_INTERRUPTED,
     EXIT_OK,
     EXIT_UNDECIDED,
+    ProgressBar,
     print_json,
     print_text,
 )
@@ -157,7 +158,7 @@ def command(
     jobs = _choose_jobs(jobs, cluster)
 
     reported = ctx.with_resource(shared.hold_warnings(as_json))
-    with shared.progress_line(str), redirect_stdout(sys.stderr):
+    with ProgressBar("setting up"), redirect_stdout(sys.stderr):
         session, asked, spent = shared.starting_point(
             target, sets, ask or [], until, auth="", bounds=Bounds(seconds=time)
         )
@@ -165,8 +166,8 @@ def command(
     scope = Scope(asks=asked, vary=not ask, properties=tuple(property_ or ()), seed=seed)
     with keep_time(session, budget.seconds if is_time_given else None):
         try:
-            with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
-                result = check_by_fuzzing(session, scope, budget, progress, timed_run)
+            with ProgressBar("fuzzing") as bar, redirect_stdout(sys.stderr):
+                result = check_by_fuzzing(session, scope, budget, bar.update, timed_run)
         except FailingRun as failing:
             return shared.print_exception(failing, destination, verbose, as_json)
         # A program's default file gets no warning, since the user has not asked for it.

@@ -9,7 +9,7 @@ import typer
 
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument, complete_among, option
-from playground.cli.out import EXIT_FAILED, EXIT_OK, EXIT_UNDECIDED, print_json
+from playground.cli.out import EXIT_FAILED, EXIT_OK, EXIT_UNDECIDED, ProgressBar, print_json
 from playground.text.errors import BadInput, describe_unknown
 
 MODELS = (
@@ -118,15 +118,16 @@ def command(
 
     if guarantee not in GUARANTEES:
         raise BadInput(describe_unknown("guarantee", guarantee, GUARANTEES))
-    source = open_source(file)
-    if is_timeline(source.text):
-        from playground.cli.lincheck_timeline import check_timeline
+    source = open_source(file)  # without a bar, which would overwrite a history that is being typed
+    with ProgressBar("checking the history"):
+        if is_timeline(source.text):
+            from playground.cli.lincheck_timeline import check_timeline
 
-        timeline = read_timeline(source, model, init)
-        holds = check_timeline(timeline, guarantee, time, guessed=model is None, as_json=as_json)
-        return EXIT_STATUS[holds]
-    recording = load(source, model, init, porcupine)
-    checked = check_recording(str(file), recording, guarantee, time)
+            timeline = read_timeline(source, model, init)
+            holds = check_timeline(timeline, guarantee, time, model is None, as_json)
+            return EXIT_STATUS[holds]
+        recording = load(source, model, init, porcupine)
+        checked = check_recording(str(file), recording, guarantee, time)
     if not as_json:
         print_result(checked)
     if checked.is_interrupted:

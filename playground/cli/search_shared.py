@@ -20,6 +20,7 @@ from playground.catalog.settings import parse_settings
 from playground.checking.model_checker.timekeeping import read_clock
 from playground.cli.interrupts import report_exception
 from playground.cli.out import (
+    ProgressBar,
     are_streams_merged,
     escape_controls,
     is_terminal,
@@ -176,25 +177,6 @@ def _with_auth(session: Session, given: str) -> Model:
 
 
 @contextmanager
-def progress_line[P](describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]:
-    """Show a progress line on stderr, if that is a terminal."""
-    if not is_terminal(sys.stderr):
-        yield lambda _: None
-        return
-    from rich.console import Console
-    from rich.progress import Progress as Bar
-    from rich.progress import SpinnerColumn, TextColumn, TimeElapsedColumn
-
-    bar = Bar(
-        SpinnerColumn(), TextColumn("{task.description}"), TimeElapsedColumn(),
-        console=Console(stderr=True), transient=True,
-    )  # fmt: skip
-    with bar:
-        task = bar.add_task("")
-        yield lambda p: bar.update(task, description=describe(p))
-
-
-@contextmanager
 def hold_warnings(as_json: bool) -> Iterator[list[Remark]]:
     """Keep a reader from seeing a remark twice, as a warning and again beside the verdict.
 
@@ -216,7 +198,14 @@ def hold_warnings(as_json: bool) -> Iterator[list[Remark]]:
                 warnings.showwarning(each.message, each.category, each.filename, each.lineno)
 
 
-def format_progress(p: Progress) -> str:
+@contextmanager
+def show_search() -> Iterator[Callable[[Progress], None]]:
+    """Show a search's progress, and keep a protocol's print() calls out of the report."""
+    with ProgressBar("searching") as bar, redirect_stdout(sys.stderr):
+        yield lambda progress: bar.update(_format_progress(progress))
+
+
+def _format_progress(p: Progress) -> str:
     from playground.checking.model_checker.result import FuzzingProgress
 
     if isinstance(p, FuzzingProgress):

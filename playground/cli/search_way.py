@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import sys
-from contextlib import redirect_stdout
 from typing import TYPE_CHECKING
 
 import typer
@@ -44,7 +42,7 @@ def answer(
         raise BadInput("a run to a condition can't be saved as a test; use a .toml file")
     has_state = scenarios.exists(target) or session.given or commands
     is_bare = not has_state and GIVEN_INPUTS not in options.given
-    with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
+    with shared.show_search() as progress:
         _run_commands(session, commands)
         way = find_way(session, ctx.params["way"], options, progress, is_bare=is_bare)
         report = way.report()  # replays the run, whose handlers may print

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -12,7 +11,7 @@ import typer
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, Asks, Protocol, SetOptions, complete_among, option
-from playground.cli.out import EXIT_FAILED, EXIT_OK, is_terminal, print_json, print_warning
+from playground.cli.out import EXIT_FAILED, EXIT_OK, ProgressBar, print_json, print_warning
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.numbers import parse_by_role
@@ -114,12 +113,12 @@ def _run_plans(plans: Mapping[str, Plan], first_seed: int, runs: int) -> dict[st
     from playground.session.simulate import Summary, run
 
     outcomes: dict[str, list[RunResult]] = {name: [] for name in plans}
-    with suppress(KeyboardInterrupt), _show_progress(runs * len(plans)) as advance:
+    with suppress(KeyboardInterrupt), ProgressBar("runs") as bar:
         # The set-ups take turns, so that an interrupted comparison has results for each.
         for seed in range(first_seed, first_seed + runs):
             for name, plan in plans.items():
+                bar.update("runs", sum(map(len, outcomes.values())), runs * len(plans))
                 outcomes[name].append(run(plan, seed))
-                advance()
     return {
         name: Summary.of(plans[name], first_seed, results)
         for name, results in outcomes.items()
@@ -139,21 +138,3 @@ def _report(summaries: Mapping[str, Summary], vary: str, drawn: Sequence[str]) -
         "vary": vary,
         "setups": {name: summary.report(drawn) for name, summary in summaries.items()},
     }
-
-
-@contextmanager
-def _show_progress(runs: int) -> Iterator[Callable[[], None]]:
-    """Show a progress bar on stderr, if that is a terminal and there are several runs."""
-    if runs == 1 or not is_terminal(sys.stderr):
-        yield lambda: None
-        return
-    from rich.console import Console
-    from rich.progress import BarColumn, MofNCompleteColumn, Progress, TimeRemainingColumn
-
-    bar = Progress(
-        "runs", BarColumn(), MofNCompleteColumn(), TimeRemainingColumn(),
-        console=Console(stderr=True), transient=True,
-    )  # fmt: skip
-    with bar:
-        task = bar.add_task("", total=runs)
-        yield lambda: bar.advance(task)

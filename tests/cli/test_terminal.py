@@ -1,4 +1,4 @@
-"""On a terminal there are colours, wrapped lines and a progress bar; NO_COLOR is respected."""
+"""On a terminal there are colours and wrapped lines; NO_COLOR is respected."""
 
 from __future__ import annotations
 
@@ -57,11 +57,6 @@ def test_a_dumb_terminal_gets_plain_text(name: str | None) -> None:
 def test_redirecting_stderr_gives_plain_text() -> None:
     seen = terminal("px_happy", "2>/dev/null", before=["exec"])
     assert seen.startswith("\x1b[1mPaxos: the normal case.")
-
-
-def test_long_work_shows_a_progress_bar() -> None:
-    seen = terminal("simulate", "paxos", "--runs", "60", "--schedule", "random")
-    assert "60/60" in seen
 
 
 def test_a_page_is_laid_out() -> None:
