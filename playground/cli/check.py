@@ -17,13 +17,13 @@ from playground.cli.options import JSON, argument
 from playground.cli.out import (
     EXIT_BAD_INPUT,
     EXIT_OK,
-    ProgressBar,
     print_error,
     print_json,
     print_text,
     print_warning,
 )
 from playground.cli.play import open_playback
+from playground.cli.progress_bar import ProgressBar
 from playground.cli.resolving import resolve_name
 from playground.consent import NotAllowed
 from playground.text.encodings import read_text

@@ -22,7 +22,6 @@ from playground.cli.options import UntilOption, argument, complete_among, option
 from playground.cli.out import (
     EXIT_FAILED,
     EXIT_OK,
-    ProgressBar,
     is_terminal,
     print_error,
     print_notice,
@@ -30,6 +29,7 @@ from playground.cli.out import (
     print_warning,
 )
 from playground.cli.play import open_playback, script_json
+from playground.cli.progress_bar import ProgressBar
 from playground.cli.table import DECK_FORMATS
 from playground.text.english import format_total
 from playground.text.errors import BadInput, suggest_choice

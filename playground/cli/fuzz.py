@@ -30,10 +30,10 @@ from playground.cli.out import (
     EXIT_INTERRUPTED,
     EXIT_OK,
     EXIT_UNDECIDED,
-    ProgressBar,
     print_json,
     print_text,
 )
+from playground.cli.progress_bar import ProgressBar
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:

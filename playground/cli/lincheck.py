@@ -9,7 +9,8 @@ import typer
 
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument, complete_among, option
-from playground.cli.out import EXIT_FAILED, EXIT_OK, EXIT_UNDECIDED, ProgressBar, print_json
+from playground.cli.out import EXIT_FAILED, EXIT_OK, EXIT_UNDECIDED, print_json
+from playground.cli.progress_bar import ProgressBar
 from playground.text.errors import BadInput, describe_unknown
 
 MODELS = (

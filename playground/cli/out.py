@@ -11,11 +11,9 @@ import os
 import shutil
 import sys
 import textwrap
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, redirect_stdout
-from functools import partial
-from threading import Lock, Timer
-from typing import Any, Self, TextIO
+from typing import Any, TextIO
 
 from playground.text.english import format_count, join_words
 from playground.text.errors import shorten
@@ -36,9 +34,6 @@ MAX_COLUMNS = 100
 
 MIN_TEXT_COLUMNS = 20
 """The least room for text beside an indentation, however narrow the terminal is."""
-
-PROGRESS_DELAY_SECONDS = 1.0
-FRAME_SECONDS = 0.2  # each frame of a progress bar takes a few milliseconds from the work
 
 STYLES = {
     "bold": "1", "dim": "2", "good": "32", "bad": "31", "warn": "33", "refusal": "31",
@@ -210,65 +205,3 @@ def escape_unencodable() -> None:
     for stream in (sys.stdout, sys.stderr):
         if reconfigure := getattr(stream, "reconfigure", None):
             reconfigure(errors="backslashreplace")
-
-
-class ProgressBar:
-    """A bar that a thread draws on stderr, if that is a terminal, while a `with` block is slow."""
-
-    def __init__(self, label: str) -> None:
-        self.update(label)
-        self._streams = {result_stream(), sys.stderr} if is_terminal(sys.stderr) else set()
-        self._timer = Timer(PROGRESS_DELAY_SECONDS, self._draw, [sys.stderr])
-        self._lock = Lock()  # held by whoever writes to the terminal
-        self._erase: Callable[[], None] = lambda: None
-        self._is_line_free = True  # False after a prompt, which the bar must not overwrite
-
-    def __enter__(self) -> Self:
-        for stream in self._streams:  # Rich's own redirection would reformat and reroute the text
-            vars(stream)["write"] = partial(self._write_above, stream.write)
-        if self._streams:
-            self._timer.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._timer.cancel()
-        for stream in self._streams:
-            stream.write("")  # erases the bar
-            del stream.write
-
-    def update(self, label: object, done: int = 0, total: int = 0) -> None:
-        self._state = (str(label), done, total if total > 1 else None)
-
-    def _write_above(self, write: Callable[[str], int], text: str) -> int:
-        with self._lock:
-            self._erase()
-            self._is_line_free = text.endswith(("\n", "\r")) if text else self._is_line_free
-            return write(text)
-
-    def _draw(self, stderr: TextIO) -> None:
-        # Each file access of an import waits one interval for the GIL, which adds up to seconds.
-        interval = sys.getswitchinterval()
-        sys.setswitchinterval(interval / 100)
-        from rich import console, control, progress
-
-        sys.setswitchinterval(interval)
-        timed = ("{task.description}", progress.BarColumn(30), progress.TimeElapsedColumn())
-        counted = (*timed, progress.MofNCompleteColumn(), progress.TimeRemainingColumn(), "left")
-        unhooked = os.fdopen(stderr.fileno(), "w", encoding=stderr.encoding, closefd=False)
-        bar = progress.Progress(
-            console=console.Console(file=unhooked), auto_refresh=False, transient=True,
-            redirect_stdout=False, redirect_stderr=False,
-        )  # fmt: skip
-        bar.add_task("")
-        task = bar.tasks[0]
-        task.start_time = bar.get_time() - PROGRESS_DELAY_SECONDS
-        self._erase = bar.live.stop
-        while not self._timer.finished.wait(FRAME_SECONDS):
-            label, done, task.total = self._state
-            bar.columns = counted if task.total else timed
-            bar.update(task.id, description=label, completed=done)
-            with self._lock:
-                if self._is_line_free and not self._timer.finished.is_set():
-                    bar.start()
-                    bar.refresh()
-                    bar.console.control(control.Control.move_to_column(0))  # or ^C could wrap

@@ -20,7 +20,6 @@ from playground.catalog.settings import parse_settings
 from playground.checking.model_checker.timekeeping import read_clock
 from playground.cli.interrupts import report_exception
 from playground.cli.out import (
-    ProgressBar,
     are_streams_merged,
     escape_controls,
     is_terminal,
@@ -29,6 +28,7 @@ from playground.cli.out import (
     print_text,
     print_warning,
 )
+from playground.cli.progress_bar import ProgressBar
 from playground.text.errors import BadInput
 from playground.text.shell import join, quote
 from playground.text.signing import check_replaceable, is_replaceable

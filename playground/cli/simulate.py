@@ -11,7 +11,8 @@ import typer
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, Asks, Protocol, SetOptions, complete_among, option
-from playground.cli.out import EXIT_FAILED, EXIT_OK, ProgressBar, print_json, print_warning
+from playground.cli.out import EXIT_FAILED, EXIT_OK, print_json, print_warning
+from playground.cli.progress_bar import ProgressBar
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.numbers import parse_by_role

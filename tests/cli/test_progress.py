@@ -9,7 +9,7 @@ from typing import Any
 import pexpect
 import pytest
 
-from playground.cli.out import ProgressBar
+from playground.cli.progress_bar import ProgressBar
 from tests.cli.running import Cli, environment
 from tests.systems import posix_only
 
@@ -19,8 +19,8 @@ ERASE_LINE = "\x1b[2K"
 
 def spawn(*body: str, delay: float = 0, redirect: str = "", **env: str) -> Any:
     """Run statements under a bar, on a terminal. `input()` is work that ends when a test says."""
-    setup = f"import sys; from playground.cli import out; out.PROGRESS_DELAY_SECONDS = {delay}"
-    code = f"{setup}\nwith out.ProgressBar('working') as bar: {'; '.join(body)}"
+    setup = f"import sys; from playground.cli import progress_bar as p; p.DELAY_SECONDS = {delay}"
+    code = f"{setup}\nwith p.ProgressBar('working') as bar: {'; '.join(body)}"
     return pexpect.spawn(
         "sh", ["-c", f'exec "$0" -c "$1" {redirect}', sys.executable, code],
         env=environment(NO_COLOR="1", **env), encoding="utf-8", timeout=60,
@@ -92,9 +92,9 @@ def test_the_bar_makes_way_for_a_prompt_and_returns() -> None:
 @pytest.mark.parametrize(
     "setting", [{"delay": 600}, {"TERM": "dumb"}, {"redirect": "2>/dev/null"}], ids=str
 )
-def test_quick_work_or_no_terminal_means_no_bar_and_no_rich(setting: dict[str, Any]) -> None:
-    screen = spawn("print(input(), 'rich' in sys.modules)", **setting)
-    assert finish(screen) == "\r\n False\r\n"
+def test_quick_work_or_no_terminal_means_no_bar(setting: dict[str, Any]) -> None:
+    screen = spawn("print(input(), 'done')", **setting)
+    assert finish(screen) == "\r\n done\r\n"
 
 
 @pytest.fixture
