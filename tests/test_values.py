@@ -15,7 +15,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.values import Map, Record, pause_gc, replace, text
+from playground import values
+from playground.values import Map, Record, cache_text, pause_gc, replace, text
 
 KEYS = st.one_of(
     st.text(max_size=3),
@@ -206,3 +207,25 @@ def test_a_pause_of_the_collector_that_ends_during_another_one_leaves_it_on(monk
         assert gc.isenabled()
     finally:
         gc.enable()
+
+
+def test_cached_text_tells_equal_values_apart() -> None:
+    find_text = cache_text(text)
+    assert [find_text(value) for value in [(1,), (True,)] * 2] == ["(1,)", "(true,)"] * 2
+
+
+def test_the_text_of_a_value_that_may_change_is_not_cached() -> None:
+    find_text = cache_text(text)
+    value = ([1],)
+    assert find_text(value) == "([1],)"
+    value[0].append(2)
+    assert find_text(value) == "([1, 2],)"
+
+
+def test_cached_text_is_computed_once_until_the_cache_is_full() -> None:
+    computed = []
+    find_text = cache_text(lambda value: computed.append(value) or value)
+    long = "x" * values.MAX_CACHED_TEXT
+    for value in ["a", "a", long, "b", "a"]:
+        find_text(value)
+    assert computed == ["a", long, "b", "a"]
