@@ -54,8 +54,12 @@ def atomic(
     history: History, initial: Hashable = None, seconds: float | None = None
 ) -> LinearizabilityResult:
     """Check that the history is linearizable."""
-    plain = [replace(op, f="read" if is_read(op) else "write") for op in history]
-    return linearizable(plain, Register(initial), seconds)
+    return linearizable([*map(_name_plainly, history)], Register(initial), seconds)
+
+
+def _name_plainly(op: Operation) -> Operation:
+    f = "read" if is_read(op) else "write"
+    return op if op.f == f else replace(op, f=f)
 
 
 def is_read(op: Operation) -> bool:
