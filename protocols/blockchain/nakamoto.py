@@ -53,9 +53,9 @@ RECENT = 8  # the number of heights in the picture
 
 
 # fmt: off
-class Payment(Record):      coins: tuple[Coin, ...]; payee: Pid
-class Block(Record):        miner: Pid; height: int; payments: tuple[Payment, ...]
-Chain = tuple[Block, ...]   # without the genesis block
+class Payment(Record, order=True): coins: tuple[Coin, ...]; payee: Pid
+class Block(Record, order=True):   miner: Pid; height: int; payments: tuple[Payment, ...]
+Chain = tuple[Block, ...]          # without the genesis block
 
 @no_reply
 class Pay(Input):           coin: Coin; payee: Pid
@@ -263,7 +263,7 @@ def consistency(system: System) -> Verdict:
     correct miners have most of the hash power and delays are short.
     """
     correct = {node.pid: node for node in system.correct(Node)}
-    seen = sorted(system.seen(chains), key=lambda fact: (-len(fact[1]), fact[0]))
+    seen = sorted(system.seen(chains), key=lambda fact: (-len(fact[1]), *fact))
     confirmed = [(p, _keep_confirmed(correct[p], chain)) for p, chain in seen if p in correct]
     for pid, chain in confirmed:
         first, longest = confirmed[0]
@@ -307,7 +307,7 @@ def propagation(system: System) -> Verdict:
 
 def _keep_confirmed(node: Node, chain: Chain) -> Chain:
     """Return the blocks with enough confirmations, without relying on the node's own count."""
-    return tuple(block for at, block in enumerate(chain) if len(chain) - at >= node.confirmations)
+    return chain[: max(len(chain) - node.confirmations + 1, 0)]
 
 
 def list_correct(system: System) -> list[Node]:

@@ -211,7 +211,7 @@ begun = inputs(Snapshot)
 def complete(system: System) -> dict[Pid, dict[Pid, Recording]]:
     """Return the snapshots that every node has finished recording."""
     found: dict[Pid, dict[Pid, Recording]] = {}
-    for pid, (snapshot, state) in system.seen(recorded):
+    for pid, (snapshot, state) in sorted(system.seen(recorded), key=repr):
         found.setdefault(snapshot, {})[pid] = state
     everybody = len(system.all(Account))
     return {s: states for s, states in sorted(found.items()) if len(states) == everybody}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -9,6 +10,7 @@ import pytest
 from playground.protocol import Map, upon
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, load, simulate
+from playground.values import replace
 from protocols.coordination import chandy_lamport as cl
 from tests.helpers import played, session
 from tests.protocols.planting import list_mechanisms, notice
@@ -100,3 +102,15 @@ def test_a_node_that_records_on_every_marker_is_noticed() -> None:
 def test_the_checks_of_the_mechanism_spare_another_design():
     script = "ask p1 Snapshot; run fifo 6"
     assert "records_current" in list_mechanisms("chandy_lamport", RecordsOnEveryMarker, script)
+
+
+def test_the_order_of_observed_facts_does_not_choose_between_two_recordings() -> None:
+    facts = played("chandy_lamport", "ask p1 Snapshot", "finish").world.seen(cl.recorded)
+    fact = min(facts, key=repr)
+    pid, (snapshot, state) = fact
+    again = pid, cl.Recorded(snapshot, replace(state, balance=7))
+
+    def choose(*facts: Any) -> Any:
+        return cl.complete(SimpleNamespace(seen=lambda _: facts, all=lambda _: [pid]))
+
+    assert choose(fact, again) == choose(again, fact) != {}

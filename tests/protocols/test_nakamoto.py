@@ -4,6 +4,7 @@ from collections import defaultdict
 from fractions import Fraction
 from functools import cache
 from math import comb, exp, factorial
+from types import SimpleNamespace
 
 import pytest
 
@@ -290,3 +291,13 @@ def test_validity_does_not_rely_on_the_nodes_check_for_double_spends(monkeypatch
 
 def test_a_forged_chain_without_blocks_has_a_label():
     assert nakamoto.describe_tip(nakamoto.NewBlock(())) == "empty"
+
+
+def test_the_order_of_observed_facts_does_not_change_the_words_of_a_fork():
+    nodes = nakamoto.setup(confirmations=1)
+    forks = [("a", (Block(miner, 1, ()),)) for miner in "ab"]
+
+    def check(facts):
+        return nakamoto.consistency(SimpleNamespace(seen=lambda _: facts, correct=lambda _: nodes))
+
+    assert check(forks) == check(forks[::-1]) == "node a confirmed both B1 and A1"
