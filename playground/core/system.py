@@ -27,12 +27,14 @@ class SystemView:
         return self._wrap_nodes(role, self.members(role))
 
     def up(self, role: type[R]) -> Sequence[R]:
-        down = self.crashed(role)
-        return self._wrap_nodes(role, [n for n in self.members(role) if n.pid not in down])
+        return self._list_except(role, self.crashed(role))
 
     def correct(self, role: type[R]) -> Sequence[R]:
-        traitors = self.traitors()
-        return self._wrap_nodes(role, [n for n in self.members(role) if n.pid not in traitors])
+        return self._list_except(role, self.traitors())
+
+    def _list_except(self, role: type[R], pids: Set[Pid]) -> Sequence[R]:
+        nodes = self.members(role)
+        return self._wrap_nodes(role, [n for n in nodes if n.pid not in pids] if pids else [*nodes])
 
     def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
         facts: frozenset[tuple[Pid, F]] = self.recorded(observation)

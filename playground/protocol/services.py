@@ -13,9 +13,9 @@ Source  Herlihy and Wing, "Linearizability" (1990); Schneider, "Implementing Fau
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Mapping
+from collections.abc import Callable, Hashable, Iterable, Mapping
 from dataclasses import dataclass, replace
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Any, ClassVar, Literal
 
 from playground.protocol.consistency import history, orders
@@ -237,11 +237,7 @@ dropped = DroppedRequests(Client, requests=(), is_busy=_is_waiting, reply=Return
 @always(sees=[operations], label="Linearizability")
 def linearizable(system: System) -> Verdict:
     """Each operation appears to take effect at one instant between invocation and response."""
-    for kind in {client.object for client in system.all(Client)}:
-        result = check_linearizable(history_of(system.told(operations), kind), OBJECTS[kind])
-        if result.holds is False:
-            return Clash(result.clash)
-    return True
+    return _check(check_linearizable, system)
 
 
 PATIENCE = 5_000
@@ -251,12 +247,24 @@ PATIENCE = 5_000
 @always(sees=[operations], label="Sequential Consistency")
 def sequential(system: System) -> Verdict:
     """One total order of all operations explains all results and respects each client's order."""
+    return _check(_check_sequential, system)
+
+
+_Checker = Callable[[History, Sequential[Any]], history.CheckResult]
+_check_sequential = partial(orders.sequential, most=PATIENCE)
+
+
+def _check(check: _Checker, system: System) -> Verdict:
     for kind in {client.object for client in system.all(Client)}:
-        told = history_of(system.told(operations), kind)
-        result = orders.sequential(told, OBJECTS[kind], most=PATIENCE)
+        result = _check_history(check, system.told(operations), kind)
         if result.holds is False:
             return Clash(result.clash)
     return True
+
+
+@lru_cache(maxsize=8)  # most changes of a client leave the history as it is
+def _check_history(check: _Checker, told: Told, kind: Kind) -> history.CheckResult:
+    return check(history_of(told, kind), OBJECTS[kind])
 
 
 @always(sees=[executions], label="Exactly-once Execution")

@@ -37,7 +37,7 @@ def find_replicas(system: System, number: int) -> dict[Pid, Replica]:
 
 
 def _holds(replica: Replica, offset: int, value: str) -> bool:
-    return any(at == offset and block.value == value for at, block in enumerate(replica.blocks))
+    return 0 <= offset < len(replica.blocks) and replica.blocks[offset].value == value
 
 
 @always(sees=[acknowledgements], label="No acknowledged append is cut off")

@@ -1,10 +1,23 @@
 """Facts about TrueTime's timestamps and commit wait."""
 
+from fractions import Fraction
+from itertools import product
+
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from playground.session.state import cost
 from playground.text.errors import BadInput
-from protocols.timing.truetime import Shard, Version
+from protocols.timing.truetime import (
+    Committed,
+    Read,
+    Shard,
+    Snapshot,
+    Transaction,
+    Version,
+    find_inversion,
+)
 from tests.helpers import playback, played
 from tests.protocols.planting import list_failures
 
@@ -99,3 +112,20 @@ class InventsVersion(Shard):
 def test_a_read_that_misses_or_invents_a_write_is_noticed(wrong, name):
     script = "ask c1 Write key=x value=1 then Read; finish"
     assert list_failures("truetime", wrong, script) == {name}
+
+
+@given(st.randoms())
+def test_the_first_inversion_is_that_of_the_definition(random):
+    transactions = []
+    for start in range(0, 12, 2):
+        timestamp = Fraction(start + random.randint(-3, 3))
+        result = random.choice([Committed(timestamp), Snapshot(timestamp, 0, 0), None])
+        end = start + random.choice([1, 3]) if result else None
+        transactions.append(Transaction("c", Read(), start, end, result))
+    inversions = (
+        (first, second)
+        for first, second in product(transactions, repeat=2)
+        if isinstance(first.result, Committed) and second.result and first.end < second.start
+        if second.result.timestamp <= first.result.timestamp
+    )
+    assert find_inversion(transactions) == next(inversions, None)
