@@ -17,6 +17,8 @@ from playground.core.step import Step
 from playground.core.system import SystemView
 from playground.core.world import World, in_flight_indices
 from playground.protocol import Instant, Pid, Property, Role, Verdict
+from playground.protocol.clashes import Unchecked
+from playground.protocol.containment import bounded
 from playground.protocol.execution import pair_layers
 from playground.protocol.measures import Measure, Number
 from playground.protocol.observations import InFlight, Observation, granted
@@ -71,10 +73,7 @@ class _WatchedProperty:
             self._has_read_cache.clear()
         return verdict
 
-    def recheck(self, before: World, after: World, change: VisibleChange) -> Verdict | None:
-        """Check the property again, or return None if the change cannot affect it."""
-        if not (change.faults or self._is_affected(change)):
-            return None
+    def check(self, before: World, after: World) -> Verdict:
         return self.evaluate(before, after) if self._between else self.evaluate(after)
 
     def check_nodes(self, changed: Iterable[tuple[Role, Role]], role: type[Role]) -> Verdict | None:
@@ -91,8 +90,8 @@ class _WatchedProperty:
             raise PropertyFailed(self.property.name, error) from error
         return verdict
 
-    def _is_affected(self, change: VisibleChange) -> bool:
-        if change.clocks and self._has_read(_ClockMarker):
+    def is_affected(self, change: VisibleChange) -> bool:
+        if change.faults or (change.clocks and self._has_read(_ClockMarker)):
             return True
         for _, node in change.nodes:
             if self._has_read(type(node)):
@@ -210,17 +209,30 @@ class Monitor:
             # A new strategy changes no field, and a property of a step expects the same layers
             # on both sides of it.
             before = after
-        # After tampering a check may loop or raise, and only a full check contains that.
-        may_check_nodes = not (change.faults or after.tampered)
+        if after.tampered:
+            return self._check_with_limits(before, after, change)
         verdicts = []
         for watch in self._watches:
-            if watch.role is not None and may_check_nodes:
+            if watch.role is not None and not change.faults:
                 verdict = watch.check_nodes(change.nodes, watch.role)
             else:
-                verdict = watch.recheck(before, after, change)
+                verdict = watch.check(before, after) if watch.is_affected(change) else None
             if verdict is not None:
                 verdicts.append((watch.property, verdict))
         return verdicts
+
+    def _check_with_limits(self, before: World, after: World, change: VisibleChange) -> Verdicts:
+        """Check in full, which alone contains a check that loops or raises after tampering.
+
+        Starting a limit costs more than most checks, so they share one. A check that fails under it
+        is repeated outside it, where it sets a limit of its own.
+        """
+        due = [watch for watch in self._watches if watch.is_affected(change)]
+        shared = bounded(lambda: [watch.check(before, after) for watch in due])
+        return [
+            (watch.property, watch.check(before, after) if type(verdict) is Unchecked else verdict)
+            for watch, verdict in zip(due, shared, strict=True)
+        ]
 
     def _find_change(self, before: World, step: Step) -> VisibleChange | None:
         """Return what the step has changed for properties, or None if nothing. A step keeps the

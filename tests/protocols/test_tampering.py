@@ -6,8 +6,11 @@ from playground.catalog.catalog import load, names
 from playground.checking.search.find import find_violation
 from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
+from playground.core.monitor import Monitor
 from playground.formats.export.playback_json import event_json
+from playground.protocol import Property, Role
 from playground.search import Bounds, Faults, search
+from playground.session.transitions import MessageAction
 from playground.testing import fuzz
 from playground.text.errors import BadInput
 from playground.views.picture_export import as_json
@@ -80,6 +83,21 @@ def test_properties_and_pictures_say_that_they_cannot_read_a_state():
     assert run.verdicts() == {"atomic": "holds", "named": "violated"}
     assert "cannot be checked" in run.state.broken[0].why
     assert "cannot be drawn" in as_json(run)[0]["note"]
+
+
+def test_each_property_may_use_the_whole_limit_after_tampering(monkeypatch):
+    def count_up(system):
+        for _ in range(400):  # two lines in each round
+            pass
+        return all(system.all(Role))
+
+    monkeypatch.setattr("playground.protocol.containment.MAX_LINES", 1_000)
+    run = played(FRAGILE, "forge Store a>b n=1")
+    properties = [Property(name, "always", count_up) for name in ("first", "second")]
+    step = run.history.preview(MessageAction("deliver", 0)).step
+    assert step.world.tampered
+    verdicts = Monitor(properties, run.world.rules.observed).next(run.world, step)
+    assert [verdict for _, verdict in verdicts] == [True, True]
 
 
 @pytest.mark.parametrize("how", [{}, {"walks": 100}, {"exact": True}, {"corrupt": ("a",)}])
