@@ -221,7 +221,7 @@ class StepLog:
         """Replay and yield the steps from `first` to `last`, without `late` and `tampering`."""
         history = self._session.history
         before = history.at(first - 1)
-        for n, result in history.walk(first, last):
+        for n, result in history.skim(first, last):
             action = history.action(n)
             world = result.state.world
             event = step_record(before, action, result)

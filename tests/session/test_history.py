@@ -418,3 +418,13 @@ def test_what_was_done_before_a_run_was_stopped_is_on_record() -> None:
     values.run(FairSchedule(), 15)
     assert line.step == 17 and line.state == values.state
     assert line.undo() == values.undo()
+
+
+@given(CHOICES)
+def test_listed_states_are_those_of_the_run_whether_cached_or_not(
+    choices: list[tuple[str, int]],
+) -> None:
+    line = history(**SMALL)
+    numbered = [*enumerate(wander(line, choices))]
+    for first in range(len(numbered) + 1):
+        assert [*line.list_states(first)] == numbered[first:]

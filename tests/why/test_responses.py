@@ -2,6 +2,8 @@
 
 import pytest
 
+from playground.session import history
+from playground.session.transitions import advance
 from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
 from playground.why import answer_why
@@ -72,3 +74,14 @@ def test_the_old_leader_is_not_called_a_new_one():
 )
 def test_what_happens_anyway_or_is_said_elsewhere_is_left_out(name, script):
     assert list_responses(name, script) == []
+
+
+def test_a_run_longer_than_the_cache_is_not_replayed_for_each_command(monkeypatch):
+    commands = [f"ask p2 Submit command=c{i}; run live 6" for i in range(40)]
+    run = play("raft", "; ".join([ELECTED, "crash p1; run live 30; recover p1", *commands]))
+    expected = run_to_end(answer_why(run)).rows()
+    monkeypatch.setattr(run.history, "_cache", {run.state.step: run.state})
+    replayed = []
+    monkeypatch.setattr(history, "advance", lambda *call: replayed.append(1) or advance(*call))
+    assert run_to_end(answer_why(run)).rows() == expected
+    assert 0 < len(replayed) < 8 * run.state.step

@@ -77,6 +77,11 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
     ends = {*session.ends(), session.state.step}
     keys: list[Key] = []
     batch: list[Move] = []  # the last moves of the current command, as far as they are live
+    reached = set()  # a recorded run checks no property, but `F` stops once the goals are reached
+    for step, state in session.history.list_states(0):
+        yield 0
+        if session.reached(state):
+            reached.add(step)
     for move in run.moves:
         yield 0
         if live.next(move.before) == move.action:
@@ -87,23 +92,16 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
             batch = []
         if move.step in ends:
             if len(batch) > 1:
-                key: Key = "finish" if _is_finish(session, batch) else "live"
+                key: Key = "finish" if _is_finish(session, batch, reached) else "live"
                 keys[-len(batch) :] = [key] * len(batch)
             batch = []
     return keys
 
 
-def _is_finish(session: Session, moves: list[Move]) -> bool:
-    def is_reached(state: State) -> bool:
-        return session.reached(_restore_goals(session, state))
-
-    settling = SettlingSchedule(session.properties, is_reached, session.seed)
+def _is_finish(session: Session, moves: list[Move], reached: set[int]) -> bool:
+    """Check whether `F` takes these moves. The goals are `reached` after those steps."""
+    settling = SettlingSchedule(session.properties, lambda now: now.step in reached, session.seed)
     return all(settling.next(move.before) for move in moves) and not settling.next(moves[-1].after)
-
-
-def _restore_goals(session: Session, state: State) -> State:
-    """A recorded run checks no property, but `F` stops once the goals are reached."""
-    return replace(state, goals=session.history.at(state.step).goals)
 
 
 def _deliver_oldest(state: State) -> MessageAction | None:
@@ -130,7 +128,8 @@ class KeyReplay:
         self._steppers = undo.steppers
         self._omitted = undo.omitted | ({f.position for f in undone} - undo.steppers.keys())
         self._kept = {fault.position for fault in faults} - self._omitted
-        self.state = _restore_goals(session, undone[0].move.before)
+        start = undone[0].move.before
+        self.state = replace(start, goals=session.history.at(start.step).goals)
         self.steps: list[ReplayedStep] = []
 
     def play(self, keys: Sequence[Key]) -> Slices[bool]:

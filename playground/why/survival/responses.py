@@ -5,7 +5,8 @@ A report of the failure detector counts as a timeout, since it stands for one.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Sequence
+from functools import cache
 from typing import NamedTuple
 
 from playground.core import Ask, Fire, World
@@ -35,10 +36,15 @@ def find_response(start: World, moves: Sequence[Move], replayed: Sequence[Step])
     usual = {None, *map(_classify_timeout, replayed)}
     effective = filter(_has_effect, moves)
     timeout = next((move for move in effective if _classify_timeout(move) not in usual), None)
-    takeovers = [*_list_takeovers(moves)]
-    usual_leaders = {pid for _, pid in _list_takeovers(replayed if takeovers else ())}
-    for move, pid in takeovers:
-        if pid not in usual_leaders and not find_pane(start, pid).leads:
+
+    @cache
+    def is_usual_leader(pid: Pid) -> bool:
+        own = [step for step in replayed if pid in _list_actors(step)]
+        return find_pane(start, pid).leads or any(_takes_over(step, pid) for step in own)
+
+    acts = ((move, pid) for move in moves for pid in _list_actors(move))
+    for move, pid in acts:
+        if _takes_over(move, pid) and not is_usual_leader(pid):
             # A later timeout would only be the new leader's routine.
             return Response(timeout if timeout and timeout.step <= move.step else None, move, pid)
     return Response(timeout) if timeout else None
@@ -66,12 +72,12 @@ def _list_effects(step: Step) -> frozenset[type]:
     return frozenset(map(type, [*messages, *outputs]))
 
 
-def _list_takeovers[S: Step](steps: Sequence[S]) -> Iterator[tuple[S, Pid]]:
-    """Yield the steps in which a node's card begins to mark it as leader, with that node."""
-    for step in steps:
-        before, after = step.before.world, step.result.state.world
-        for pid in (each.pid for each in step.result.step.node_steps):
-            # A recovering node only resumes its role.
-            is_up = pid not in before.down | after.down
-            if is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads:
-                yield step, pid
+def _list_actors(step: Step) -> list[Pid]:
+    return [each.pid for each in step.result.step.node_steps]
+
+
+def _takes_over(step: Step, pid: Pid) -> bool:
+    """Check whether a node's card begins to mark it as leader."""
+    before, after = step.before.world, step.result.state.world
+    is_up = pid not in before.down | after.down  # a recovering node only resumes its role
+    return is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads
