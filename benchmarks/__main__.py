@@ -6,6 +6,7 @@ import argparse
 import sys
 
 from benchmarks import (
+    growth,
     histories,
     long_run,
     lookahead,
@@ -26,6 +27,7 @@ BENCHMARKS = {
     "startup": startup,
     "histories": histories,
     "sizes": sizes,
+    "growth": growth,
     "search": search,
     "questions": questions,
     "programs": programs,

@@ -6,7 +6,7 @@ import pytest
 
 pytest.importorskip("resource", reason="the benchmarks measure with the means of POSIX")
 
-from benchmarks import lookahead, measure, startup, step, verdicts
+from benchmarks import growth, lookahead, measure, startup, step, verdicts
 from benchmarks.measure import Figure
 from playground.catalog.catalog import names
 from playground.session.verdicts import run_to_end
@@ -61,3 +61,20 @@ def test_a_verdict_after_one_fault_is_unknown_only_for_a_known_reason(name) -> N
     runs = [lookahead.run_until_fault(name, fault, seed=0) for fault in lookahead.FAULTS]
     unknown = [run_to_end(run.judge()).unknown for run in runs if run]
     assert unknown and (name in MAY_BE_UNKNOWN or not any(unknown))
+
+
+def test_growth_is_measured_on_ten_times_the_requests() -> None:
+    small, large = growth.vary_requests("fbcast", few=1)
+    assert large.events - small.events == 9 * 3  # a request, and a delivery at each other process
+    assert growth.vary_requests("two_generals") == []
+
+
+def test_growth_ranks_by_the_cost_of_one_event() -> None:
+    short = growth.Play(seconds=1, events=10)
+    plays = {
+        "flat": [short, growth.Play(10, 100)],
+        "steep": [short, growth.Play(30, 100)],
+        "no": [],
+    }
+    ranked = [(each.protocol, each.factor) for each in growth.rank(plays)]
+    assert ranked == [("steep", 3), ("flat", 1)]
