@@ -183,7 +183,7 @@ def who_heard_whom(system: System) -> Table:
     """The heartbeats that each process received in each round."""
     everybody = {process.pid for process in system.all(Process)}
     cells: dict[tuple[int, Pid], object] = {}
-    for pid, (r, who) in system.seen(reports):
+    for pid, (r, who) in sorted(system.seen(reports), key=repr):
         missed = sorted(everybody - who - {pid})
         cells[r, pid] = Cell(f"not {', '.join(missed)}", "warn") if missed else "all"
     return grid("round", sorted({r for r, _ in cells}), sorted(everybody), cells)
