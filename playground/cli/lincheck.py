@@ -125,7 +125,8 @@ def command(
             from playground.cli.lincheck_timeline import check_timeline
 
             timeline = read_timeline(source, model, init)
-            holds = check_timeline(timeline, guarantee, time, model is None, as_json)
+            guessed = model is None
+            holds = check_timeline(timeline, guarantee, time, guessed=guessed, as_json=as_json)
             return EXIT_STATUS[holds]
         recording = load(source, model, init, porcupine)
         checked = check_recording(str(file), recording, guarantee, time)

@@ -69,7 +69,16 @@ class ProgressBar:
             bar.columns = (*self._timed, *self._counts) if task.total else self._timed
             bar.update(task.id, description=label, completed=done)
             with self._lock:
-                if self._is_line_free and not self._timer.finished.is_set():
+                if self._is_line_free and _is_in_foreground() and not self._timer.finished.is_set():
                     bar.start()
+                    bar.console.show_cursor()  # or a shell would lack it after Ctrl-Z
                     bar.refresh()
                     print(end="\r", file=bar.console.file, flush=True)  # or ^C could wrap the line
+
+
+def _is_in_foreground() -> bool:
+    """Check that the terminal's last line is ours, and not a shell's prompt."""
+    try:
+        return sys.platform == "win32" or os.tcgetpgrp(sys.stderr.fileno()) == os.getpgrp()
+    except OSError:  # it is another session's terminal, or has been closed
+        return False

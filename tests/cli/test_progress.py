@@ -17,12 +17,12 @@ SHOW_CURSOR = "\x1b[?25h"
 ERASE_LINE = "\x1b[2K"
 
 
-def spawn(*body: str, delay: float = 0, redirect: str = "", **env: str) -> Any:
+def spawn(*body: str, delay: float = 0, redirect: str = "", shell: str = "-c", **env: str) -> Any:
     """Run statements under a bar, on a terminal. `input()` is work that ends when a test says."""
     setup = f"import sys; from playground.cli import progress_bar as p; p.DELAY_SECONDS = {delay}"
     code = f"{setup}\nwith p.ProgressBar('working') as bar: {'; '.join(body)}"
     return pexpect.spawn(
-        "sh", ["-c", f'exec "$0" -c "$1" {redirect}', sys.executable, code],
+        "sh", [shell, f'exec "$0" -c "$1" {redirect}', sys.executable, code],
         env=environment(NO_COLOR="1", **env), encoding="utf-8", timeout=60,
     )  # fmt: skip
 
@@ -95,6 +95,13 @@ def test_the_bar_makes_way_for_a_prompt_and_returns() -> None:
 def test_quick_work_or_no_terminal_means_no_bar(setting: dict[str, Any]) -> None:
     screen = spawn("print(input(), 'done')", **setting)
     assert finish(screen) == "\r\n done\r\n"
+
+
+@posix_only
+def test_a_job_in_the_background_draws_no_bar() -> None:
+    screen = spawn("import time; time.sleep(1)", "print('done')", redirect="& wait", shell="-mc")
+    assert "working" not in (output := screen.read())
+    assert "done" in output
 
 
 @pytest.fixture
