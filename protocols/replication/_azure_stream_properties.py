@@ -124,11 +124,13 @@ def seals_match(system: System) -> Verdict:
 @between(label="Sealed extents are immutable")
 def seals_final(before: System, after: System) -> Verdict:
     """Neither a sealed length nor a sealed replica ever changes."""
+    sealed = get_manager(after).sealed
     for number, length in get_manager(before).sealed.items():
-        if get_manager(after).sealed.get(number) != length:
+        if sealed.get(number) != length:
             return Clash(f"E{number} was sealed at {length}, and sm has changed that")
+    replicas = {node.pid: node.replicas for node in after.all(_ExtentNode)}
     for pid, number, replica in list_sealed(before):
-        if find_replicas(after, number).get(pid) != replica:
+        if replicas[pid].get(number) != replica:
             return Clash(f"{pid} has changed its sealed replica of E{number}")
     return True
 
@@ -152,12 +154,13 @@ def caught_up(system: System) -> Verdict:
     """
     manager = get_manager(system)
     up = {node.pid for node in system.up(_ExtentNode)}
+    done = {(pid, number) for pid, number, _ in list_sealed(system)}
     for number, length in manager.sealed.items():
+        if all((pid, number) in done for pid in up.intersection(manager.extents[number - 1].nodes)):
+            continue
         replicas = find_replicas(system, number)
         complete = {pid for pid, replica in replicas.items() if len(replica.blocks) >= length}
-        done = {pid for pid, replica in replicas.items() if replica.state == "sealed"}
-        behind = up.intersection(manager.extents[number - 1].nodes) - done
         unavailable = length > 0 and bool(complete) and not complete & up
-        if behind and not unavailable:
+        if not unavailable:
             return False
     return True
