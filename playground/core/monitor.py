@@ -222,7 +222,7 @@ class Monitor:
         return verdicts
 
     def _check_with_limits(self, before: World, after: World, change: VisibleChange) -> Verdicts:
-        """Check in full, which alone contains a check that loops or raises after tampering.
+        """Check whole properties, since only those calls survive a loop or an exception.
 
         Starting a limit costs more than most checks, so they share one. A check that fails under it
         is repeated outside it, where it sets a limit of its own.

@@ -99,7 +99,7 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
 
 
 def _is_finish(session: Session, moves: list[Move], reached: set[int]) -> bool:
-    """Check whether `F` takes these moves. The goals are `reached` after those steps."""
+    """Check whether `F` takes these moves. `reached` has the steps at which all goals hold."""
     settling = SettlingSchedule(session.properties, lambda now: now.step in reached, session.seed)
     return all(settling.next(move.before) for move in moves) and not settling.next(moves[-1].after)
 
