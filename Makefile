@@ -20,8 +20,8 @@ play: $(VENV)/.play ## set up and run
 	@"$(BIN)/playground" $(ARGS)
 
 # The main job: sessions, the core protocols, every lesson, and the screen's main tasks.
-QUICK := tests/core tests/session tests/text tests/views/stage tests/scenarios \
-	tests/cli/test_contract.py tests/teaching/compare/test_compare.py \
+QUICK := tests/core tests/session tests/text tests/files tests/notation tests/views/stage \
+	tests/scenarios tests/cli/test_contract.py tests/teaching/compare/test_compare.py \
 	$(patsubst %,tests/protocols/test_%.py,paxos raft pbft two_phase_commit dynamo om lease_service) \
 	$(patsubst %,tests/tui/test_%.py,first_session_page free_play lecture menu pictures play resume screen_page)
 

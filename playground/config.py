@@ -9,9 +9,9 @@ from typing import Annotated, Any
 import msgspec
 from platformdirs import user_config_path
 
-from playground.text.encodings import read_text
+from playground.files.encodings import read_text
+from playground.files.toml_reader import locate_key, read
 from playground.text.errors import BadInput
-from playground.text.files import locate_key, read
 
 
 class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):

@@ -18,10 +18,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
+from playground.files.encodings import try_read_text
 from playground.folders import data_folder
-from playground.text.encodings import try_read_text
+from playground.shell import quote
 from playground.text.errors import BadInput, Place
-from playground.text.shell import quote
 
 FLAG = "--allow-programs"
 

@@ -11,13 +11,13 @@ from typing import Any, NamedTuple
 from playground.catalog.catalog import ProtocolFile, load
 from playground.catalog.scenario import parse
 from playground.core.client_programs import start_client
+from playground.notation.commands import RunCommand
 from playground.protocol import Map
 from playground.session.playback.playback import Playback
 from playground.session.playback.until import look_ahead
 from playground.session.schedule import Odds
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
-from playground.text.commands import RunCommand
 
 ROOT = Path(__file__).parent.parent
 

@@ -25,7 +25,7 @@ NAMES = {*sys.stdlib_module_names, "msgspec", "playground", "psutil", "sitecusto
 STARTERS = {
     "children.py",
     "maelstrom/runtimes.py",  # runs shims as scripts, and probes a program's own interpreter
-    "text/extras.py",  # only suggests pip, with -P
+    "extras.py",  # only suggests pip, with -P
     "web/site/runtime.py",  # runs pip, with -P
 }
 

@@ -18,8 +18,8 @@ from docs.generate.arguments import parse_protocols
 from docs.generate.bugs import report_of
 from playground.catalog.catalog import load, names
 from playground.catalog.searched import FILE, RecordedSearch, load_searches
+from playground.notation.value_parser import to_snake_case
 from playground.text.errors import BadInput
-from playground.text.notation import to_snake_case
 
 HEAD = "# Search bounds of each protocol. `python -m docs.generate.bounds` recounts the states.\n\n"
 WHOLE = "--states 200000 --time 10"

@@ -27,7 +27,7 @@ from playground.catalog.catalog import (
 )
 from playground.catalog.scenarios import find
 from playground.cli.run import run
-from playground.text.property_names import caption
+from playground.notation.property_names import caption
 
 FILE = Path(__file__).parents[1] / "bugs.md"
 

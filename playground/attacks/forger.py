@@ -49,6 +49,12 @@ from playground.attacks.samples import (
     rehearsed_messages,
 )
 from playground.core import CannotStep, Envelope, Forge, Tick
+from playground.notation.commands import EditCommand, ForgeCommand
+from playground.notation.examples import example_value, list_choices
+from playground.notation.grammar import parse
+from playground.notation.node_names import link_text
+from playground.notation.spellings import quote_plain_text
+from playground.notation.syntax_trees import BareWord, BracketedItems, Tree, read
 from playground.protocol import Message, Pid, Signed
 from playground.protocol.crypto import needed
 from playground.protocol.execution import can_handle, find_handling_layer
@@ -56,13 +62,7 @@ from playground.protocol.typed_values import class_of, fields_of, list_members
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
-from playground.text.commands import EditCommand, ForgeCommand
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.examples import example_value, list_choices
-from playground.text.grammar import parse
-from playground.text.node_names import link_text
-from playground.text.spellings import quote_plain_text
-from playground.text.syntax_trees import BareWord, BracketedItems, Tree, read
 from playground.values import naturally, text
 
 INVENTED_VALUES = "X", "Y"

@@ -14,6 +14,8 @@ from functools import lru_cache
 from types import ModuleType
 from typing import Any
 
+from playground.notation.value_parser import to_snake_case
+from playground.notation.value_types import has_fields
 from playground.protocol.typed_values import (
     arguments_of,
     has_mark,
@@ -21,8 +23,6 @@ from playground.protocol.typed_values import (
     read_type,
     strip_marks,
 )
-from playground.text.notation import to_snake_case
-from playground.text.value_types import has_fields
 
 MAX_CRYPTIC_LENGTH = 2
 """The length up to which a field is named after its type instead."""

@@ -19,11 +19,11 @@ from playground.attacks.rows import Draft
 from playground.attacks.trials import Attack, Harmless, Outcome
 from playground.attacks.variants import interleave
 from playground.core import CannotStep, Corrupt
+from playground.notation.property_names import caption
 from playground.protocol import Event, Pid
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import advance
-from playground.text.property_names import caption
 from playground.views.event_text import is_refusal
 from playground.views.grouping import group_by
 

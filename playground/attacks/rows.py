@@ -31,6 +31,8 @@ from typing import Any, NamedTuple
 
 from playground.attacks.names import ITEM_NAME, Names, to_singular
 from playground.core import Envelope
+from playground.notation.syntax_trees import BracketedItems, QuotedString, Tree, read
+from playground.notation.value_parser import Classes, conform
 from playground.protocol import Map, Message, Pid, Signed, Tagged
 from playground.protocol.events import Path
 from playground.protocol.labels import describe
@@ -42,8 +44,6 @@ from playground.protocol.typed_values import (
     strip_marks,
 )
 from playground.text.errors import BadInput
-from playground.text.notation import Classes, conform
-from playground.text.syntax_trees import BracketedItems, QuotedString, Tree, read
 from playground.values import Record, replace, text
 
 Place = tuple[int, ...]

@@ -9,13 +9,13 @@ from playground.attacks.lookahead import find_turn
 from playground.attacks.rows import RECEIVERS, Draft
 from playground.attacks.samples import strip
 from playground.core.errors import MissingKey
+from playground.notation.property_names import quote_title
 from playground.session.schedule import LASTING_OBSTACLES, why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.elision import elide_line
 from playground.text.english import add_full_stop, format_count
 from playground.text.errors import BadInput
-from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line, line_width, make_visible, wrap
 from playground.values import replace
 from playground.views.effect import TriedStep, describe_trial, try_delivery

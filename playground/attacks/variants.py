@@ -41,13 +41,13 @@ from playground.attacks.rows import (
     items_of,
 )
 from playground.core import Envelope
+from playground.notation.syntax_trees import BracketedItems, Tree
 from playground.protocol import Pid, Signed, ranked
 from playground.protocol.attacks import NamedAttack
 from playground.protocol.display import describe
 from playground.protocol.execution import copy_in_handler, find_handling_layer, layer_at
 from playground.protocol.typed_values import has_mark
 from playground.text.english import add_article
-from playground.text.syntax_trees import BracketedItems, Tree
 
 Variant = tuple[str, Draft]
 """A title for the user, such as "Claim a later term", and the changed message."""

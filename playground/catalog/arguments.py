@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from playground.notation.value_parser import parse_value
 from playground.text.errors import BadInput
-from playground.text.notation import parse_value
 from playground.values import quoted, text
 
 MAX_SETUP_NUMBER = 1000

@@ -8,8 +8,8 @@ from playground.catalog.changes import Change
 from playground.catalog.injection import inject_bug, inject_changes
 from playground.protocol import Nodes, Role
 from playground.protocol.role import Needs
+from playground.shell import requote
 from playground.text.docstrings import read_docstring
-from playground.text.shell import requote
 from playground.values import Record
 
 PLAIN_SEARCH_OPTIONS = "--timers 0"

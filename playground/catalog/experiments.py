@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 from playground.catalog import scenarios
 from playground.catalog.modules import locate_global
 from playground.catalog.rules import read_rules
+from playground.files.encodings import try_read_text
+from playground.notation.grammar import parse
 from playground.protocol.demos import Demo
 from playground.protocol.remarks import Remark
-from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 
 if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile

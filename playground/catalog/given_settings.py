@@ -17,13 +17,13 @@ from typing import TYPE_CHECKING, Any
 from playground.catalog.arguments import as_notation
 from playground.catalog.modules import report_errors
 from playground.catalog.own_names import read_names
+from playground.notation.spellings import NONE_WORDS, read_value
 from playground.protocol import Nodes, Role
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.execution import with_fields
 from playground.protocol.given import GivenStates, ShortForm, Stated, Unreachable
 from playground.protocol.typed_values import fields_of, list_members
 from playground.text.errors import BadInput, describe_unknown, suggest_choice
-from playground.text.spellings import NONE_WORDS, read_value
 
 if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile

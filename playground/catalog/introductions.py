@@ -26,7 +26,7 @@ from playground.catalog.entries import (
     read_topics,
 )
 from playground.catalog.spelling import make_keys
-from playground.text.encodings import try_read_text
+from playground.files.encodings import try_read_text
 
 
 def find_introduced(script: Path, place: CoursePlace | None = None) -> frozenset[str]:

@@ -17,11 +17,11 @@ from warnings import warn
 
 from playground.catalog.changes import SEPARATOR, Change
 from playground.catalog.settings import format_settings, parse_settings
+from playground.notation.property_names import short_titles
 from playground.protocol import Layers
+from playground.shell import quote
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.property_names import short_titles
-from playground.text.shell import quote
 from playground.values import text
 
 if TYPE_CHECKING:

@@ -15,11 +15,11 @@ from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import bundled_files
 from playground.catalog.source_file import SourceFile
 from playground.catalog.unused_functions import find_unused_functions
+from playground.notation.value_types import types_in
 from playground.protocol import Role
 from playground.protocol.accidents.sources import find_definition
 from playground.protocol.remarks import Remark
 from playground.protocol.typed_values import fields_of
-from playground.text.value_types import types_in
 
 if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile

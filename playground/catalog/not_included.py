@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from playground.catalog import scenarios
 from playground.catalog.spelling import has_phrase, make_keys
-from playground.text.encodings import try_read_text
+from playground.files.encodings import try_read_text
 
 
 class NotIncluded(NamedTuple):

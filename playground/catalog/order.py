@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 
 from playground.catalog import scenarios
-from playground.text.encodings import try_read_text
+from playground.files.encodings import try_read_text
 
 
 @cache

@@ -17,6 +17,9 @@ from typing import TYPE_CHECKING, Any, cast
 
 from playground.catalog.modules import import_sibling, list_classes
 from playground.catalog.role_code import find_mentions, list_methods, list_strings
+from playground.notation.quotes import straighten_quotes
+from playground.notation.spellings import EMPTY_WORDS, split_values, strip_brackets
+from playground.notation.value_types import types_in
 from playground.nouns import format_count
 from playground.protocol import Ask, Map, Nodes, Pid, Role
 from playground.protocol.execution import reset_fields, with_fields
@@ -33,9 +36,6 @@ from playground.protocol.typed_values import (
 )
 from playground.text.english import join_words
 from playground.text.errors import BadInput
-from playground.text.quotes import straighten_quotes
-from playground.text.spellings import EMPTY_WORDS, split_values, strip_brackets
-from playground.text.value_types import types_in
 from playground.values import fixed, parts_of, replace
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ from typing import NamedTuple
 
 from playground.catalog import courses, scenarios
 from playground.catalog.course import CourseFile, CoursePart, CoursePlace
-from playground.text.encodings import read_text
+from playground.files.encodings import read_text
 from playground.text.errors import BadInput
 
 RECORD = scenarios.ROOT / "released_parts.txt"

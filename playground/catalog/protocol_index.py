@@ -9,7 +9,7 @@ from pathlib import Path
 from types import ModuleType
 
 from playground.catalog import plugins
-from playground.text.encodings import try_read_text
+from playground.files.encodings import try_read_text
 
 ROOT = Path(__file__).resolve().parents[2]
 PROTOCOLS = ROOT / "protocols"

@@ -42,9 +42,9 @@ from playground.catalog import (
 )
 from playground.catalog.entries import KINDS, Entry
 from playground.catalog.spelling import has_phrase, make_keys, split_words, squeeze
+from playground.shell import quote
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unlisted, nearest_name
-from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.catalog.slides import IndexedSlide

@@ -16,10 +16,10 @@ from inspect import getsource, unwrap
 from types import CodeType, FunctionType
 from typing import Any, NamedTuple
 
+from playground.notation.value_types import list_alternatives
 from playground.protocol import Map, Output, Pid, Role
 from playground.protocol.execution import reset_all
 from playground.protocol.typed_values import arguments_of, class_of, fields_of
-from playground.text.value_types import list_alternatives
 from playground.values import parts_of
 
 _VECTOR_NAME = re.compile(r"v[ctv]?|\w*(vector|clock)\w*")

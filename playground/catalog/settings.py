@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from playground.shell import quote
 from playground.text.english import join_words
 from playground.text.errors import BadInput
-from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile

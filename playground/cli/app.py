@@ -33,8 +33,8 @@ from playground.cli.table import (
 )
 from playground.cli.usage import describe_repeats, describe_usage_error, long_flags
 from playground.consent import FLAG
+from playground.shell import quote
 from playground.text.errors import BadInput, nearest_name
-from playground.text.shell import quote
 
 TAKE_NAMES = {"open", "check", *(name for name, entry in COMMANDS.items() if entry.accepts)}
 """The commands whose first argument is a name. `open` and `check` resolve theirs themselves, since

@@ -26,12 +26,12 @@ from playground.cli.play import open_playback
 from playground.cli.progress_bar import ProgressBar
 from playground.cli.resolving import resolve_name
 from playground.consent import NotAllowed
-from playground.text.encodings import read_text
+from playground.files.encodings import read_text
+from playground.files.toml_reader import check_escapes
+from playground.notation.grammar import parse
+from playground.shell import quote
 from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput, locate_errors
-from playground.text.files import check_escapes
-from playground.text.grammar import parse
-from playground.text.shell import quote
 
 Files = Annotated[
     list[str], argument("FILE...", "Names or files (.toml).", names.complete_scenario)

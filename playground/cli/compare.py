@@ -12,8 +12,8 @@ from playground.cli import names
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, UntilOption, Verbose, argument, option
 from playground.cli.out import EXIT_FAILED, EXIT_OK, print_json, print_warning
+from playground.shell import quote
 from playground.text.errors import BadInput
-from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.teaching.compare.lanes import SideBySide

@@ -6,11 +6,11 @@ from playground.catalog import comparisons, courses
 from playground.catalog.course import CourseFile, CoursePlace, load
 from playground.cli.out import print_text, terminal_width
 from playground.cli.styled_out import PIPE_COLUMNS, StyledPrinter
+from playground.shell import quote
 from playground.text.blocks import LEVEL_COLUMNS, Table
 from playground.text.english import add_full_stop, format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.pages.terminal import format_table, read_for_terminal, replace_wide_tables
-from playground.text.shell import quote
 from playground.text.styled_text import line, plain_text
 
 # The widths of the columns in an index and in a week's outline. A longer text shifts its own row.

@@ -31,10 +31,10 @@ from playground.cli.out import (
 from playground.cli.play import open_playback, script_json
 from playground.cli.progress_bar import ProgressBar
 from playground.cli.table import DECK_FORMATS
+from playground.files.signing import Signature, check_replaceable
+from playground.files.writing import find_descriptor, write_text
 from playground.text.english import format_total
 from playground.text.errors import BadInput, suggest_choice
-from playground.text.signing import Signature, check_replaceable
-from playground.text.writing import find_descriptor, write_text
 
 if TYPE_CHECKING:
     from playground.session.playback.playback import Playback

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from playground.text.shell import quote
+from playground.shell import quote
 
 OWN_SUFFIXES = {".svg": "svg", ".pptx": "pptx", ".html": "slides", ".md": "markdown"}
 """The suffixes that some format writes, and that format."""

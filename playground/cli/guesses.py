@@ -12,8 +12,8 @@ from playground.catalog.spelling import squeeze
 from playground.cli.out import print_notice
 from playground.cli.table import COMMANDS
 from playground.cli.usage import find_meant_flag
+from playground.shell import join, quote
 from playground.text.errors import BadInput
-from playground.text.shell import join, quote
 
 GUESSED_VERBS = {
     **dict.fromkeys(["run", "start", "show", "launch", "learn", "try", "watch"], "open"),

@@ -8,11 +8,11 @@ from typing import get_args
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Question
 from playground.cli.styled_out import StyledPrinter
+from playground.notation.property_names import quote_full_title
 from playground.session.playback.expectations import Expectation
 from playground.session.verdicts import Status
 from playground.text.english import add_full_stop, join_words
 from playground.text.markdown import style_prose
-from playground.text.property_names import quote_full_title
 from playground.text.styled_text import line, plain_text
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.narration import spell_out

@@ -19,10 +19,10 @@ from playground.cli import names
 from playground.cli.options import argument, complete_among, option
 from playground.cli.out import print_text, print_warning
 from playground.cli.resolving import resolve_name
+from playground.files.writing import write_text
+from playground.shell import quote
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.shell import quote
-from playground.text.writing import write_text
 
 KINDS = ("protocol", "scenario", "change", "programs")
 DEFAULT_PROTOCOL = "consensus/paxos"

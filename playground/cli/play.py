@@ -22,8 +22,8 @@ from playground.cli.out import (
     print_json,
     print_warning,
 )
+from playground.shell import quote
 from playground.text.errors import BadInput, shorten
-from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.session.playback.expectations import Expectation

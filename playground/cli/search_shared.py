@@ -29,10 +29,10 @@ from playground.cli.out import (
     print_warning,
 )
 from playground.cli.progress_bar import ProgressBar
+from playground.files.signing import check_replaceable, is_replaceable
+from playground.files.writing import write_text
+from playground.shell import join, quote
 from playground.text.errors import BadInput
-from playground.text.shell import join, quote
-from playground.text.signing import check_replaceable, is_replaceable
-from playground.text.writing import write_text
 
 if TYPE_CHECKING:
     from playground.checking.model_checker.result import Bound, Bounds, Progress

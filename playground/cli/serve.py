@@ -10,8 +10,8 @@ import typer
 from playground.cli import names
 from playground.cli.options import argument, option
 from playground.cli.out import escape_controls, print_text
+from playground.extras import describe_missing_extra
 from playground.text.errors import BadInput
-from playground.text.extras import describe_missing_extra
 
 MAX_SESSIONS = 20
 MAX_FOLLOWERS = 500

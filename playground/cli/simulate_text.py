@@ -6,13 +6,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from math import ceil
 
 from playground.cli.out import describe_cost, print_table, print_text
+from playground.notation.property_names import full_title, quote_full_title
 from playground.protocol.measures import Number
 from playground.session.session import Session
 from playground.session.simulate import BrokenInRun, Plan, Summary
 from playground.session.statistics import histogram, spread
 from playground.session.waiting import summarize_unanswered
 from playground.text.english import format_count, join_words
-from playground.text.property_names import full_title, quote_full_title
 from playground.text.verdict import NO_PROPERTIES, Verdict
 
 VERDICT_ORDER = ("holds", "violated", "reached", "blocked", "livelock", "open")

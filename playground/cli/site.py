@@ -8,7 +8,7 @@ from typing import Annotated
 from playground.cli import names
 from playground.cli.options import argument
 from playground.cli.out import print_text
-from playground.text.shell import quote
+from playground.shell import quote
 
 
 def command(

@@ -11,9 +11,9 @@ from importlib import import_module, metadata
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from playground.extras import describe_missing_extra
 from playground.maelstrom import builds, sources
 from playground.maelstrom.errors import CannotRun
-from playground.text.extras import describe_missing_extra
 from playground.values import Map
 
 SIGNAL_PACKAGE = Path(__file__).parent / "shims" / "signal.go"

@@ -14,9 +14,9 @@ from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any, ClassVar, NoReturn, cast
 
+from playground.notation.syntax_trees import MAX_DEPTH
 from playground.protocol import Map, Message, Pid
 from playground.protocol.display import describe, label_as, phrase
-from playground.text.syntax_trees import MAX_DEPTH
 
 Body = dict[str, Any]
 

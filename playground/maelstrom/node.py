@@ -30,7 +30,7 @@ from playground.maelstrom.reactions import SETUP_CLIENT, InputPath, Program
 from playground.maelstrom.services import SERVICES
 from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
 from playground.protocol.display import Pane, describe, label_as
-from playground.text.shell import quote
+from playground.shell import quote
 
 TIME_UNIT = SECOND // 10
 """One unit of the live schedule's nominal time."""

@@ -8,6 +8,9 @@ from typing import Any
 
 from playground.catalog.protocol_file import ProtocolFile
 from playground.core.enabled import time_until_due
+from playground.notation import commands as c
+from playground.notation.grammar import parse
+from playground.notation.node_names import name_text
 from playground.protocol import Model
 from playground.protocol.demos import Demo
 from playground.session.schedule import enabled_timers
@@ -15,9 +18,6 @@ from playground.session.session import Session
 from playground.session.spelling import spell_event
 from playground.session.transcript import TranscriptEntry
 from playground.session.transitions import MessageAction, SessionAction
-from playground.text import commands as c
-from playground.text.grammar import parse
-from playground.text.node_names import name_text
 
 
 def demo_of(protocol: ProtocolFile) -> Demo:

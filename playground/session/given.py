@@ -15,6 +15,7 @@ from playground.catalog.catalog import ProtocolFile
 from playground.catalog.given_settings import list_stated, report_refusals
 from playground.core import World
 from playground.core.effects import observe
+from playground.notation.property_names import name_in_sentence
 from playground.protocol import Event, Input, Message, Nodes, Output, Pid, Property, Role, Timer
 from playground.protocol.events import Emit, Send, SetTimer
 from playground.protocol.execution import reset_all
@@ -22,7 +23,6 @@ from playground.protocol.given import GivenStates, Unreachable
 from playground.protocol.observations import NodeStep
 from playground.session.blame import is_guaranteed
 from playground.session.state import State
-from playground.text.property_names import name_in_sentence
 from playground.values import Record, replace, text
 
 NO_OLD_MESSAGES = (

@@ -8,10 +8,10 @@ from time import perf_counter
 from typing import TypeVar
 
 from playground.core import CannotStep
+from playground.notation import commands as c
 from playground.session.history import RESTORED_STATES
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule
 from playground.session.session import Session
-from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.values import pause_gc, replace
 

@@ -21,6 +21,12 @@ from playground.core import Cut as CutLinks
 from playground.core.enabled import enabled_actions
 from playground.core.network import Link
 from playground.core.perfect_detector import detector_inputs
+from playground.notation import commands as c
+from playground.notation.grammar import parse
+from playground.notation.node_names import ANY_NODE, link_text
+from playground.notation.spellings import read_value
+from playground.notation.value_parser import TypeMismatch, parse_value
+from playground.notation.value_types import describe_type
 from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
@@ -29,14 +35,7 @@ from playground.protocol.typed_values import fields_of
 from playground.session.selectors import get_field, propose_selectors
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
-from playground.text import commands as c
-from playground.text import notation
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.grammar import parse
-from playground.text.node_names import ANY_NODE, link_text
-from playground.text.notation import TypeMismatch
-from playground.text.spellings import read_value
-from playground.text.value_types import describe_type
 from playground.values import naturally, replace, text
 
 E = TypeVar("E", bound=Event)
@@ -232,7 +231,7 @@ class Resolver:
         )
 
     def parse_path(self, layer: Sequence[str]) -> Path:
-        return tuple(notation.parse_value(step, Any, self._protocol.classes) for step in layer)
+        return tuple(parse_value(step, Any, self._protocol.classes) for step in layer)
 
     def edit(self, state: State, command: c.EditCommand) -> list[EditInFlight]:
         edits = []

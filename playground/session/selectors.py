@@ -8,12 +8,12 @@ from itertools import combinations
 from typing import Any
 
 from playground.core import Envelope
+from playground.notation.commands import Fields, Selector
+from playground.notation.syntax_trees import read
 from playground.protocol import Message, Pid
 from playground.protocol.typed_values import fields_of
 from playground.session.state import InFlightMessage
-from playground.text.commands import Fields, Selector
 from playground.text.errors import BadInput
-from playground.text.syntax_trees import read
 from playground.values import text
 
 MAX_FIELDS = 4

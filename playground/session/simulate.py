@@ -13,6 +13,9 @@ from playground.core import CannotStep
 from playground.core.assumptions import describe_breaches
 from playground.core.errors import MeasureFailed
 from playground.core.monitor import evaluate_measure
+from playground.notation import commands as c
+from playground.notation.json_values import to_json
+from playground.notation.node_names import name_text
 from playground.protocol import Decision, Input, Map, Pid
 from playground.protocol.measures import Number
 from playground.session.live import LiveSchedule
@@ -32,10 +35,7 @@ from playground.session.statistics import spread, spread_tables
 from playground.session.transitions import SessionAction
 from playground.session.verdicts import Blame, Status, blame
 from playground.session.waiting import Unanswered, list_unanswered
-from playground.text import commands as c
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.native import to_json
-from playground.text.node_names import name_text
 
 Policy = Literal["fifo", "live", "random", "rounds"]
 

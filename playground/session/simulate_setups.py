@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from playground.catalog.catalog import ProtocolFile
+from playground.notation.syntax_trees import split_items
 from playground.protocol.typed_values import choices_of, parameters_of
 from playground.session.simulate import Plan
+from playground.shell import quote
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.shell import quote
-from playground.text.syntax_trees import split_items
 
 
 def variations(plan: Plan, vary: str) -> dict[str, Plan]:

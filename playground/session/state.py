@@ -15,10 +15,10 @@ from playground.core.past import Past
 from playground.core.persistent import PersistentMap
 from playground.core.requests import OutputRecord as OutputRecord
 from playground.core.requests import Requests
+from playground.notation.property_names import quote_title
 from playground.protocol import Output, Pid, Timer
 from playground.protocol.properties import Excuse
 from playground.session.nominal import NominalClock, Reports
-from playground.text.property_names import quote_title
 from playground.text.verdict import Verdict, note_given_up
 from playground.values import Record
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from playground.core import Envelope
+from playground.notation import commands as c
 from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.transitions import ReplayMessage
-from playground.text import commands as c
 
 
 class Position(NamedTuple):

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from playground.core import CannotStep
+from playground.notation.commands import RunCommand
 from playground.session.events import StepRecord, step_record
 from playground.session.live import SettlingSchedule
 from playground.session.schedule import find_oldest_deliverable
@@ -13,7 +14,6 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import advance
 from playground.session.verbs import StepVerb
-from playground.text.commands import RunCommand
 
 MAX_SETTLING_STEPS = 300
 """The most steps that are played at once in a run that does not settle."""

@@ -1,1 +1,1 @@
-"""Parsing and formatting: the notation, its commands, located errors and styled text."""
+"""What users read: styled text, Markdown, English phrases, errors and verdicts."""

@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from playground.text.shell import quote
+from playground.shell import quote
 from playground.tui.action_ids import ActionId
 
 if TYPE_CHECKING:

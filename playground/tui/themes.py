@@ -10,8 +10,8 @@ from textual.color import Color, ColorParseError
 from textual.theme import BUILTIN_THEMES, Theme
 
 from playground.config import Config, ThemeFile, config_error, load_theme_files
+from playground.files.encodings import try_read_text
 from playground.folders import state_folder
-from playground.text.encodings import try_read_text
 from playground.text.errors import describe_unknown
 
 DEFAULT_THEME = "playground"

@@ -6,6 +6,7 @@ The step is tried and discarded. In its record, `unheard` says that no handler t
 from __future__ import annotations
 
 from playground.core import Ask, CannotStep, Fire, NotEnabled, Tick
+from playground.notation.property_names import quote_title
 from playground.nouns import format_count
 from playground.protocol import Pid
 from playground.session.events import StepRecord, step_record
@@ -14,7 +15,6 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction, advance
 from playground.text.elision import elide_line
-from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.text.verdict import note_given_up
 from playground.values import Record

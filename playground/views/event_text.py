@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from playground.core import Envelope
+from playground.notation.node_names import link_text
+from playground.notation.value_parser import to_snake_case
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol.labels import SEPARATOR, describe
-from playground.text.node_names import link_text
-from playground.text.notation import to_snake_case
 from playground.text.signatures import format_unrounded
 from playground.text.styled_text import format_short, make_visible
 

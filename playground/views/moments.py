@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from playground.notation.property_names import name_in_sentence
 from playground.protocol.role import variables
 from playground.session.branch import Branch
 from playground.session.history import History
@@ -11,7 +12,6 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.text.delta import change_label
 from playground.text.layer_names import name_variable
-from playground.text.property_names import name_in_sentence
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.event_text import event_text
 from playground.views.timers import timer_views

@@ -8,6 +8,7 @@ from operator import is_
 from playground.catalog.changes import list_applied
 from playground.core import World
 from playground.core.clocks import Time
+from playground.notation.value_parser import to_snake_case
 from playground.protocol import Pid, Role, Timer
 from playground.protocol.detector import Leader, Suspect, Trust
 from playground.protocol.display import OnDisk, Pane, pane_of
@@ -15,7 +16,6 @@ from playground.protocol.replies import reply_rule
 from playground.protocol.role import kinds, variables
 from playground.session.history import History
 from playground.session.state import State
-from playground.text.notation import to_snake_case
 from playground.text.styled_text import format_short
 from playground.values import Record, format_time, replace
 from playground.views.event_text import event_text

@@ -12,13 +12,13 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from playground.core import Corrupt, Envelope, Forge
+from playground.notation.property_names import quote_title
 from playground.protocol import Pid
 from playground.session.branch import ALL_NODES, Branch
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import VERBS
 from playground.session.verbs import StepVerb, find_verb, inflect
-from playground.text.property_names import quote_title
 from playground.text.styled_text import Cell, Line, dim, line, merge_cells
 from playground.values import Record, naturally, replace
 from playground.views.diagram import NOW_MARKER, ORDER_SYMBOLS

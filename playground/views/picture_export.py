@@ -7,9 +7,9 @@ from typing import Any
 
 from msgspec.structs import asdict
 
+from playground.notation.json_values import to_json
 from playground.protocol.pictures import Cell, Drawing, Network, Table, Timeline
 from playground.session.session import Session
-from playground.text.native import to_json
 from playground.text.styled_text import Line, line, wrap
 from playground.views.marks import mark_of, text_of
 from playground.views.pictures import draw_state, drawing_of, split_wide_tables, stack_pictures

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from playground.core import CannotStep, Envelope, NotEnabled
 from playground.core.monitor import Monitor
+from playground.notation.property_names import full_titles
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Role
 from playground.protocol.events import dotted
@@ -20,7 +21,6 @@ from playground.session.state import InFlightMessage, State
 from playground.session.transitions import CrashInStep, MessageAction, SessionAction, advance
 from playground.text.delta import change_label
 from playground.text.elision import elide_line
-from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, line, line_width, wrap
 from playground.values import Record
 from playground.views.event_text import event_text, is_refusal

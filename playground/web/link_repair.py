@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from urllib.parse import parse_qsl, unquote, unquote_plus
 
-from playground.text.grammar import COMMAND_WORDS
+from playground.notation.grammar import COMMAND_WORDS
 
 ESCAPED_SEPARATOR = re.compile(r"&(?:(?:amp|#0*38|#x26)(?:;|%3B))+", re.IGNORECASE)
 """An `&` that was escaped for HTML, perhaps repeatedly, as in `&amp;amp;`."""

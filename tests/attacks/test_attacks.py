@@ -13,11 +13,11 @@ from playground.attacks.ready import search_attacks
 from playground.attacks.rows import Draft, label_part
 from playground.attacks.trials import Attack, describe_attack
 from playground.catalog.catalog import names
+from playground.notation.syntax_trees import BracketedItems
 from playground.protocol import Message, attack, name_fields
 from playground.session.session import Session
 from playground.session.verdicts import run_to_end
 from playground.text.styled_text import plain_text
-from playground.text.syntax_trees import BracketedItems
 from playground.tui.forms.console import build_console
 from playground.tui.keys.enter import spell_enter
 from playground.views.selection import Selection

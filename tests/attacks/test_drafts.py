@@ -8,9 +8,9 @@ from playground.attacks.forger import Forger
 from playground.attacks.rows import Draft, DraftRow
 from playground.attacks.trials import describe_draft
 from playground.catalog.catalog import load, names
+from playground.notation.grammar import parse
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from tests.helpers import played
 from tests.sweeps import sweep
 

@@ -13,15 +13,15 @@ from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load, names
 from playground.checking.search.request import read
 from playground.checking.search.verdicts import format_failure
-from playground.session.playback import conditions, expectations
-from playground.session.playback.playback import Playback
-from playground.session.session import Session
-from playground.text.errors import BadInput
-from playground.text.property_names import (
+from playground.notation.property_names import (
     CODE_PATTERN,
     distinct_label,
     find_property,
 )
+from playground.session.playback import conditions, expectations
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.text.verdict import Verdict
 from playground.tui.dialogs.pages import verdict_page

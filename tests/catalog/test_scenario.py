@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import dump, load, parse
+from playground.files.toml_places import locate
 from playground.session.playback.playback import Playback
 from playground.text.errors import BadInput
-from playground.text.places import locate
 from tests.catalog.samples import DUEL
 from tests.helpers import playback
 

@@ -8,10 +8,10 @@ import pytest
 from playground.catalog import scenarios
 from playground.cli import search_shared
 from playground.cli.export import FORMATS, SIGNATURES
+from playground.files.writing import write_text
 from playground.session.playback.save import file_of
 from playground.testing import search
 from playground.text.errors import BadInput
-from playground.text.writing import write_text
 from tests.systems import posix_only
 
 SEARCH = ["search", "paxos", "--set", "bug=decide_on_accept", "--timers", "0"]

@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import comparisons, course, courses, scenarios
+from playground.files.toml_reader import check_escapes
 from playground.teaching.undrawn import check_course, check_narration
-from playground.text.files import check_escapes
 
 COURSE = """title = "Atomic commit"
 [[part]]

@@ -17,9 +17,9 @@ from docs.generate.reference import CONDITIONS, HERE, PAGES, unexplained
 from playground import protocol
 from playground.catalog import comparisons, courses, scenarios
 from playground.checking.search import request as search_request
+from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
+from playground.notation.grammar import parse
 from playground.session.playback import conditions
-from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
-from playground.text.grammar import parse
 from playground.tui.dialogs.help_pages import SYMBOL_HELP
 from playground.tui.keys.actions import COMPARE_ACTIONS, LECTURE_ACTIONS, MENU_ACTIONS, PLAY_ACTIONS
 from playground.tui.keys.keymap import NAVIGATION_KEYS

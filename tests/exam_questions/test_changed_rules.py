@@ -27,10 +27,10 @@ from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.lemmas import list_promises
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.syntax import SHELL
+from playground.notation.grammar import parse
 from playground.protocol.consensus import decisions
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.text.grammar import parse
 from playground.why import explain
 
 PAXOS = "from protocols.consensus.paxos import *\n"

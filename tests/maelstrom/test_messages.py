@@ -17,8 +17,8 @@ from playground.maelstrom.messages import (
     line_of,
     parse_line,
 )
+from playground.notation.value_parser import parse_value
 from playground.testing import fuzz, load
-from playground.text.notation import parse_value
 from playground.values import text
 from tests.maelstrom.programs import echo_program, opened
 

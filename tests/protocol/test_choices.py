@@ -27,13 +27,13 @@ from playground.core import (
     perform,
     step,
 )
+from playground.notation.grammar import parse
 from playground.protocol import Choice, Input, Instant, Model, Nodes, Output, Role, layer, upon
 from playground.protocol.events import Emit
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from tests.checking.model_checker.plain import explore
 from tests.helpers import played
 

@@ -13,11 +13,11 @@ from playground.catalog.scenario import load
 from playground.checking.search.saved_scenario import expect_status, expect_values
 from playground.formats.export.mermaid import as_mermaid
 from playground.formats.export.states import as_itf, as_tla
+from playground.notation.node_names import name_text
 from playground.protocol.role import variables
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario, script_lines, write
 from playground.session.session import Session
-from playground.text.node_names import name_text
 from playground.tui.forms.suggest import possible_commands
 from playground.tui.forms.templates import templates
 from tests.helpers import played

@@ -13,13 +13,13 @@ from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.core import Ask, World, begin, step
 from playground.core.client_programs import start_client
+from playground.notation.grammar import parse
 from playground.protocol import Model
 from playground.protocol.registers import Read, Write
 from playground.session.playback.outline import outline
 from playground.session.playback.save import script_lines
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.views.node_view import node_view
 from tests.checking.model_checker.plain import explore
 from tests.helpers import played, session

@@ -20,6 +20,7 @@ from typing import (
 import pytest
 
 from playground.core.marks import survey
+from playground.notation.value_parser import parse_value
 from playground.protocol import Map, Pid, Record, Signed, ranked
 from playground.protocol.typed_values import (
     fields_of,
@@ -30,7 +31,6 @@ from playground.protocol.typed_values import (
     replace_part,
     strip_type,
 )
-from playground.text.notation import parse_value
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from playground.catalog import catalog
-from playground.text.property_names import find_property
+from playground.notation.property_names import find_property
 from tests.tui.driver import on_screen, playing
 
 LAGGING = [5, "drop AppendEntries p1>p2", "crash p1"]

@@ -13,6 +13,7 @@ from playground.catalog import scenarios
 from playground.catalog.catalog import load, names
 from playground.core import World
 from playground.core.effects import observe
+from playground.notation.value_parser import parse_value
 from playground.protocol import Event, Input, Output
 from playground.protocol.consensus import Decided
 from playground.protocol.events import Emit, Send
@@ -23,7 +24,6 @@ from playground.protocol.services import Returned
 from playground.protocol.typed_values import fields_of
 from playground.session.session import Session
 from playground.session.verdicts import bugs, is_guaranteed
-from playground.text.notation import parse_value
 from playground.values import replace
 from protocols.byzantine.pbft import Executed
 from protocols.timing._clock_reading import Synchronized

@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load
+from playground.notation import commands as c
+from playground.notation.grammar import parse
 from playground.session.long_run import LongTask, run_in_slices
 from playground.session.playback.until import look_ahead
 from playground.session.session import Session
-from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.views.overview import RunOverview
 from playground.views.step_log import StepLog
 from tests.helpers import find_run_until

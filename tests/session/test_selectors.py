@@ -3,11 +3,11 @@
 import pytest
 
 from playground.catalog.catalog import load
+from playground.notation.grammar import parse
 from playground.session.playback.proof import find_proof_step
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 
 ASK = "ask p1 Propose value=A"
 ELECTIONS = ("fire p1 ElectionTimeout", "fire p1 ElectionTimeout")

@@ -6,11 +6,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground.notation.grammar import parse
 from playground.protocol import Instant
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from tests.helpers import playback, played, session
 
 HEARTBEAT = "detectors/heartbeat"

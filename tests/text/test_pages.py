@@ -2,11 +2,11 @@
 
 import pytest
 
+from playground.files.toml_places import locate_lines
 from playground.text.blocks import split_tag
 from playground.text.markdown import parse_paragraphs
 from playground.text.pages.reader import read_page
 from playground.text.pages.terminal import format_page
-from playground.text.places import locate_lines
 from playground.text.styled_text import line_width, plain_text
 
 TABLE = "Protocol | Messages | Note\n:-: | --: | --\n2PC | 3n | `a \\| b`\n三相 | 5n |\n"

@@ -3,6 +3,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
+from playground.notation.syntax_trees import read
 from playground.text.markdown import style_prose
 from playground.text.styled_text import (
     Line,
@@ -18,7 +19,6 @@ from playground.text.styled_text import (
     width,
     wrap,
 )
-from playground.text.syntax_trees import read
 from playground.values import Map
 
 texts = st.text(st.characters(codec="utf-8"), max_size=60).map(make_visible)

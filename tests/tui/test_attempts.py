@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenario, scenarios
+from playground.notation.property_names import CODE_PATTERN
 from playground.teaching.grading.challenge import Task
-from playground.text.property_names import CODE_PATTERN
 from playground.tui.forms.console import build_console
 from playground.tui.session.open_session import OpenSession
 from tests.cli.challenges import grade

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load, names
+from playground.notation.grammar import parse
 from playground.protocol.demos import Demo
 from playground.session.session import Session
-from playground.text.grammar import parse
 from tests.helpers import ROOT, with_workload
 from tests.tui.clock import clock, run_ready_tasks
 from tests.tui.driver import Driver, on_screen, playing

@@ -12,10 +12,10 @@ import tomli
 
 from playground.catalog import catalog, scenarios
 from playground.catalog.experiments import find_lesson, quote_rules
+from playground.notation.commands import EditCommand, MessageCommand
+from playground.notation.grammar import parse
 from playground.session.demo import demo_of, start_free_play
 from playground.session.simulate import workload
-from playground.text.commands import EditCommand, MessageCommand
-from playground.text.grammar import parse
 from playground.tui.forms.message_forms import ask_form
 from playground.tui.session.experiment import spell_experiment
 from playground.views.explain.page import build_page

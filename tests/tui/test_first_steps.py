@@ -10,7 +10,7 @@ from playground.catalog.entries import FAMILIES
 from playground.catalog.scenario import Exercise
 from playground.checking.search.request import VERBS
 from playground.cli import listing
-from playground.text.grammar import COMMAND_WORDS
+from playground.notation.grammar import COMMAND_WORDS
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs.help_pages import help_page

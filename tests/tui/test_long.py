@@ -9,11 +9,11 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
+from playground.notation.commands import MAX_INSTANT_STEPS
 from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.text.commands import MAX_INSTANT_STEPS
 from playground.text.styled_text import line
 from playground.tui.app import Playground
 from playground.tui.dialogs.long_run_screen import LongRunScreen

@@ -2,7 +2,7 @@
 
 import pytest
 
-from playground.text.grammar import COMMAND_WORDS
+from playground.notation.grammar import COMMAND_WORDS
 from playground.tui.app import Playground, open_comparison
 from playground.tui.keys.actions import PLAY_ACTIONS, KeyScope, PlayAction, action_for
 from playground.tui.screens.compare import Compare

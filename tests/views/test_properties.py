@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from playground.text.property_names import full_title
+from playground.notation.property_names import full_title
 from playground.text.styled_text import plain_text
 from playground.tui.dialogs.pages import verdict_page
 from playground.tui.forms.search_form import search_form, search_preview

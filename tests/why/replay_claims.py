@@ -11,11 +11,11 @@ from collections import Counter
 from contextlib import suppress
 
 from playground.core import Elapse
+from playground.notation.grammar import parse
 from playground.protocol.detector import Leader, Recovered, Suspect, Trust
 from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.spelling import spell
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.views.selection import Selection
 from tests.why.checker import Claim
 from tests.why.first_faults import list_fates

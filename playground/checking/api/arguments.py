@@ -15,13 +15,13 @@ from playground import core
 from playground.catalog.catalog import ProtocolFile
 from playground.checking.api.protocols import refuse_argument
 from playground.core.client_programs import start_client
+from playground.notation.commands import AskCommand
+from playground.notation.grammar import parse
+from playground.notation.node_names import name_text
 from playground.protocol import Ask, Input, Property
 from playground.session.resolve import Resolver
 from playground.session.spelling import spell_event
-from playground.text.commands import AskCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.node_names import name_text
 
 type Properties = str | Property | Iterable[str | Property] | None
 type Inputs = str | Ask | Iterable[str | Ask] | None

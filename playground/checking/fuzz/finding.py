@@ -26,11 +26,11 @@ from playground.checking.search import advice, verdicts
 from playground.checking.search.counterexample import narrate_steps, replay_actions
 from playground.checking.search.folding import Counterexample, ScriptLine, fold_run
 from playground.core import Action, CannotStep
+from playground.notation.property_names import full_titles
 from playground.protocol import Property
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame
 from playground.text.english import join_words
-from playground.text.property_names import full_titles
 from playground.text.verdict import Verdict
 
 SHRINK_STEPS = 300_000

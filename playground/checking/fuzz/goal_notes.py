@@ -31,13 +31,13 @@ from playground.checking.search.ending import Ending
 from playground.checking.search.folding import Counterexample, ScriptLine, fold_run
 from playground.checking.search.sentences import Sentence
 from playground.core import Action, Ask, CannotStep
+from playground.notation.property_names import name_in_sentence
 from playground.protocol import Clash, Property
 from playground.session.blame import ACQUITTALS
 from playground.session.session import Session
 from playground.session.verdicts import look_ahead
 from playground.text.english import join_words
 from playground.text.errors import BadInput
-from playground.text.property_names import name_in_sentence
 
 NOTE_SHRINK_STEPS = 5_000
 """The step budget for shrinking the run of a note. It is small, because the campaign has passed."""

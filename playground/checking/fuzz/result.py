@@ -30,13 +30,13 @@ from playground.checking.search.sentences import Sentence
 from playground.checking.search.syntax import SHELL, Syntax
 from playground.checking.search.verdicts import doubt_inputs
 from playground.core import Action
+from playground.notation.property_names import full_titles, title_counterexample
 from playground.protocol.remarks import Remark
 from playground.session.given import report_given
 from playground.session.playback.save import format_scenario
 from playground.session.session import Session
 from playground.text.english import format_count, format_total, join_words
 from playground.text.errors import BadInput
-from playground.text.property_names import full_titles, title_counterexample
 from playground.text.verdict import Verdict
 
 if TYPE_CHECKING:

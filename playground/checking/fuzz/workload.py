@@ -23,6 +23,7 @@ from typing import Any
 from playground.checking.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
 from playground.checking.search.inputs import is_request
 from playground.core import Ask
+from playground.notation.value_types import types_in
 from playground.protocol import Input, Pid, Role
 from playground.protocol.execution import can_handle
 from playground.protocol.replies import payload_field
@@ -35,7 +36,6 @@ from playground.protocol.typed_values import (
     strip_optional,
 )
 from playground.session.session import Session
-from playground.text.value_types import types_in
 from playground.values import fixed
 
 VALUE_NAMES = [f"{letter}{suffix}" for suffix in ("", 2, 3) for letter in ascii_uppercase]

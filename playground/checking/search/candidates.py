@@ -27,6 +27,7 @@ from playground.checking.search.message_parts import (
     list_leaves,
     split_value,
 )
+from playground.notation.value_types import has_fields
 from playground.protocol import Message, Pid, Signed
 from playground.protocol.typed_values import (
     arguments_of,
@@ -39,7 +40,6 @@ from playground.protocol.typed_values import (
     select_member,
     strip_marks,
 )
-from playground.text.value_types import has_fields
 
 MAX_VALUES = 4
 """The most observed values to try of each type, be it a kind of message or one of its parts."""

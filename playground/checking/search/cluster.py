@@ -17,9 +17,9 @@ from playground.checking.model_checker.errors import SearchError
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.result import Bounds
 from playground.core import World
+from playground.extras import describe_missing_extra
 from playground.protocol import Property
 from playground.text.errors import BadInput
-from playground.text.extras import describe_missing_extra
 
 if TYPE_CHECKING:
     from playground.checking.model_checker.cluster.connection import Cluster

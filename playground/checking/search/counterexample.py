@@ -17,13 +17,13 @@ from playground.core import (
     Replay,
 )
 from playground.core import step as core_step
+from playground.notation.node_names import name_text
 from playground.protocol import Pid
 from playground.session.session import Session
 from playground.session.spelling import spell, spell_event
 from playground.session.state import InFlightMessage
 from playground.session.transitions import CrashInStep, Verb
 from playground.text.errors import BadInput
-from playground.text.node_names import name_text
 from playground.values import text
 from playground.views.narration import narrate
 

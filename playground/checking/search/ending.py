@@ -19,12 +19,12 @@ from playground.checking.search.folding import ScriptLine
 from playground.core import Ask, CannotStep, Heal, Recover
 from playground.core.client_programs import required_inputs
 from playground.core.repairs import Release, Repeat, list_fault_ends, list_repeats
+from playground.notation.property_names import caption
 from playground.protocol import Property
 from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.nominal import report_topic
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.property_names import caption
 
 MAX_LIVE_STEPS = 1_000
 """Steps of the live schedule after each round of requests."""

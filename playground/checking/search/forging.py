@@ -22,15 +22,15 @@ from typing import Any
 
 from playground.checking.search.candidates import Candidates
 from playground.core import Envelope, World
+from playground.notation.commands import AskCommand, Command, FinishCommand, RunCommand
+from playground.notation.grammar import parse
+from playground.notation.value_types import types_in
 from playground.protocol import Message, Model, Pid, Role
 from playground.protocol.execution import one_of_many, stack
 from playground.protocol.typed_values import choices_of
 from playground.session.session import Session
 from playground.session.simulate import workload
-from playground.text.commands import AskCommand, Command, FinishCommand, RunCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.value_types import types_in
 from playground.values import naturally, replace
 
 MAX_HONEST_STEPS = 100

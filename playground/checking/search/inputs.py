@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from playground.core import Ask
+from playground.notation import commands as c
+from playground.notation.grammar import parse
 from playground.protocol import Input
 from playground.protocol.detector import Oracle
 from playground.protocol.membership import NewView
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.simulate import workload
-from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 
 
 def is_request(kind: type[Input]) -> bool:

@@ -7,10 +7,10 @@ that only serves its proof, so a variant of the protocol may violate it and stil
 from __future__ import annotations
 
 from playground.checking.search.syntax import Syntax
+from playground.notation.property_names import name_in_sentence
 from playground.protocol import Property
 from playground.session.blame import is_guaranteed
 from playground.session.session import Session
-from playground.text.property_names import name_in_sentence
 
 
 def is_only_lemma(ended: Session, broken: Property) -> bool:

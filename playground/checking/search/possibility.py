@@ -30,13 +30,13 @@ from playground.checking.search.syntax import Syntax
 from playground.checking.search.verdicts import Answer, answer_path, judge_path
 from playground.core import Ask
 from playground.core.crash_bounds import total_crashes
+from playground.notation.property_names import name_in_sentence
 from playground.protocol import Map
 from playground.protocol.detector import Oracle
 from playground.protocol.given import Alternative
 from playground.session.blame import blame
 from playground.session.given import report_given
 from playground.text.english import capitalise, format_count, format_total, join_words
-from playground.text.property_names import name_in_sentence
 
 BOUND_NOUNS = {
     "asks": ("input", "inputs"),

@@ -18,6 +18,7 @@ from playground.checking.search.sentences import Sentence
 from playground.checking.search.syntax import SCREEN
 from playground.checking.search.verdicts import answer_path, judge_path
 from playground.core import Ask
+from playground.notation.property_names import full_title
 from playground.protocol import Property
 from playground.protocol.showpieces import Showpiece
 from playground.session.branch import Branch
@@ -25,7 +26,6 @@ from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.english import format_count, format_total, join_words
 from playground.text.errors import BadInput
-from playground.text.property_names import full_title
 from playground.text.styled_text import format_short
 from playground.text.verdict import Verdict
 from playground.why.rows import Row

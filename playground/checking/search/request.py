@@ -35,6 +35,7 @@ from playground.core import Action, Ask, step
 from playground.core.client_programs import start_client, takes_input
 from playground.core.crash_bounds import tolerated_crashes, unbounded_nodes
 from playground.core.perfect_detector import has_detector
+from playground.notation.property_names import find_property
 from playground.protocol import Input, Instant, Map, Pid, Property
 from playground.protocol.execution import stack
 from playground.protocol.showpieces import Showpiece
@@ -42,7 +43,6 @@ from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.property_names import find_property
 
 Verb = Literal["search", "reach", "way", "show", "fuzz"]
 VERBS: tuple[Verb, ...] = get_args(Verb)

@@ -16,14 +16,14 @@ from playground.checking.search.saved_tests.follow import Follower
 from playground.checking.search.saved_tests.lines import list_lines
 from playground.checking.search.saved_tests.nearby import Claim, NearbySearch, is_owed
 from playground.checking.search.saved_tests.script import Script
+from playground.files.signing import Signature, check_replaceable
+from playground.files.writing import write_text
+from playground.notation.commands import Command, MessageCommand
+from playground.notation.grammar import parse
 from playground.session.playback.portable import relate_protocol, spell_setup
 from playground.session.playback.save import format_scenario
 from playground.session.session import Session
-from playground.text.commands import Command, MessageCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.signing import Signature, check_replaceable
-from playground.text.writing import write_text
 
 SIGNATURE = Signature("# playground search")
 """A comment in both TOML and Python."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from playground.text.shell import quote
+from playground.shell import quote
 
 
 class Syntax(NamedTuple):

@@ -16,13 +16,13 @@ from playground.checking.model_checker.timekeeping import run_until_deadline
 from playground.checking.search.missing_inputs import name_missing_input
 from playground.core import Ask
 from playground.core.repairs import Release
+from playground.notation.property_names import distinct_label, name_in_sentence
 from playground.protocol import Clash, Property
 from playground.protocol.accidents.sources import name_place
 from playground.protocol.remarks import Remark
 from playground.session.outlook import Stall, foresee_from
 from playground.session.session import Session
 from playground.text.english import capitalise, format_count, join_words
-from playground.text.property_names import distinct_label, name_in_sentence
 from playground.text.verdict import STUCK, Verdict
 from playground.views.progress import list_rows
 

@@ -12,12 +12,12 @@ from collections.abc import Iterable
 from functools import lru_cache
 
 from playground.core import Envelope
+from playground.notation.commands import ForgeCommand
+from playground.notation.grammar import parse
 from playground.protocol import Message
 from playground.protocol.events import Path
 from playground.session.resolve import Resolver
 from playground.session.spelling import spell_forgery
-from playground.text.commands import ForgeCommand
-from playground.text.grammar import parse
 from playground.values import replace
 
 

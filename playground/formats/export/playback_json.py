@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from playground.notation.json_values import json_fields, to_json
 from playground.protocol.role import variables
 from playground.session.events import StepRecord
 from playground.session.playback.expectations import Expectation
@@ -12,7 +13,6 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.waiting import list_unanswered
-from playground.text.native import json_fields, to_json
 from playground.views.picture_export import as_json
 
 EXPECTATION_KEYS = ("step", "what", "expected", "got", "ok")

@@ -15,7 +15,7 @@ from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.history import CheckResult, format_process, until
 from playground.protocol.consistency.linear import LinearizabilityResult, linearizable
 from playground.protocol.consistency.objects import Sequential
-from playground.text.shell import quote
+from playground.shell import quote
 from playground.values import Map
 
 HINT_SECONDS = 1.0

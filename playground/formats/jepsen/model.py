@@ -11,10 +11,10 @@ from playground.formats.jepsen.edn import Symbol, read
 from playground.formats.jepsen.entries import HistoryEntry, bare_name
 from playground.formats.jepsen.maps import freeze
 from playground.formats.jepsen.places import SourceText
+from playground.notation.quotes import straighten_quotes
 from playground.protocol.consistency.history import UNKNOWN, Operation
 from playground.protocol.consistency.objects import Keyed, Sequential
 from playground.text.errors import BadInput
-from playground.text.quotes import straighten_quotes
 from playground.values import Map
 
 

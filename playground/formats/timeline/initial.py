@@ -9,8 +9,8 @@ from playground.formats.jepsen.entries import bare_name
 from playground.formats.jepsen.model import parse_initial_state
 from playground.formats.timeline.labels import TOKEN, format_value, is_empty, parse_value
 from playground.formats.timeline.timeline import NOTHING, Bar, Call, Initial, Timeline, Value
+from playground.shell import quote
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.shell import quote
 from playground.values import Map
 
 FORMS = "`initially 0`, `initially x = 0, y = 1` or, for a queue, `initially [a, b]`"

@@ -6,11 +6,11 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
+from playground.files.writing import write_text
 from playground.folders import state_folder
 from playground.session.journal.line_file import read_lines
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
-from playground.text.writing import write_text
 
 MAX_LINES = 500
 

@@ -19,8 +19,8 @@ from typing import Any
 
 from playground.catalog.settings import format_settings
 from playground.catalog.skimming import find_values
+from playground.files.locks import try_lock
 from playground.folders import data_folder
-from playground.text.locks import try_lock
 from playground.values import Record
 
 SCRIPT_PREFIX = "# script "

@@ -7,7 +7,7 @@ import os
 import time
 from pathlib import Path
 
-from playground.text.locks import try_lock
+from playground.files.locks import try_lock
 
 LOCK_ATTEMPTS = 200
 LOCK_PAUSE_SECONDS = 0.005

@@ -31,6 +31,8 @@ from playground.catalog import catalog, scenario
 from playground.catalog.modules import reload_edited
 from playground.catalog.scenario import find_overrides
 from playground.core import Envelope
+from playground.notation import commands as c
+from playground.notation.grammar import parse
 from playground.session.branch import Branch
 from playground.session.demo import start_free_play
 from playground.session.journal.last_session import JOIN_PREFIX, SCRIPT_PREFIX
@@ -41,9 +43,7 @@ from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.session.state import InFlightMessage
 from playground.session.transcript import Position, TranscriptEntry
-from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.values import replace, text
 
 

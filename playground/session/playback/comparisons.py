@@ -23,6 +23,9 @@ from string import digits
 from types import GenericAlias, NoneType
 from typing import Any, NamedTuple
 
+from playground.notation.spellings import EMPTY_WORDS, NONE_WORDS, read_short_form, read_value
+from playground.notation.value_parser import parse_value
+from playground.notation.value_types import classes_in, list_alternatives
 from playground.protocol import Instant, Map, Pid, Role
 from playground.protocol.events import dotted
 from playground.protocol.given import ShortForm
@@ -44,9 +47,6 @@ from playground.session.playback.shown_texts import (
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown, suggest_choice
-from playground.text.notation import parse_value
-from playground.text.spellings import EMPTY_WORDS, NONE_WORDS, read_short_form, read_value
-from playground.text.value_types import classes_in, list_alternatives
 from playground.values import naturally, text
 
 ANY_WORD = "*"

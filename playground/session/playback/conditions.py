@@ -7,6 +7,10 @@ from __future__ import annotations
 
 import re
 
+from playground.notation.node_names import NAME_PATTERN, name_text, parse_name
+from playground.notation.property_names import caption, describe_unmet, find_property, quote_title
+from playground.notation.quotes import QUOTED_PATTERN
+from playground.notation.syntax_trees import split_at_word
 from playground.protocol import Message, Pid, Property, System, Verdict, sent
 from playground.protocol.role import variables
 from playground.session.playback.field_conditions import SIGNS, read_comparison, read_membership
@@ -22,11 +26,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import quick_verdicts
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.node_names import NAME_PATTERN, name_text, parse_name
-from playground.text.property_names import caption, describe_unmet, find_property, quote_title
-from playground.text.quotes import QUOTED_PATTERN
 from playground.text.styled_text import format_short
-from playground.text.syntax_trees import split_at_word
 
 COMPARISON_PATTERN = rf'((?:{QUOTED_PATTERN}|[^\s=!"])+?)\s*({"|".join(SIGNS)})\s*(\S.*)'
 """A field, whose node may be in quotes, a sign, and a value or another field."""

@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 
 from playground.catalog.role_code import find_mentions, list_strings
 from playground.core import Ask
+from playground.notation.value_types import list_alternatives, types_in
 from playground.protocol import Pid
 from playground.protocol.role import kinds
 from playground.protocol.typed_values import (
@@ -30,7 +31,6 @@ from playground.protocol.typed_values import (
 )
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown, nearest_name
-from playground.text.value_types import list_alternatives, types_in
 
 NO_NAMES = ("", "none")
 """The strings by which protocols say that there is no value, as in the first ballot."""

@@ -22,6 +22,8 @@ from types import NoneType
 from typing import Any
 
 from playground.catalog.role_code import list_quoted_words
+from playground.notation.spellings import EMPTY_WORDS, read_value, split_values, strip_brackets
+from playground.notation.value_types import can_be_equal, describe_type, list_alternatives
 from playground.protocol import Instant, Map, Output, Pid, Role, System
 from playground.protocol.execution import layer_at, reset_all
 from playground.protocol.given import ShortForm
@@ -46,9 +48,7 @@ from playground.session.playback.predicates import Condition, join, negate
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown, nearest_name
-from playground.text.spellings import EMPTY_WORDS, read_value, split_values, strip_brackets
 from playground.text.styled_text import format_short
-from playground.text.value_types import can_be_equal, describe_type, list_alternatives
 
 SIGNS = {
     "==": "is",

@@ -7,10 +7,10 @@ from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.scenario import Scenario, ScenarioStep
+from playground.notation import commands as c
 from playground.session.playback.outside import name_broken_assumptions
 from playground.session.session import Session
 from playground.session.simulate import workload
-from playground.text import commands as c
 from playground.values import Map
 
 

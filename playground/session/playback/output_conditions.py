@@ -18,6 +18,9 @@ from functools import partial
 from typing import Any
 
 from playground.catalog.role_code import find_mentions
+from playground.notation.node_names import NAME_PATTERN, parse_name
+from playground.notation.spellings import split_pair, split_values, strip_brackets
+from playground.notation.syntax_trees import split_at_word
 from playground.protocol import Decision, Output, Pid, System
 from playground.protocol.events import Emit
 from playground.protocol.labels import describe
@@ -32,9 +35,6 @@ from playground.session.playback.shown_texts import is_in_either_wording
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.node_names import NAME_PATTERN, parse_name
-from playground.text.spellings import split_pair, split_values, strip_brackets
-from playground.text.syntax_trees import split_at_word
 from playground.values import Record
 
 ANY_DECISION = "decided"

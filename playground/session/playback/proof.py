@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from playground.notation import commands as c
+from playground.notation.grammar import parse
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.verbs import StepVerb
-from playground.text import commands as c
-from playground.text.grammar import parse
 from playground.values import replace
 
 

@@ -22,6 +22,10 @@ from typing import Any
 import msgspec
 
 from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump, find_overrides
+from playground.files.writing import write_text
+from playground.notation.commands import SelectingCommand
+from playground.notation.grammar import parse
+from playground.notation.quotes import straighten_quotes
 from playground.session.playback.outside import BreachDescriptions
 from playground.session.playback.portable import relate_protocol, spell_setup, strip_folders
 from playground.session.session import Session
@@ -36,11 +40,7 @@ from playground.session.transitions import (
     is_choice,
 )
 from playground.session.verdicts import run_to_end
-from playground.text.commands import SelectingCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.quotes import straighten_quotes
-from playground.text.writing import write_text
 
 MAX_DESCRIBED_MESSAGES = 500
 """The number of messages in flight above which a saved script names them only by id. Checking

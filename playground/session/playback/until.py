@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Generator
 
 from playground.core import CannotStep
+from playground.notation import commands as c
 from playground.session.playback.conditions import read
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.transitions import advance
 from playground.session.verdicts import FairRun, find_due_report
-from playground.text import commands as c
 from playground.text.errors import BadInput
 
 MAX_STEPS = 5_000

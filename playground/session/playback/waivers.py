@@ -14,8 +14,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog.scenario import Scenario
+from playground.notation.property_names import find_property
 from playground.protocol import Model, Property
-from playground.text.property_names import find_property
 
 if TYPE_CHECKING:
     from playground.catalog.comparison import Lane

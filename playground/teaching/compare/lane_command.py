@@ -13,6 +13,8 @@ from itertools import zip_longest
 from time import perf_counter
 
 from playground.core.errors import HandlerFailed, PropertyFailed
+from playground.notation.commands import Command, RunCommand
+from playground.notation.grammar import parse
 from playground.protocol import Input
 from playground.session.long_run import (
     Cancelled,
@@ -24,9 +26,7 @@ from playground.session.long_run import (
 )
 from playground.session.session import Session
 from playground.teaching.compare.summaries import is_divided_register
-from playground.text.commands import Command, RunCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 
 
 @dataclass

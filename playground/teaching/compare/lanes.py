@@ -19,6 +19,9 @@ from typing import Any
 from playground.catalog import catalog
 from playground.catalog.comparison import Comparison, Lane, load
 from playground.catalog.parts import Numbering, Until, check_parts
+from playground.files.toml_reader import check_escapes
+from playground.notation.commands import Command, CutCommand
+from playground.notation.grammar import parse
 from playground.session.long_run import LongTask
 from playground.session.playback import expectations
 from playground.session.playback.expectations import Expectation, flatten
@@ -32,10 +35,7 @@ from playground.teaching.compare.summaries import (
     LaneSummary,
     summarize,
 )
-from playground.text.commands import Command, CutCommand
 from playground.text.errors import BadInput, describe_unknown, locate_errors
-from playground.text.files import check_escapes
-from playground.text.grammar import parse
 
 HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})
 """Commands that move through the history. They are not suggested, as lanes undo only together."""

@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Hashable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 
+from playground.notation.property_names import caption, quote_full_title
 from playground.protocol import Event, Pid
 from playground.protocol.replies import expects_reply
 from playground.protocol.services import Executed
@@ -19,7 +20,6 @@ from playground.teaching.compare.partition_status import (
     partition_status,
     read_register_events,
 )
-from playground.text.property_names import caption, quote_full_title
 from playground.values import Map, text
 from playground.views.event_text import event_text
 from playground.views.open_question import hide_goals

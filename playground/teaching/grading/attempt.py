@@ -16,12 +16,12 @@ from playground.catalog.given_settings import flatten_setup
 from playground.catalog.program_names import is_program
 from playground.catalog.scenario import Scenario, ScenarioFile
 from playground.core.enabled import next_inputs
+from playground.notation.commands import Command, RunCommand
+from playground.notation.grammar import parse
 from playground.session.branch import Branch
 from playground.session.session import Session
 from playground.teaching.grading.challenge import Task
-from playground.text.commands import Command, RunCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.values import replace
 
 MAX_WATCHED_STEPS = 200

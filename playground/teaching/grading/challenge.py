@@ -34,6 +34,8 @@ from playground.checking.search.request import (
 from playground.core import Ask, Envelope, World
 from playground.core.assumptions import count_late, may_be_unsent
 from playground.core.enabled import next_inputs
+from playground.notation.commands import Command, RunCommand
+from playground.notation.grammar import parse
 from playground.session.long_run import run_in_slices
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.playback import Playback
@@ -51,9 +53,7 @@ from playground.teaching.grading.counting import count_moves, find_report, find_
 from playground.teaching.grading.decidable import list_gaps, require_complete, require_decidable
 from playground.teaching.grading.goal_text import describe_goal, describe_missing
 from playground.teaching.grading.own_inputs import InputRule
-from playground.text.commands import Command, RunCommand
 from playground.text.errors import BadInput, locate_errors
-from playground.text.grammar import parse
 from playground.values import Map, replace
 
 BUDGETED_ASSUMPTIONS = {

@@ -20,9 +20,9 @@ from playground.checking.model_checker.caveats import do_losses_matter
 from playground.checking.model_checker.result import Result
 from playground.checking.search.request import Limits, SearchRequest
 from playground.core.crash_bounds import binding_groups, crashable_nodes
+from playground.notation.syntax_trees import split_at_word
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.syntax_trees import split_at_word
 
 BOUND_OF_STOP = {"seconds": "time", "states": "states", "depth": "depth", "memory": "memory"}
 """The bound in a goal that lifts each limit at which a search may stop."""

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from playground.checking.search.request import SearchRequest
+from playground.notation.property_names import add_meaning, caption, describe_unmet, quote_title
 from playground.protocol import Property
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
-from playground.text.property_names import add_meaning, caption, describe_unmet, quote_title
 
 
 def describe_goal(session: Session, request: SearchRequest) -> str:

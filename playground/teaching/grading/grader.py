@@ -27,12 +27,12 @@ from playground import consent
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.skimming import find_text
+from playground.files.encodings import try_read_text
 from playground.teaching.grading import jobs
 from playground.teaching.grading.jobs import ChallengeRef, GradedParts
 from playground.teaching.grading.rows import GradeRow
 from playground.teaching.grading.submissions import Submission
 from playground.teaching.grading.worker import UNLIMITED, JobLimits, Worker
-from playground.text.encodings import try_read_text
 from playground.text.english import format_count
 from playground.text.errors import BadInput, shorten
 

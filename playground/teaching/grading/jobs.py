@@ -16,9 +16,9 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from playground.shell import quote
 from playground.text.english import format_count
 from playground.text.errors import BadInput
-from playground.text.shell import quote
 from playground.values import Map
 
 if TYPE_CHECKING:

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from playground.core import Ask
+from playground.notation.commands import AskCommand, format_input
+from playground.notation.grammar import parse
+from playground.notation.node_names import ANY_NODE, name_text
 from playground.protocol import Input
 from playground.protocol.execution import stack
 from playground.session.session import Session
-from playground.text.commands import AskCommand, format_input
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.node_names import ANY_NODE, name_text
 from playground.values import replace
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from playground.notation.node_names import ANY_NODE
 from playground.teaching.grading.challenge import Task
 from playground.text.english import format_count, join_words
-from playground.text.node_names import ANY_NODE
 from playground.text.styled_text import Line, line
 
 FAULT_MOVES = {

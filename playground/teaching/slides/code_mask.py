@@ -14,9 +14,9 @@ from __future__ import annotations
 
 import re
 
-from playground.text.command_help import SCREEN_HELP
+from playground.notation.command_help import SCREEN_HELP
+from playground.notation.grammar import COMMAND_WORDS, parse
 from playground.text.errors import BadInput
-from playground.text.grammar import COMMAND_WORDS, parse
 from playground.text.styled_text import Line
 
 CONTROL = "\ue000"  # it can only mean a control of the program: `:tick`, `playground why`, `ctrl+r`

@@ -5,12 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 
 from playground.catalog.course import CoursePlace
+from playground.files.images import load_image
 from playground.teaching.slides.narration import omit_instructions
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.text_page import make_text_pages
 from playground.text.blocks import Block, Paragraph
 from playground.text.errors import BadInput
-from playground.text.pages.images import load_image
 from playground.text.pages.inline import ImageReference
 from playground.text.pages.reader import read_page
 

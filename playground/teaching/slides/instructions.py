@@ -18,6 +18,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from playground.notation.grammar import COMMAND_WORDS
 from playground.teaching.slides.code_mask import (
     CHARACTER,
     COMMAND,
@@ -27,7 +28,6 @@ from playground.teaching.slides.code_mask import (
     NAMED_KEY,
     OTHER_CODE,
 )
-from playground.text.grammar import COMMAND_WORDS
 
 KEY_VERBS = {
     "x": "drop",

@@ -1,6 +1,6 @@
 """Writes an export of several files, without destroying the user's work.
 
-Each text is signed as `text/signing.py` describes, and an image has its checksum in its name. A
+Each text is signed as `files/signing.py` describes, and an image has its checksum in its name. A
 later export thereby recognises what it may replace or delete.
 """
 
@@ -10,10 +10,10 @@ import re
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
-from playground.text.encodings import try_read_text
+from playground.files.encodings import try_read_text
+from playground.files.signing import Signature, check_replaceable, compute_checksum
+from playground.files.writing import has_content, write_folder
 from playground.text.errors import BadInput
-from playground.text.signing import Signature, check_replaceable, compute_checksum
-from playground.text.writing import has_content, write_folder
 
 _SIGNATURE = Signature("<!-- playground slides", " -->")
 _REMEDY = "choose another folder, or pass --force"

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
+from playground.notation.property_names import quote_title
 from playground.teaching.slides.names import quote_values
 from playground.teaching.slides.prose import space_out
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.english import join_words
-from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line
 from playground.text.verdict import STUCK
 from playground.views.property_rows import PropertyRow, group_rows, merge_verdicts, merge_violations

@@ -10,7 +10,7 @@ from textual.binding import Binding
 from textual.widget import Widget
 
 from playground.catalog import scenarios
-from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
+from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.styled_text import line
 from playground.text.terms import TERMS, explain_term
 from playground.tui.action_ids import ActionId

@@ -9,6 +9,7 @@ from typing import Any
 from playground.attacks.equivocation import name_messages
 from playground.attacks.forger import Forger
 from playground.core import Envelope
+from playground.notation.value_types import types_in
 from playground.protocol import Message, Pid, Role, Signed
 from playground.protocol.typed_values import arguments_of, class_of, has_type
 from playground.session.events import StepRecord
@@ -17,7 +18,6 @@ from playground.session.verbs import StepVerb
 from playground.text.docstrings import read_docstring
 from playground.text.signatures import format_labelled
 from playground.text.styled_text import Line, line
-from playground.text.value_types import types_in
 from playground.tui.forms.form import (
     Form,
     FormField,

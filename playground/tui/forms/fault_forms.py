@@ -7,14 +7,14 @@ from functools import partial
 
 from playground.core import Fire
 from playground.core.choices import pending_options
+from playground.notation.commands import RecoverCommand
+from playground.notation.node_names import groups_text, link_text, name_text
 from playground.session.playback.conditions import example_conditions, read
 from playground.session.schedule import enabled_timers
 from playground.session.session import Session
 from playground.session.spelling import spell_timer
-from playground.text.commands import RecoverCommand
 from playground.text.errors import BadInput
 from playground.text.layer_names import name_timer
-from playground.text.node_names import groups_text, link_text, name_text
 from playground.tui.forms.form import (
     Form,
     FormField,

@@ -10,15 +10,15 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from playground.notation.examples import example_value, list_choices
+from playground.notation.spellings import quote_plain_text, read_value
+from playground.notation.syntax_trees import read
+from playground.notation.value_parser import Classes, conform
+from playground.notation.value_types import describe_type
 from playground.protocol import Event, Map, Pid
 from playground.protocol.typed_values import fields_of
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.examples import example_value, list_choices
-from playground.text.notation import Classes, conform
-from playground.text.spellings import quote_plain_text, read_value
-from playground.text.syntax_trees import read
-from playground.text.value_types import describe_type
 from playground.values import text
 
 Values = Mapping[str, str]

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from playground.notation.commands import ReplayCommand, Selector
+from playground.notation.node_names import name_text
 from playground.protocol import Event, Input, Pid
 from playground.session.session import Session
-from playground.text.commands import ReplayCommand, Selector
 from playground.text.errors import BadInput
-from playground.text.node_names import name_text
 from playground.tui.forms.form import (
     Form,
     Values,

@@ -12,14 +12,14 @@ from string import ascii_lowercase, ascii_uppercase
 
 from playground import core
 from playground.core.client_programs import required_inputs
+from playground.notation.commands import AskCommand
+from playground.notation.grammar import parse
 from playground.protocol import Ask, Event, Input, Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.replies import payload_field, reply_rule
 from playground.session.demo import demo_of
 from playground.session.session import Session
-from playground.text.commands import AskCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.tui.forms.form import FormField
 from playground.values import text
 from playground.views.effect import try_at_node

@@ -17,13 +17,13 @@ from playground.checking.search.request import (
     read,
     spell_auto,
 )
+from playground.notation.property_names import short_titles
 from playground.protocol import Map
 from playground.session.playback.conditions import example_conditions
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from playground.text.layer_names import name_field
 from playground.text.markdown import style_prose
-from playground.text.property_names import short_titles
 from playground.text.styled_text import Line
 from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field
 

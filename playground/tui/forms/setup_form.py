@@ -16,13 +16,13 @@ from playground.catalog.given_settings import has_names, spell_given, split_setu
 from playground.catalog.idle_members import list_members
 from playground.catalog.modules import report_errors
 from playground.catalog.settings import create_nodes, parse_settings
+from playground.notation.property_names import short_titles
 from playground.protocol import Layers
 from playground.protocol.typed_values import parameters_of
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.layer_names import name_field
 from playground.text.markdown import style_prose
-from playground.text.property_names import short_titles
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field, typed_field
 from playground.values import text

@@ -9,6 +9,8 @@ from itertools import chain, islice
 from playground.checking.search.request import VERBS
 from playground.core import Fire, World
 from playground.core.network import Link
+from playground.notation.grammar import COMMAND_WORDS
+from playground.notation.node_names import ANY_NODE, link_text, name_text
 from playground.protocol import Input
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
@@ -17,8 +19,6 @@ from playground.session.state import InFlightMessage
 from playground.session.transitions import is_choice
 from playground.teaching.compare.lanes import HISTORY_COMMANDS, SideBySide
 from playground.text.errors import BadInput
-from playground.text.grammar import COMMAND_WORDS
-from playground.text.node_names import ANY_NODE, link_text, name_text
 from playground.tui.forms.message_forms import ask_form
 from playground.tui.forms.templates import templates
 from playground.values import naturally

@@ -10,13 +10,13 @@ from itertools import islice
 from playground.attacks.forger import Forger
 from playground.attacks.rows import RECEIVERS, SENDER
 from playground.core.perfect_detector import detector_inputs
+from playground.notation.commands import CorruptCommand, CrashCommand, RecoverCommand
+from playground.notation.node_names import groups_text, link_text, name_text
+from playground.notation.syntax_trees import read
 from playground.protocol import Message
 from playground.protocol.role import variables
 from playground.session.session import Session
-from playground.text.commands import CorruptCommand, CrashCommand, RecoverCommand
 from playground.text.errors import BadInput
-from playground.text.node_names import groups_text, link_text, name_text
-from playground.text.syntax_trees import read
 from playground.tui.forms import fault_forms as faults
 from playground.tui.forms.form import Form
 from playground.tui.forms.message_forms import event_kinds

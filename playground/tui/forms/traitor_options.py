@@ -19,14 +19,14 @@ from playground.attacks.forger import Forger
 from playground.attacks.rows import Draft
 from playground.attacks.trials import Attack, describe_attack, try_attack
 from playground.core import CannotStep, Envelope, Forge, Tick
+from playground.notation.commands import CorruptCommand, ReplayCommand, Selector
+from playground.notation.value_parser import to_snake_case
 from playground.protocol import Message, Pid, Role
 from playground.protocol.crypto import seal
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
-from playground.text.commands import CorruptCommand, ReplayCommand, Selector
-from playground.text.notation import to_snake_case
 from playground.text.styled_text import plain_text
 from playground.views.event_text import event_text
 

@@ -18,12 +18,12 @@ from bisect import bisect_left
 from textual.screen import ModalScreen
 
 from playground.core import Fire
+from playground.notation import commands as c
 from playground.protocol.demos import Demo
 from playground.session.demo import demo_of, find_addition, find_cue
 from playground.session.live import propose_action
 from playground.session.state import State
 from playground.session.transitions import SessionAction
-from playground.text import commands as c
 from playground.text.english import format_count
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.part import GesturePart, PlayView

@@ -15,11 +15,11 @@ from itertools import chain, count
 from pathlib import Path
 
 from playground.catalog import scenario, stored_names
+from playground.files.encodings import try_read_text
+from playground.files.writing import has_content
 from playground.session.playback.save import file_of
-from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible
-from playground.text.writing import has_content
 from playground.tui import host
 from playground.tui.dialogs.form_screen import FormScreen, Submit
 from playground.tui.dialogs.pick_screen import Item, PickScreen, text_page

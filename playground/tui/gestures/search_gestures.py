@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING
 
+from playground.notation import commands as c
 from playground.session.branch import Branch
-from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.layer_names import name_field
 from playground.text.styled_text import Line, line, make_visible

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.text.commands import NavigationCommand
+from playground.notation.commands import NavigationCommand
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import Lines

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from playground.catalog.protocol_file import ProtocolFile
+from playground.notation import commands as c
+from playground.notation.grammar import parse
 from playground.session.demo import demo_of, start_free_play
 from playground.session.session import Session
 from playground.session.simulate import workload
-from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.tui.keys.enter import spell_enter
 from playground.views.selection import Selection
 

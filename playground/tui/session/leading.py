@@ -11,13 +11,13 @@ from pathlib import Path
 
 from playground.catalog.course import CoursePlace
 from playground.catalog.part_names import name_place
+from playground.files.signing import compute_checksum
+from playground.files.writing import has_content, write_text
 from playground.folders import data_folder
 from playground.session.journal.journal import Journal
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.place import DisplaySettings, LecturePlace, publish
 from playground.text.errors import BadInput
-from playground.text.signing import compute_checksum
-from playground.text.writing import has_content, write_text
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.rule_pages import RulesNarrator

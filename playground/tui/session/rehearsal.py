@@ -5,11 +5,11 @@ from __future__ import annotations
 from contextlib import suppress
 
 from playground.catalog.program_names import is_program
+from playground.notation.grammar import parse
 from playground.session.long_run import estimate_steps
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.grammar import parse
 
 MAX_EVENTS = 600
 """The length at which a rehearsal is given up, so that a long script does not delay a lecture."""

@@ -12,9 +12,9 @@ from playground.catalog.parts import Numbering, Until
 from playground.catalog.protocol_index import name_module
 from playground.catalog.scenario import Question
 from playground.session.session import Session
+from playground.shell import quote
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.english import join_words
-from playground.text.shell import quote
 from playground.text.styled_text import Line, join_pages, line, make_visible
 from playground.tui.keys.actions import key_of
 from playground.tui.keys.offers import Upcoming

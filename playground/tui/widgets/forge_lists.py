@@ -15,6 +15,7 @@ from textual.message import Message
 from playground.attacks.forger import Forger
 from playground.attacks.rows import FIRST_FIELD, KIND, Draft, DraftRow, items_of, label_part
 from playground.attacks.trials import Attack, describe_attack
+from playground.notation.syntax_trees import BracketedItems
 from playground.text.english import add_article
 from playground.text.errors import BadInput
 from playground.text.styled_text import (
@@ -27,7 +28,6 @@ from playground.text.styled_text import (
     pad,
     width,
 )
-from playground.text.syntax_trees import BracketedItems
 from playground.tui.widgets.lines import CursorLines
 
 ATTACK_ROWS = 2

@@ -6,9 +6,9 @@ import inspect
 from collections.abc import Iterator
 from typing import Any
 
+from playground.notation.value_parser import to_snake_case
 from playground.protocol import Model
 from playground.text.english import join_words
-from playground.text.notation import to_snake_case
 from playground.values import format_time, text
 
 _TIMING_SENTENCES = {

@@ -20,10 +20,10 @@ from pathlib import Path
 from string import Template
 from tempfile import TemporaryDirectory
 
-from playground.text.encodings import try_read_text
+from playground.files.encodings import try_read_text
+from playground.files.signing import Signature, check_replaceable, compute_checksum
+from playground.files.writing import has_content, write_folder
 from playground.text.errors import BadInput
-from playground.text.signing import Signature, check_replaceable, compute_checksum
-from playground.text.writing import has_content, write_folder
 from playground.web.shared import SharedFiles, read_without_notes
 from playground.web.site import runtime
 from playground.web.site.pack import compress, pack, with_bytecode

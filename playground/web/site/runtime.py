@@ -14,8 +14,8 @@ from typing import NamedTuple
 
 from platformdirs import user_cache_path
 
+from playground.extras import suggest_installing_pip
 from playground.text.errors import BadInput
-from playground.text.extras import suggest_installing_pip
 
 
 class Pin(NamedTuple):

@@ -40,15 +40,15 @@ from playground.catalog.part_names import PartName, find_place, read_reference
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Assumptions
 from playground.catalog.settings import create_nodes, parse_settings
+from playground.notation import commands as c
+from playground.notation.grammar import parse
 from playground.session.demo import start_free_play
 from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import Journal, begin_resume
 from playground.session.journal.last_session import find_run
 from playground.session.long_run import LongTask, estimate_steps, execute_all
 from playground.session.session import Session
-from playground.text import commands as c
 from playground.text.errors import BadInput, nearest_name
-from playground.text.grammar import parse
 from playground.tui.app import open_comparison
 from playground.tui.session.earlier_attempts import open_or_resume
 from playground.tui.session.first_lessons import find_start

@@ -15,11 +15,11 @@ from contextlib import suppress
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from playground.files.encodings import try_read_text
+from playground.files.writing import write_text
 from playground.session.journal.journal import find_script, rewrite
 from playground.session.journal.last_session import is_alive, read, read_headers
-from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
-from playground.text.writing import write_text
 
 FILE_VALUE = re.compile(r"""(?<!solves)(?<! )( *= *["'])([^"'\n]+\.(?:py|toml))(?=["'])""")
 """A TOML value that names a file to load, as in `protocol = "ring.py"`. The groups are the text

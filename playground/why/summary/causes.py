@@ -17,10 +17,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from playground.notation.property_names import caption, quote_title
 from playground.session.verbs import StepVerb, inflect
 from playground.text.english import add_full_stop, join_words
 from playground.text.layer_names import name_variable
-from playground.text.property_names import caption, quote_title
 from playground.text.styled_text import line
 from playground.why.cycles import Preemption
 from playground.why.explanation import Explanation

@@ -23,13 +23,13 @@ from typing import Literal
 
 from playground.core import CannotStep, Deliver, Elapse, Fire, NotEnabled, Tick
 from playground.core.monitor import Monitor
+from playground.notation.commands import Command, MessageCommand
 from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.long_run import Slices
 from playground.session.schedule import find_oldest_deliverable
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import EditInFlight, MessageAction, SessionAction, advance
-from playground.text.commands import Command, MessageCommand
 from playground.values import replace
 from playground.why.change import combine
 from playground.why.faults import Fault, find_hidden_fault

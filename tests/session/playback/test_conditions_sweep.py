@@ -7,13 +7,13 @@ from collections.abc import Iterator
 import pytest
 
 from playground.catalog.catalog import names
+from playground.notation.node_names import name_text
 from playground.protocol.display import describe
 from playground.protocol.role import variables
 from playground.session.playback.conditions import read
 from playground.session.session import Session
 from playground.text.ascii import to_ascii
 from playground.text.errors import BadInput
-from playground.text.node_names import name_text
 from playground.values import text
 from playground.views.node_view import node_view
 from tests.helpers import played

@@ -6,10 +6,10 @@ import pytest
 
 from playground.catalog import catalog
 from playground.cli.compare import comparison_json, print_comparison
+from playground.notation.grammar import parse
 from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import partition_status
-from playground.text.grammar import parse
 from playground.views.partitions import partition_of
 
 SETUP = {"servers": 3, "writers": 2, "readers": 2}

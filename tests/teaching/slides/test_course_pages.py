@@ -11,6 +11,7 @@ import pytest
 import tomli_w
 
 from playground.catalog import course
+from playground.files import images
 from playground.teaching.slides import svg
 from playground.teaching.slides.compose import compose
 from playground.teaching.slides.course_pages import make_course_pages
@@ -19,7 +20,6 @@ from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import HEIGHT, MARGIN, MIN_SIZE, WIDTH, Bitmap, Text
 from playground.teaching.undrawn import check_page
 from playground.text.blocks import Image, Paragraph, Table
-from playground.text.pages import images
 from playground.text.styled_text import plain_text
 from tests.systems import posix_only
 

@@ -10,11 +10,11 @@ from xml.etree import ElementTree
 import pytest
 
 from playground.catalog import comparisons
+from playground.files import writing
 from playground.teaching.slides.folder import write_slides
 from playground.teaching.slides.markdown import write_markdown
 from playground.teaching.slides.page import Image, Page, Paragraph, Table
 from playground.teaching.slides.slide import Figure, Text
-from playground.text import writing
 from playground.text.blocks import BULLET, make_link_tag
 from playground.text.errors import BadInput
 from playground.text.styled_text import line

@@ -10,8 +10,8 @@ from itertools import chain
 from typing import Any
 
 from playground.catalog import scenarios
+from playground.notation.grammar import COMMAND_WORDS
 from playground.teaching.slides.narration import parse_narration
-from playground.text.grammar import COMMAND_WORDS
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import plain_text
 

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from playground.catalog.catalog import load
+from playground.notation.commands import Command
+from playground.notation.grammar import parse
 from playground.session.session import Session
-from playground.text.commands import Command
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.tui.forms import fault_forms as faults
 from playground.tui.forms import message_forms as messages
 from playground.tui.forms.console import build_console

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog import catalog
+from playground.notation.grammar import parse
 from playground.session.playback.conditions import read
 from playground.session.session import Session
 from playground.session.simulate import workload
-from playground.text.grammar import parse
 from playground.tui.forms.suggest import completions
 from playground.tui.forms.templates import TEMPLATES
 from playground.values import replace

@@ -20,6 +20,9 @@ from playground.checking.search.folding import ScriptLine
 from playground.checking.search.saved_tests.script import SavedLine, Script, Subject, refuse_line
 from playground.core import CannotStep, Elapse, Fire, NotEnabled
 from playground.core.enabled import time_until_due
+from playground.notation import commands as c
+from playground.notation.grammar import parse
+from playground.notation.node_names import ANY_NODE
 from playground.protocol import Instant
 from playground.protocol.events import Send, SetTimer
 from playground.protocol.execution import can_handle
@@ -34,10 +37,7 @@ from playground.session.selectors import find_route
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage
 from playground.session.transitions import MessageAction, SessionAction
-from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.node_names import ANY_NODE
 from playground.values import replace
 
 MAX_ADDED_STEPS = 20

@@ -10,15 +10,15 @@ from collections.abc import Iterable, Iterator
 
 from playground.checking.search.folding import ScriptLine
 from playground.core import Envelope
+from playground.notation.commands import MessageCommand
+from playground.notation.grammar import parse
+from playground.notation.node_names import link_text
 from playground.session.selectors import MAX_VALUE_LENGTH, find_route
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
-from playground.text.commands import MessageCommand
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.node_names import link_text
 from playground.values import text
 
 

@@ -13,14 +13,14 @@ from contextlib import suppress
 from typing import Any
 
 from playground.core import Envelope, Fire
+from playground.notation import commands as c
+from playground.notation.grammar import parse
+from playground.notation.node_names import ANY_NODE
 from playground.protocol import Event, Message, Timer
 from playground.protocol.events import dotted
 from playground.session.selectors import get_field
 from playground.session.session import Session
-from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.node_names import ANY_NODE
 from playground.values import replace
 
 Subject = Envelope | Fire

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from playground.catalog.comparison import ComparisonStep, Lane
+from playground.notation.commands import AskCommand
 from playground.teaching.compare.costs import list_measures
 from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lane_table import fit_title
@@ -25,7 +26,6 @@ from playground.teaching.compare.overview.standing import (
 )
 from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary, summarize
-from playground.text.commands import AskCommand
 from playground.text.styled_text import line, make_visible
 from playground.text.verdict import STUCK, mentions_stuck
 from playground.views.hues import Hues

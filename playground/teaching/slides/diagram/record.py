@@ -32,6 +32,7 @@ from playground.core import (
     StartCrash,
     Tick,
 )
+from playground.notation.node_names import name_text
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
@@ -51,7 +52,6 @@ from playground.session.verbs import StepVerb, inflect
 from playground.teaching.compare.overview.track import Move
 from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer, find_mode
 from playground.teaching.slides.diagram.step_looks import Fate, find_look
-from playground.text.node_names import name_text
 from playground.values import format_time, text
 from playground.views.event_text import event_text
 from playground.views.grouping import group_by

@@ -10,11 +10,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
+from playground.extras import describe_missing_extra
+from playground.files.writing import write_bytes
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint.signature import check_replaceable
 from playground.text.errors import BadInput
-from playground.text.extras import describe_missing_extra
-from playground.text.writing import write_bytes
 
 
 def check_installed() -> None:

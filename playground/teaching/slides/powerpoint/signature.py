@@ -13,8 +13,8 @@ from io import BytesIO
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile, ZipInfo
 
+from playground.files.writing import has_content
 from playground.text.errors import BadInput
-from playground.text.writing import has_content
 
 UNSIGNED = "playground-slides:"
 """The identifier of a document that has yet to get its checksum."""

@@ -21,14 +21,14 @@ from types import NoneType
 from typing import Any
 from unicodedata import normalize
 
+from playground.notation.quotes import ANY_QUOTED_PATTERN, OPENING_MARKS, straighten_quotes
+from playground.notation.syntax_trees import MAX_DEPTH, read
+from playground.notation.value_parser import Classes, parse_value
+from playground.notation.value_types import is_composite, list_alternatives
 from playground.protocol import Event, Map, Pid
 from playground.protocol.given import ShortForm
 from playground.protocol.typed_values import arguments_of, choices_of, class_of, fields_of
 from playground.text.errors import BadInput
-from playground.text.notation import Classes, parse_value
-from playground.text.quotes import ANY_QUOTED_PATTERN, OPENING_MARKS, straighten_quotes
-from playground.text.syntax_trees import MAX_DEPTH, read
-from playground.text.value_types import is_composite, list_alternatives
 from playground.values import quoted
 
 NONE_WORDS = frozenset({"-", "\u2013", "—", "⊥", "none", "(none)", "null", "nil", "nothing"})

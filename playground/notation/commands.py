@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import Literal
 
+from playground.notation.node_names import ANY_NODE, groups_text, links_text, name_text
+from playground.notation.syntax_trees import Tree
 from playground.protocol import Instant
-from playground.text.node_names import ANY_NODE, groups_text, links_text, name_text
-from playground.text.syntax_trees import Tree
 from playground.values import Record, replace, text
 
 Fields = tuple[tuple[str, Tree], ...]

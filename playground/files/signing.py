@@ -11,9 +11,9 @@ from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
 
-from playground.text.encodings import try_read_text
+from playground.files.encodings import try_read_text
+from playground.files.writing import has_content
 from playground.text.errors import BadInput
-from playground.text.writing import has_content
 
 
 class Signature(NamedTuple):

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from playground.files.writing import write_folder
 from playground.text.errors import BadInput
-from playground.text.writing import write_folder
 from tests.systems import posix_only
 
 NEW = {"index.html": b"new", "assets/deep/a": b"a", "b": b"b"}

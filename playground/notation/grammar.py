@@ -6,15 +6,15 @@ import re
 from collections.abc import Callable
 from typing import cast, get_args
 
+from playground.notation import commands as c
+from playground.notation.command_help import SCREEN_HELP
+from playground.notation.commands import Command, Fields, Links, Selector
+from playground.notation.node_names import ANY_NODE, NAME_PATTERN, parse_name
+from playground.notation.quotes import straighten_quotes
+from playground.notation.syntax_trees import BareWord, Reader, Tree, split_at_word
 from playground.protocol import Instant
-from playground.text import commands as c
-from playground.text.command_help import SCREEN_HELP
-from playground.text.commands import Command, Fields, Links, Selector
 from playground.text.errors import BadInput, describe_unknown
-from playground.text.node_names import ANY_NODE, NAME_PATTERN, parse_name
 from playground.text.numbers import parse_fraction
-from playground.text.quotes import straighten_quotes
-from playground.text.syntax_trees import BareWord, Reader, Tree, split_at_word
 from playground.values import quoted, replace
 
 

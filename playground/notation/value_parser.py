@@ -22,6 +22,15 @@ from operator import or_
 from types import NoneType
 from typing import Any
 
+from playground.notation.syntax_trees import (
+    BYTES_PATTERN,
+    BareWord,
+    BracketedItems,
+    QuotedString,
+    Tree,
+    read,
+)
+from playground.notation.value_types import TYPE_NAMES, describe_type, has_fields
 from playground.protocol import Event, Map, Signed, Tagged
 from playground.protocol.typed_values import (
     arguments_of,
@@ -33,15 +42,6 @@ from playground.protocol.typed_values import (
 )
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
-from playground.text.syntax_trees import (
-    BYTES_PATTERN,
-    BareWord,
-    BracketedItems,
-    QuotedString,
-    Tree,
-    read,
-)
-from playground.text.value_types import TYPE_NAMES, describe_type, has_fields
 
 Classes = Mapping[str, type[Any]]
 """The event and record classes, by name, that may appear in a field of type Any."""

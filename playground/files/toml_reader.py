@@ -11,10 +11,10 @@ from typing import Any
 import msgspec
 import tomli
 
+from playground.files.toml_mistakes import describe_slip
+from playground.files.toml_places import TOKEN, locate
 from playground.text.errors import BadInput, Place
-from playground.text.file_slips import describe_slip
 from playground.text.numbers import MAX_LENGTH
-from playground.text.places import TOKEN, locate
 
 MAX_DEPTH = 60
 """The deepest nesting of tables and arrays, well below Python's recursion limit."""

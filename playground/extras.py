@@ -10,7 +10,7 @@ import shutil
 import sys
 from importlib.util import find_spec
 
-from playground.text.shell import chain_commands
+from playground.shell import chain_commands
 
 REQUIREMENTS = {
     "cluster": {"distributed": "distributed>=2027.1"},

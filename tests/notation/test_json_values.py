@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from playground.notation.json_values import to_json
 from playground.protocol import Map
 from playground.protocol.consensus import Propose
-from playground.text.native import to_json
 
 
 @pytest.mark.parametrize(

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from playground.text.errors import BadInput
-from playground.text.quotes import (
+from playground.notation.quotes import (
     ANY_QUOTED_PATTERN,
     QUOTED_PATTERN,
     parse_string,
     straighten_quotes,
 )
+from playground.text.errors import BadInput
 from playground.values import Record, quoted
 
 

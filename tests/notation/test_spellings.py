@@ -7,14 +7,14 @@ import pytest
 from playground.catalog.arguments import convert_argument
 from playground.catalog.catalog import load
 from playground.formats.jepsen.model import parse_initial_state
+from playground.notation.command_help import NOTATION_HELP
+from playground.notation.commands import Verb
+from playground.notation.grammar import parse
+from playground.notation.value_parser import parse_value
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
-from playground.text.command_help import NOTATION_HELP
-from playground.text.commands import Verb
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.notation import parse_value
 from tests.helpers import played
 
 WITH_LINKS = [

@@ -17,7 +17,7 @@ from itertools import count
 from pathlib import Path
 from typing import Self
 
-from playground.text.locks import is_surely_unlocked, try_lock
+from playground.files.locks import is_surely_unlocked, try_lock
 
 # Up to version 0.4, a draft had neither a number nor a lock.
 _OWN_NAME = re.compile(r"(?P<stem>\.playground-[0-9a-f]{16})(-[0-9]+|\.lock)?")

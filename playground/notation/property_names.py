@@ -12,9 +12,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable
 
+from playground.files.migration import FORMER_LABELS
 from playground.protocol.properties import Property
 from playground.text.errors import BadInput
-from playground.text.migration import FORMER_LABELS
 
 CODE_PATTERN = re.compile(r"\b[A-Z0-9]{2,3}\.[SL]\d+[a-z]?\b")
 """Matches an id such as PX.S4, which no paper uses, unlike IC1 or P2c."""

@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from playground.text.drafts import DraftNames, remove_abandoned_drafts
+from playground.files.drafts import DraftNames, remove_abandoned_drafts
 from playground.text.errors import BadInput
 
 

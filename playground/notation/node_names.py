@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from playground.text.quotes import OPENING_MARKS, QUOTED_PATTERN, parse_string
+from playground.notation.quotes import OPENING_MARKS, QUOTED_PATTERN, parse_string
 from playground.values import quoted
 
 _BARE_NAME = r"""[^\s,>|{}()="'*][^\s,>|{}()="*]*"""

@@ -11,15 +11,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.protocol import Map, Message, Pid, Record
-from playground.text import commands
-from playground.text import commands as c
-from playground.text.command_help import NOTATION_HELP
-from playground.text.errors import BadInput
-from playground.text.grammar import parse
-from playground.text.node_names import ANY_NODE
-from playground.text.notation import TypeMismatch, parse_value
-from playground.text.syntax_trees import (
+from playground.notation import commands
+from playground.notation import commands as c
+from playground.notation.command_help import NOTATION_HELP
+from playground.notation.grammar import parse
+from playground.notation.node_names import ANY_NODE
+from playground.notation.syntax_trees import (
     BareWord,
     BracketedItems,
     QuotedString,
@@ -27,6 +24,9 @@ from playground.text.syntax_trees import (
     read,
     split_at_word,
 )
+from playground.notation.value_parser import TypeMismatch, parse_value
+from playground.protocol import Map, Message, Pid, Record
+from playground.text.errors import BadInput
 from playground.values import text
 
 Number = tuple[int, Pid]

@@ -18,9 +18,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from playground import shell
 from playground.catalog.catalog import load
-from playground.text import shell
-from playground.text.shell import Shell, quote, requote
+from playground.shell import Shell, quote, requote
 from tests.helpers import ROOT
 from tests.systems import posix_only
 
@@ -133,7 +133,7 @@ PORTABLE = {
     "catalog/program_names.py",  # a name that scenarios store
     "consent.py",  # the identity of an allowed program
     "checking/portfolio/lessons.py",  # read again at once
-    "text/shell.py",
+    "shell.py",
     "tui/forms/setup_form.py",  # the screen's command line
     "tui/session/rivals.py",  # the screen's command line
 }

@@ -7,6 +7,7 @@ from enum import Enum
 from types import NoneType
 from typing import Any
 
+from playground.notation.value_types import has_fields, is_composite
 from playground.protocol import Instant, Map, Pid, Signed
 from playground.protocol.typed_values import (
     arguments_of,
@@ -15,7 +16,6 @@ from playground.protocol.typed_values import (
     fields_of,
     list_members,
 )
-from playground.text.value_types import has_fields, is_composite
 from playground.values import text
 
 

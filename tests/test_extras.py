@@ -6,9 +6,9 @@ import tomllib
 
 import pytest
 
-from playground.text import extras, shell
-from playground.text.extras import REQUIREMENTS, describe_missing_extra
-from playground.text.shell import Shell
+from playground import extras, shell
+from playground.extras import REQUIREMENTS, describe_missing_extra
+from playground.shell import Shell
 from tests.cli.running import ROOT
 
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]

@@ -8,16 +8,16 @@ from contextlib import contextmanager
 
 import pytest
 
-from playground.text import locks
-from playground.text.drafts import DraftNames
-from playground.text.writing import write_bytes, write_folder
+from playground.files import locks
+from playground.files.drafts import DraftNames
+from playground.files.writing import write_bytes, write_folder
 from tests.cli.running import environment
 from tests.systems import posix_only
 
 WRITER = """
 import sys
 from pathlib import Path
-from playground.text.writing import write_bytes, write_folder
+from playground.files.writing import write_bytes, write_folder
 
 folder, renames = Path(sys.argv[1]), int(sys.argv[2])
 rename = Path.replace
