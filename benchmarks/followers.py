@@ -43,8 +43,8 @@ async def _lecture(followers: Sequence[Follower]) -> None:
     assert script is not None
     while opened.scripted:
         opened.finish(opened.begin())
-        publish_run(opened, narrator, opened.began)
-        position = script.numbering.place(script.done)
+        publish_run(opened, narrator, opened.previous_end)
+        position = script.numbering.place(script.position)
         await asyncio.gather(*(_sees(each, position) for each in followers))
         await asyncio.sleep(0.3)
     opened.close()

@@ -103,7 +103,7 @@ class Frame(NamedTuple):
         lines = self.drawing.lines()
         for steps, own in group_by(lambda each: each.steps, self.drawing.past).items():
             moment = log[steps[-1]]
-            if moment.payload and moment.event.action in ("deliver", "drop"):
+            if moment.payload and moment.record.verb in ("deliver", "drop"):
                 text = "  ".join(plain_text(lines[each.y]) for each in own)
                 if (start := text.find(f" {type(moment.payload.message).__name__[:4]}")) >= 0:
                     yield LABEL_END.split(text[start + 1 :])[0].strip(), moment.payload
@@ -158,7 +158,7 @@ def lay_out(opened: OpenSession, narrator: ScriptNarrator, panes: StagePanes, si
 
 def play_script(playback: Playback) -> Iterator[range]:
     yield range(playback.session.state.step, playback.session.state.step + 1)
-    while playback.done < playback.total:
+    while playback.position < playback.total:
         first = playback.session.state.step
         playback.skip()
         last = playback.session.state.step

@@ -35,7 +35,7 @@ def open_protocol(name: str, deliveries: int = 0) -> Session:
         session.say(line)
     while deliveries and session.state.step < LONG_RUN and session.say("run live 1"):
         last = session.last()
-        if last and last.action == "deliver":
+        if last and last.verb == "deliver":
             deliveries -= 1
     return session
 

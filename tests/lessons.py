@@ -95,7 +95,7 @@ class Measured:
             taken = getattr(played, "taken", range(before[i] + 1, session.state.step + 1))
             events = [*session.past(taken)]
             for e in events:
-                event = f"{e.n} {e.action} {e.id} {e.kind} {e.pid}"
+                event = f"{e.number} {e.verb} {e.id} {e.kind} {e.pid}"
                 self._prints[i] = crc32(event.encode(), self._prints[i])
             first = session.state.broken[0].step if session.state.broken else 0
             after = taken.stop - 1 - first if first in taken else 0

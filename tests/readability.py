@@ -71,7 +71,7 @@ def random_run(name, seed):
 def scripted_runs(name):
     for path in scenarios_by_protocol().get(name, ()):
         playback = Playback(scenario.load(path))
-        while playback.done < playback.total:
+        while playback.position < playback.total:
             playback.skip()
         yield playback.session
 

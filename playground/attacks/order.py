@@ -74,13 +74,13 @@ class AttackOrder:
     def classify(self, attack: Attack) -> Harm:
         if attack.trial is None:
             return Harm.CANNOT_BE_SENT
-        if attack.trial.step is None:
+        if attack.trial.record is None:
             return Harm.CANNOT_ARRIVE
         if attack.violates_later:
             return Harm.VIOLATES_LATER
         if attack.violates_property and _name_alarms(attack.trial.after) - self._known:
             return Harm.VIOLATES_LATER if attack.waits else Harm.VIOLATES
-        if attack.trial.step.rejected:
+        if attack.trial.record.rejected:
             return Harm.REJECTED
         if not attack.outcome:
             return Harm.IGNORED
@@ -103,13 +103,13 @@ class AttackOrder:
 
     def _rank(self, attack: Attack) -> tuple[Any, ...]:
         """Order attacks by their harm, and those of equal harm by how much they show."""
-        step = attack.trial.step if attack.trial else None
-        if step is None or not attack.outcome:
+        record = attack.trial.record if attack.trial else None
+        if record is None or not attack.outcome:
             return self.classify(attack), attack.is_duplicate
         rows = self._forger.rows.of_fields(attack.draft)
-        is_from_traitor = step.src in self._forger.world.corrupt
-        is_refused = any(is_refusal(flight.envelope.message) for flight in step.sent)
-        effects = sum(1 for effect in (step.changes, step.sent) if effect)
+        is_from_traitor = record.src in self._forger.world.corrupt
+        is_refused = any(is_refusal(flight.envelope.message) for flight in record.sent)
+        effects = sum(1 for effect in (record.changes, record.sent) if effect)
         has_invented_value = any(is_invented(row.tree) and not row.is_key for row in rows)
         return (
             self.classify(attack),
@@ -118,7 +118,7 @@ class AttackOrder:
             not attack.varies_selected,
             attack.name not in self._declared,
             is_refused,
-            not step.told,
+            not record.outputs,
             -effects,
             not has_invented_value,
         )
@@ -196,7 +196,7 @@ class AttackOrder:
         missed = (caption(p.name, p.label) for p in goals if p.name not in end.goals)
         outputs = _list_last_outputs(end)
         # An output cannot be taken back, even if the nodes later return to their usual states.
-        is_traceless = not (attack.trial and attack.trial.step and attack.trial.step.told)
+        is_traceless = not (attack.trial and attack.trial.record and attack.trial.record.outputs)
         return Harmless(
             events=None,
             missed=next(missed, ""),

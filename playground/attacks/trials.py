@@ -91,22 +91,22 @@ class Attack(NamedTuple):
 
     @property
     def violates_property(self) -> bool:
-        return bool(self.trial and self.trial.step and self.trial.step.alarms)
+        return bool(self.trial and self.trial.record and self.trial.record.alarms)
 
     @property
     def defence(self) -> str:
         """Why the attack does not reach its receiver's handler, or ""."""
-        if self.lacks_key and self.trial and self.trial.step:
-            return f"{self.trial.pid} would reject it: you lack {self.trial.step.src}'s key."
+        if self.lacks_key and self.trial and self.trial.record:
+            return f"{self.trial.pid} would reject it: you lack {self.trial.record.src}'s key."
         return self.obstacle
 
 
 def find_outcome(trial: TriedStep) -> Outcome:
-    step = trial.step
-    if step is None or not (step.changes or step.sent or step.told):
+    record = trial.record
+    if record is None or not (record.changes or record.sent or record.outputs):
         return NO_OUTCOME
-    sent = tuple(strip(flight.envelope) for flight in step.sent)
-    return trial.after.world.nodes[trial.pid], sent, step.told
+    sent = tuple(strip(flight.envelope) for flight in record.sent)
+    return trial.after.world.nodes[trial.pid], sent, record.outputs
 
 
 def try_attack(forger: Forger, name: str, draft: Draft) -> Attack:
@@ -127,7 +127,7 @@ def try_attack(forger: Forger, name: str, draft: Draft) -> Attack:
         draft,
         trial,
         trial.obstacle,
-        lacks_key=bool(trial.step and trial.step.rejected and not e.genuine),
+        lacks_key=bool(trial.record and trial.record.rejected and not e.genuine),
         waits=trial.before is not state,
         is_duplicate=any(strip(flight.envelope) == strip(e) for flight in others),
     )
@@ -150,14 +150,14 @@ def try_in_turn(session: Session, state: State, key: int) -> TriedStep:
 def describe_attack(forger: Forger, attack: Attack, columns: int) -> Line:
     """Say within `columns` what an attack would do, or why it is impossible."""
     trial = attack.trial
-    if attack.defence or trial is None or trial.step is None:
+    if attack.defence or trial is None or trial.record is None:
         tag = "dim" if attack.obstacle else "refusal"
         return elide_line(line((make_visible(attack.defence), tag)), columns)
     caption = attack.violates_later
     if attack.waits:
-        caption = caption or next((each.caption for each in trial.step.alarms), "")
+        caption = caption or next((each.caption for each in trial.record.alarms), "")
     if caption:
-        trial = replace(trial, step=replace(trial.step, broken=()))
+        trial = replace(trial, step=replace(trial.record, broken=()))
     sequel = (
         _describe_violation(caption, attack, columns)
         if caption

@@ -2,7 +2,7 @@
 
 A step without narration is joined to the next narrated one, so a lecturer who narrates three steps
 of a saved run gets three presses. Steps that no narrated one follows are shown one by one. Joining
-changes no numbers: as in `parts`, a position (`done`) counts the played `[[step]]` tables.
+changes no numbers: as in `parts`, a position counts the played `[[step]]` tables.
 
 If only steps 1 and 4 of six have words, the screen passes 2 and 3, and stops at 1, 4, 5 and 6.
 """
@@ -34,7 +34,7 @@ def list_narrated(
     """
     if not any(map(has_words, steps)):
         return []
-    return [done for done, step in enumerate(steps, 1) if has_words(step) or step.figure]
+    return [position for position, step in enumerate(steps, 1) if has_words(step) or step.figure]
 
 
 class NarratedStep(NamedTuple):
@@ -59,45 +59,45 @@ class Joining:
         end = numbering.last
         if isinstance(script, Scenario) and script.challenge is not None:
             # Its hints follow the last commands, and are shown only on request.
-            with_commands = [done for done, step in enumerate(script.step[:end], 1) if step.do]
+            with_commands = [n for n, step in enumerate(script.step[:end], 1) if step.do]
             end = max(with_commands, default=0)
         narrated = list_narrated(self._steps[:end])
         # The screen also stops where the protocol's rules are due.
         stops = {*narrated, numbering.count(script.rules_after)}
         self._joined = set(range(1, max(narrated, default=0))) - stops
 
-    def is_joined(self, done: int) -> bool:
+    def is_joined(self, position: int) -> bool:
         """Check whether the last played step is shown together with the next."""
-        return done in self._joined
+        return position in self._joined
 
-    def find_next(self, done: int) -> int:
+    def find_next(self, position: int) -> int:
         """Return the next position at which the screen stops."""
-        done += 1
-        while self.is_joined(done):
-            done += 1
-        return done
+        position += 1
+        while self.is_joined(position):
+            position += 1
+        return position
 
-    def find_previous(self, done: int) -> int:
+    def find_previous(self, position: int) -> int:
         """Return the last earlier position at which the screen stops, or 0."""
-        done = max(done - 1, 0)
-        while self.is_joined(done):
-            done -= 1
-        return done
+        position = max(position - 1, 0)
+        while self.is_joined(position):
+            position -= 1
+        return position
 
-    def list_shown(self, done: int) -> Sequence[ScenarioStep | ComparisonStep]:
+    def list_shown(self, position: int) -> Sequence[ScenarioStep | ComparisonStep]:
         """Return the last played step, after those that are joined to it."""
-        return self._steps[self.find_previous(done) : done]
+        return self._steps[self.find_previous(position) : position]
 
-    def find_narrated(self, done: int, find_end: Callable[[int], int]) -> NarratedStep | None:
+    def find_narrated(self, position: int, find_end: Callable[[int], int]) -> NarratedStep | None:
         """Return the latest step with events, if any. `find_end` gives a position's last event."""
-        shown = find_end(self.find_previous(done))
-        while done:
-            since = find_end(self.find_previous(done))
-            if since < find_end(done):
-                return NarratedStep(since, list_words(self._steps[done - 1].say), shown)
-            done = self.find_previous(done)
+        shown = find_end(self.find_previous(position))
+        while position:
+            since = find_end(self.find_previous(position))
+            if since < find_end(position):
+                return NarratedStep(since, list_words(self._steps[position - 1].say), shown)
+            position = self.find_previous(position)
         return None
 
-    def collect_notes(self, done: int) -> str:
+    def collect_notes(self, position: int) -> str:
         """Return the private notes of the steps that are shown together."""
-        return "\n\n".join(step.notes for step in self.list_shown(done) if step.notes)
+        return "\n\n".join(step.notes for step in self.list_shown(position) if step.notes)

@@ -5,11 +5,11 @@ later ones: a `[[step]]` table with `continues = true` is a further part of the 
 in 5a and 5b. A table with `stop = true` ends the lesson. The tables after it are the tail, which
 is played only for those who ask for its steps, and to check the expectations.
 
-Code that plays a script counts tables, and calls the number of played ones `done`. Whatever users
-read or write goes through `Numbering`. For four tables, of which the third continues the second:
+Code that plays a script counts tables, and calls the number of played ones its *position*. Whatever
+users read or write goes through `Numbering`. For four tables, of which the third is a further part:
 
-    done   0  1  2   3   4
-    label  0  1  2a  2b  3
+    position  0  1  2   3   4
+    label     0  1  2a  2b  3
 """
 
 from __future__ import annotations
@@ -56,10 +56,10 @@ class Numbering:
             return end
         step_exists = 0 < number <= self.steps
         start = self._starts[number - 1] if step_exists else end
-        done = start + ascii_lowercase.index(letter) + 1
-        if done > end:
+        position = start + ascii_lowercase.index(letter) + 1
+        if position > end:
             raise BadInput(f"the script has no part {until}; name a step, such as {self.steps}")
-        return done
+        return position
 
     def exceeds(self, until: Until | None) -> bool:
         """Check whether the script ends before this step."""
@@ -71,38 +71,38 @@ class Numbering:
             steps = format_count(self.steps, "step")
             raise BadInput(f"{name} has only {steps}, so there is no step {until}")
 
-    def number(self, done: int) -> int:
+    def number(self, position: int) -> int:
         """Return the step to which the last played table belongs; 0 before the first."""
-        return bisect_right(self._starts, done - 1)
+        return bisect_right(self._starts, position - 1)
 
-    def is_within_step(self, done: int) -> bool:
+    def is_within_step(self, position: int) -> bool:
         """Check whether the step of the last played table has a further part."""
-        return self.count(self.number(done)) != done
+        return self.count(self.number(position)) != position
 
-    def label(self, done: int) -> str:
+    def label(self, position: int) -> str:
         """Return "5b" for a part, or "5" for a step that the lesson tells in one piece."""
-        number = self.number(done)
+        number = self.number(position)
         if not number:
             return "0"
         end = self.count(number)
-        if done <= self.last:  # parts in the tail do not count
+        if position <= self.last:  # parts in the tail do not count
             end = min(end, self.last)
         has_parts = end - self._starts[number - 1] > 1
-        return self._name_part(done) if has_parts else str(number)
+        return self._name_part(position) if has_parts else str(number)
 
-    def until(self, done: int) -> Until:
+    def until(self, position: int) -> Until:
         """Return the value of `until` that plays this many tables."""
-        return self._name_part(done) if self.is_within_step(done) else self.number(done)
+        return self._name_part(position) if self.is_within_step(position) else self.number(position)
 
-    def _name_part(self, done: int) -> str:
+    def _name_part(self, position: int) -> str:
         """Return the step and the letter of the last played table, as in "5b"."""
-        number = self.number(done)
-        return f"{number}{ascii_lowercase[done - self._starts[number - 1] - 1]}"
+        number = self.number(position)
+        return f"{number}{ascii_lowercase[position - self._starts[number - 1] - 1]}"
 
-    def place(self, done: int) -> str:
+    def place(self, position: int) -> str:
         """Return a position such as "5b of 6". The tail is counted only from within it."""
-        total = self.number(self.last) if done <= self.last else self.steps
-        return f"{self.label(done)} of {total}"
+        total = self.number(self.last) if position <= self.last else self.steps
+        return f"{self.label(position)} of {total}"
 
 
 def check_parts(parts: Sequence[StepPart], place: Callable[..., Place]) -> None:

@@ -90,12 +90,12 @@ class ComparisonPrinter:
         except KeyboardInterrupt:
             raise KeyboardInterrupt(f"Interrupted at step {lanes.place}.") from None
         print()
-        if lanes.done > printed:
+        if lanes.position > printed:
             self._out.print_sentence(describe_tail(numbering), "dim")
         return self._print_ending(tail, end)
 
     def _print_rules_if_due(self) -> None:
-        if self._lanes.done == self._rules.due:
+        if self._lanes.position == self._rules.due:
             print_rules(self._out, self._rules.list_introduced())
 
     def _print_ending(

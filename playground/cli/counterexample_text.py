@@ -97,8 +97,8 @@ def _list_sentences(found: Counterexample) -> Iterator[tuple[str, str, str]]:
     commands = script_lines(found.session)
     for part in found.list_parts(unfold=True):
         if isinstance(part, range):
-            for step in found.session.past(part):
-                yield str(step.n), commands[step.n - 1], narrate(step)
+            for record in found.session.past(part):
+                yield str(record.number), commands[record.number - 1], narrate(record)
         else:
             yield _format_numbers(part, " to "), part.command, part.summary
 

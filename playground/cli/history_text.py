@@ -72,8 +72,8 @@ class HistoryPrinter:
         """Yield the batches. A cut begins one, and a heal ends one."""
         first = steps.start
         for step in steps[1:]:
-            is_cut = self._past.log[step].event.action is StepVerb.CUT
-            is_healed = self._past.log[step - 1].event.action is StepVerb.HEAL
+            is_cut = self._past.log[step].record.verb is StepVerb.CUT
+            is_healed = self._past.log[step - 1].record.verb is StepVerb.HEAL
             if is_cut or is_healed or step - first == MAX_SCANNED_STEPS:
                 yield range(first, step)
                 first = step
@@ -82,7 +82,7 @@ class HistoryPrinter:
     def _find_arranging_state(self, batch: range) -> State:
         """Return the state whose sides a batch shows: its last one, or that before its heal."""
         last = batch[-1]
-        heals = len(batch) > 1 and self._past.log[last].event.action is StepVerb.HEAL
+        heals = len(batch) > 1 and self._past.log[last].record.verb is StepVerb.HEAL
         return self._session.history.at(last - 1 if heals else last)
 
     def _make_scene(self, state: State) -> Scene:
@@ -98,15 +98,15 @@ class HistoryPrinter:
         rows = self._past.fold_steps(self._session.state, batch)
         labels = scene.with_past(rows).labels
         for row in rows:
-            events = [self._past.log[step].event for step in row.stroke.steps]
-            for event in events:
-                if hues.learn(event.command):
+            records = [self._past.log[step].record for step in row.stroke.steps]
+            for record in records:
+                if hues.learn(record.command):
                     hues.complete(self._session.protocol)
-            violates = any(event.alarms for event in events)
+            violates = any(record.alarms for record in records)
             printed = row._replace(is_latest=False, violates=violates)
             for cells in draw_whole_row(printed, lifelines, labels, self._spell):
                 self._print_drawn(hues.paint(cells))
-            for _ in events:
+            for _ in records:
                 pause(self._speed)
 
     def _spell(self, text: str) -> str:

@@ -184,7 +184,7 @@ def scenario_json(name: str, until: Until | None = None, seed: int | None = None
     try:
         for played in playback.play(until):
             compared += played.expectations
-        compared += playback.end() if playback.done == playback.total else playback.surprises()
+        compared += playback.end() if playback.position == playback.total else playback.surprises()
     except KeyboardInterrupt:
         sentence = f"Interrupted at step {playback.place}."
         raise PartialResult(sentence, report(name, playback, compared)) from None

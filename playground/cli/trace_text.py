@@ -29,22 +29,23 @@ class TracePrinter:
         if self._verbose:
             self._print_sentences(steps)
             return
-        for step, rows in self._trace.format_steps(steps):
+        for record, rows in self._trace.format_steps(steps):
             # Each value that a command introduces, such as a proposal, gets its own colour.
-            if self._out.hues.learn(step.command):
+            if self._out.hues.learn(record.command):
                 self._out.hues.complete(self._session.protocol)
             for margin, facts in rows:
                 self._out.print_facts(margin, facts, self._trace.indent)
             pause(self._speed)
 
     def _print_sentences(self, steps: range) -> None:
-        for step in self._session.past(steps):
+        for record in self._session.past(steps):
             style = ""
-            if step.alarms:
+            if record.alarms:
                 style = "bad"
-            elif step.outside:
+            elif record.outside:
                 style = "warn"
-            print_text(f"{step.n}. {narrate(step)}", style, indent=2, hang=len(str(step.n)) + 2)
+            prefix = f"{record.number}. "
+            print_text(prefix + narrate(record), style, indent=2, hang=len(prefix))
             pause(self._speed)
 
 

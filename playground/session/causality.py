@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from typing import Literal
 
 from playground.protocol import Pid
-from playground.session.events import StepRecord
+from playground.session.step_record import StepRecord
 from playground.session.verbs import StepVerb
 
 Order = Literal["self", "past", "future", "concurrent", "none"]
@@ -27,11 +27,11 @@ GLOBAL_ACTIONS = (StepVerb.TICK, StepVerb.ADVANCE)
 """Actions that all nodes take at once. They carry no information between nodes."""
 
 
-def involved_nodes(event: StepRecord, pids: tuple[Pid, ...]) -> tuple[Pid, ...]:
+def involved_nodes(record: StepRecord, pids: tuple[Pid, ...]) -> tuple[Pid, ...]:
     """Return the nodes that took part in a step; () for a step of the network or an adversary."""
-    if event.action in GLOBAL_ACTIONS:
+    if record.verb in GLOBAL_ACTIONS:
         return pids
-    return (event.pid,) if event.pid else ()
+    return (record.pid,) if record.pid else ()
 
 
 def causal_orders(events: Steps, here: int, pids: tuple[Pid, ...]) -> dict[int, Order]:
@@ -41,8 +41,8 @@ def causal_orders(events: Steps, here: int, pids: tuple[Pid, ...]) -> dict[int, 
     steps lies between them, so steps outside the range are not needed.
     """
     found: dict[int, Order] = {}
-    for n, (event, cause) in events.items():
-        ordered = bool(involved_nodes(event, pids)) or cause is not None
+    for n, (record, cause) in events.items():
+        ordered = bool(involved_nodes(record, pids)) or cause is not None
         found[n] = "concurrent" if ordered else "none"
     _mark_past(events, range(here, min(events) - 1, -1), found, pids)
     _mark_future(events, range(here, max(events) + 1), found, pids)
@@ -59,16 +59,16 @@ def _mark_past(events: Steps, steps: range, found: dict[int, Order], pids: tuple
     # tick, only those nodes join `reached`. `here` is listed so that it counts even without a node.
     senders: dict[int, set[Pid]] = {here: set()}
     for n in steps:
-        event, cause = events[n]
-        nodes = involved_nodes(event, pids)
+        record, cause = events[n]
+        nodes = involved_nodes(record, pids)
         if n not in senders and reached.isdisjoint(nodes):
             continue
         found[n] = "past"
-        reached.update(senders.get(n, ()) if event.action in GLOBAL_ACTIONS else nodes)
+        reached.update(senders.get(n, ()) if record.verb in GLOBAL_ACTIONS else nodes)
         if cause is not None:
             senders.setdefault(cause, set())
-            if event.src:
-                senders[cause].add(event.src)
+            if record.src:
+                senders[cause].add(record.src)
 
 
 def _mark_future(
@@ -80,14 +80,14 @@ def _mark_future(
     reached = set(involved_nodes(start, pids))  # the nodes whose later steps are in the future
     senders: dict[int, set[Pid]] = {}  # by step in the future, those of its nodes that are reached
     for n in steps:
-        event, cause = events[n]
-        nodes = involved_nodes(event, pids)
+        record, cause = events[n]
+        nodes = involved_nodes(record, pids)
         # A step of the network has no nodes, and every message that it makes is in the future.
-        is_caused = cause in senders and (event.src in senders[cause] or not senders[cause])
+        is_caused = cause in senders and (record.src in senders[cause] or not senders[cause])
         if n != here and not is_caused and reached.isdisjoint(nodes):
             continue
         found[n] = "future"
-        if event.action not in GLOBAL_ACTIONS:
+        if record.verb not in GLOBAL_ACTIONS:
             reached.update(nodes)
         senders[n] = reached.intersection(nodes)
 
@@ -116,12 +116,12 @@ class VectorClocks:
         """Return a node's vector clock at a step that it took, alone or together with others."""
         return self._by_node[step][pid] if pid and step in self._by_node else self._by_step[step]
 
-    def add(self, event: StepRecord, cause: int | None) -> None:
+    def add(self, record: StepRecord, cause: int | None) -> None:
         """Add the next step. A step of the network gets the timestamp of its message."""
         zero = self._by_step[0]
-        stamp = self.of(cause, event.src) if cause is not None else zero
-        nodes = involved_nodes(event, self._pids)
-        if event.action in GLOBAL_ACTIONS:
+        stamp = self.of(cause, record.src) if cause is not None else zero
+        nodes = involved_nodes(record, self._pids)
+        if record.verb in GLOBAL_ACTIONS:
             self._now = {pid: self._increment(pid, self._now[pid]) for pid in nodes}
             self._by_node[len(self._by_step)] = dict(self._now)
             # The step itself gets the maximum over all nodes. `zero` gives `max` a second argument.

@@ -7,11 +7,11 @@ from itertools import islice
 
 from playground.core import CannotStep
 from playground.notation.commands import RunCommand
-from playground.session.events import StepRecord, step_record
 from playground.session.live import SettlingSchedule
 from playground.session.schedule import find_oldest_deliverable
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.step_record import StepRecord, make_step_record
 from playground.session.transitions import advance
 from playground.session.verbs import StepVerb
 
@@ -19,9 +19,9 @@ MAX_SETTLING_STEPS = 300
 """The most steps that are played at once in a run that does not settle."""
 
 
-def split_waves(events: Iterable[StepRecord]) -> list[int]:
+def split_waves(records: Iterable[StepRecord]) -> list[int]:
     """Return the last step of each wave."""
-    return [*_find_ends(events)]
+    return [*_find_ends(records)]
 
 
 def can_move(session: Session) -> bool:
@@ -30,8 +30,9 @@ def can_move(session: Session) -> bool:
     if find_oldest_deliverable(now) is not None:
         return True
     try:
-        for step, state in _foresee(session):
-            if state.world.nodes != now.world.nodes or step.n - now.step == MAX_SETTLING_STEPS:
+        for record, state in _foresee(session):
+            ahead = record.number - now.step
+            if state.world.nodes != now.world.nodes or ahead == MAX_SETTLING_STEPS:
                 return True
     except CannotStep:  # a handler fails, which taking that step reports
         return True
@@ -43,12 +44,12 @@ def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:
 
     One that `settles` plays all waves, until the nodes no longer change.
     """
-    steps = (step for step, _ in _foresee(session))
+    records = (record for record, _ in _foresee(session))
     try:
         if settles:
-            end = max((each.n for each in islice(steps, MAX_SETTLING_STEPS)), default=None)
+            end = max((each.number for each in islice(records, MAX_SETTLING_STEPS)), default=None)
         else:
-            end = next(_find_ends(steps), None)
+            end = next(_find_ends(records), None)
     except CannotStep:  # single steps lead to the one that fails, which then reports it
         return RunCommand("live", 1)
     return None if end is None else RunCommand("live", end - session.state.step)
@@ -60,26 +61,26 @@ def _foresee(session: Session) -> Iterator[tuple[StepRecord, State]]:
     state = session.state
     while (action := schedule.next(state)) is not None:
         result = advance(state, action, session.monitor)
-        yield step_record(state, action, result), result.state
+        yield make_step_record(state, action, result), result.state
         state = result.state
 
 
-def _find_ends(events: Iterable[StepRecord]) -> Iterator[int]:
+def _find_ends(records: Iterable[StepRecord]) -> Iterator[int]:
     """Yield the last step of each wave, as soon as the next one begins.
 
-    A wave is a run of steps with the same action. It ends before a message that was sent within it,
+    A wave is a run of steps with the same verb. It ends before a message that was sent within it,
     before a second action that is local to one node, and after a step that violates a property.
     """
     last: int | None = None
-    action: StepVerb | None = None  # that of the current wave; None if it has ended
+    verb: StepVerb | None = None  # that of the current wave; None if it has ended
     used: set[str | None] = set()  # the messages and nodes that it has sent or acted on
-    for event in events:
-        subject = event.id or event.pid  # None for a step of all nodes, such as a tick
-        if last is not None and (event.action != action or subject in used):
+    for record in records:
+        subject = record.id or record.pid  # None for a step of all nodes, such as a tick
+        if last is not None and (record.verb != verb or subject in used):
             yield last
             used.clear()
-        last = event.n
-        used |= {subject, *(flight.name for flight in event.sent)}
-        action = None if event.broken else event.action
+        last = record.number
+        used |= {subject, *(flight.name for flight in record.sent)}
+        verb = None if record.broken else record.verb
     if last is not None:
         yield last

@@ -14,8 +14,8 @@ from playground.core import Ask, Crash, World
 from playground.core.network import Link
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
-from playground.session.events import StepRecord
 from playground.session.state import InFlightMessage, State
+from playground.session.step_record import StepRecord
 from playground.session.transitions import CrashInStep
 from playground.session.verbs import StepVerb
 from playground.text.english import format_count
@@ -55,7 +55,7 @@ class Facts(NamedTuple):
 
 def list_notes(steps: Sequence[DiagramStep]) -> Iterator[Facts]:
     """Yield the particulars that no row has room for. Events with the same note share a line."""
-    notes = [(step.event.n, note) for step in steps for note in _list_particulars(step)]
+    notes = [(step.record.number, note) for step in steps for note in _list_particulars(step)]
     for (text, tag), alike in group_by(lambda each: each[1], notes).items():
         numbers = ", ".join(str(number) for number, _ in alike)
         mark = f"{FAULT_MARK} " if tag == "warn" else ""
@@ -64,41 +64,42 @@ def list_notes(steps: Sequence[DiagramStep]) -> Iterator[Facts]:
 
 
 def _list_particulars(step: DiagramStep) -> Iterator[Cell]:
-    event = step.event
-    if note := _describe_note(event):
-        yield note, "warn" if event.mishap or isinstance(event.done, CrashInStep) else ""
-    if _has_particular_fault(event):
-        yield f"{event.pid} {describe_node_action(event)}", "warn"
-    if event.action is StepVerb.DELIVER and step.flight and step.flight.made in REPEATS:
-        yield f"{event.pid} receives a {REPEATS[step.flight.made]}", "warn"
-    if isinstance(event.done, Ask) and event.done.then and not isinstance(event.what, Oracle):
-        yield f"{event.pid} will go on with {', then '.join(map(event_text, event.done.then))}", ""
-    for assumption in event.outside:
+    record = step.record
+    if note := _describe_note(record):
+        yield note, "warn" if record.mishap or isinstance(record.action, CrashInStep) else ""
+    if _has_particular_fault(record):
+        yield f"{record.pid} {describe_node_action(record)}", "warn"
+    if record.verb is StepVerb.DELIVER and step.flight and step.flight.made in REPEATS:
+        yield f"{record.pid} receives a {REPEATS[step.flight.made]}", "warn"
+    action = record.action
+    if isinstance(action, Ask) and action.then and not isinstance(record.event, Oracle):
+        yield f"{record.pid} will go on with {', then '.join(map(event_text, action.then))}", ""
+    for assumption in record.outside:
         yield f"outside the model: {assumption}", "warn"
 
 
-def _has_particular_fault(event: StepRecord) -> bool:
+def _has_particular_fault(record: StepRecord) -> bool:
     """Check for a crash within an event, or a traitor with a strategy or chosen receivers."""
-    if event.corruption:
-        return bool(event.corruption.to or event.corruption.strategy)
-    is_announced = isinstance(event.done, Crash) and event.done.after is not None
-    return is_announced or isinstance(event.done, CrashInStep)
+    if record.corruption:
+        return bool(record.corruption.to or record.corruption.strategy)
+    is_announced = isinstance(record.action, Crash) and record.action.after is not None
+    return is_announced or isinstance(record.action, CrashInStep)
 
 
-def _describe_note(event: StepRecord) -> str:
+def _describe_note(record: StepRecord) -> str:
     """Return an event's note, unless its row has that already."""
-    is_in_caption = event.action in (StepVerb.TICK, StepVerb.ADVANCE)
-    if is_in_caption or event.mishap == "ignored":
+    is_in_caption = record.verb in (StepVerb.TICK, StepVerb.ADVANCE)
+    if is_in_caption or record.mishap == "ignored":
         return ""
-    if event.mishap == "lost" and event.pid:
-        return f"of {event.pid}'s messages, {event.note}"
-    return event.plain_note
+    if record.mishap == "lost" and record.pid:
+        return f"of {record.pid}'s messages, {record.note}"
+    return record.plain_note
 
 
 def list_violations(steps: Sequence[DiagramStep]) -> Iterator[Facts]:
     for step in steps:
-        for alarm in step.event.alarms:
-            text = f"{VIOLATION_MARK} event {step.event.n} violates {alarm.format_account()}"
+        for alarm in step.record.alarms:
+            text = f"{VIOLATION_MARK} event {step.record.number} violates {alarm.format_account()}"
             yield Facts((), [line((make_visible(text), "bad"))])
 
 

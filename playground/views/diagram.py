@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from playground.session.causality import Order, Vector
-from playground.session.events import StepRecord
+from playground.session.step_record import StepRecord
 from playground.session.verbs import INJECTING_VERBS, PARTITION_VERBS, StepVerb, inflect
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, dim, line, line_width, width
@@ -73,24 +73,24 @@ def diagram_line(
     end of its text. Without `lanes.ids`, a row with too little room for a note keeps only its
     picture and warnings, and is clipped even if that cuts the lanes.
     """
-    event = moment.event
-    is_now = event.n == now
-    is_dimmed = event.n > now or order == "concurrent"
+    record = moment.record
+    is_now = record.number == now
+    is_dimmed = record.number > now or order == "concurrent"
     drawn = _draw_step(lanes, moment, is_now, labels)
     picture = line(
-        _draw_number(event.n, lanes.digits, is_now, mark),
+        _draw_number(record.number, lanes.digits, is_now, mark),
         ORDER_SYMBOLS[order],
         _draw_gutter(moment),
         *(dim(drawn) if is_dimmed else drawn),
     )
-    warnings = _list_warnings(event, mark)
+    warnings = _list_warnings(record, mark)
     lateness = f"late, sent at event {moment.cause} · " if moment.late else ""
     head = line(*picture, " ", (_format_clock(clock), "code"), *warnings, (lateness, "warn"))
     room = columns - line_width(head)
     if not lanes.ids and room < MIN_CUT_NOTE_COLUMNS:
         return clip_line(line(*picture, " ", *warnings) if warnings else picture, columns)
-    note_tag = "refusal" if event.what is not None and is_refusal(event.what) else ""
-    whole = line(*head, (_write_note(event, lanes, room), "dim" if is_dimmed else note_tag))
+    note_tag = "refusal" if record.event is not None and is_refusal(record.event) else ""
+    whole = line(*head, (_write_note(record, lanes, room), "dim" if is_dimmed else note_tag))
     if is_now and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER
     if line_width(picture) + 1 >= columns:  # an ellipsis would cover the lanes
@@ -114,11 +114,11 @@ def _format_clock(clock: Vector | None) -> str:
     return f"[{' '.join(map(str, clock))}] "
 
 
-def _list_warnings(event: StepRecord, mark: Cell | None) -> list[Cell]:
+def _list_warnings(record: StepRecord, mark: Cell | None) -> list[Cell]:
     """Return the mark, and the properties and assumptions that a step violates, with separators."""
     cells: list[Cell] = [mark, (" · ", "dim")] if mark else []
-    alarms = [f"✗ {each.caption}{note_given_up(each.given_up)}" for each in event.alarms]
-    alarms += [f"outside the model: {what}" for what in event.outside]
+    alarms = [f"✗ {each.caption}{note_given_up(each.given_up)}" for each in record.alarms]
+    alarms += [f"outside the model: {what}" for what in record.outside]
     if alarms:
         cells += [(" · ".join(alarms), "bad"), (" · ", "dim")]
     return cells
@@ -155,53 +155,54 @@ class _OneLinePainter(RowPainter):
 
 def _draw_gutter(moment: DiagramStep) -> Cell:
     """Return a row's piece of the vertical line in the margin that shows a partition's duration."""
-    verb = moment.event.action
+    verb = moment.record.verb
     if moment.cuts:
         return "╠" if verb in PARTITION_VERBS else "║", "warn"
     return ("╚", "warn") if verb is StepVerb.HEAL else (" ", "")
 
 
-def _write_note(event: StepRecord, lanes: Lanes, columns: int) -> str:
+def _write_note(record: StepRecord, lanes: Lanes, columns: int) -> str:
     """Return the note beside a step's row, including any text that does not fit on the lanes.
 
     The sent messages come last, and are left out if the note would exceed `columns`.
     """
-    prefix = f"{event.id} " if event.src and event.id and lanes.ids else ""
-    message = event_text(event.what) if event.what is not None and event.src is not None else ""
+    prefix = f"{record.id} " if record.src and record.id and lanes.ids else ""
+    event = record.event
+    message = event_text(event) if event is not None and record.src is not None else ""
     # A failed handler matters more than its message, so a narrow row must still show it.
-    details = [event.note, message] if event.discarded else [message, event.note]
-    parts = [*filter(None, [_name_action(event, lanes), *details]), *_describe_outputs(event)]
-    if event.sent and event.action not in INJECTING_VERBS:
-        sends = _describe_sends(event, lanes.ids)
+    details = [record.note, message] if record.discarded else [message, record.note]
+    parts = [*filter(None, [_name_action(record, lanes), *details]), *_describe_outputs(record)]
+    if record.sent and record.verb not in INJECTING_VERBS:
+        sends = _describe_sends(record, lanes.ids)
         if not parts or width(prefix + " · ".join([*parts, sends])) <= columns:
             parts.append(sends)
     return prefix + " · ".join(parts)
 
 
-def _name_action(event: StepRecord, lanes: Lanes) -> str:
+def _name_action(record: StepRecord, lanes: Lanes) -> str:
     """Return the command or the verb of a step, or "" if the rest of its row shows it."""
-    verb = event.action
+    verb = record.verb
     if verb in (StepVerb.DELIVER, StepVerb.DROP):
         return ""
     if verb is StepVerb.FORGE:  # a broken assumption already says that it is forged
-        return "" if event.outside else inflect(verb).label
+        return "" if record.outside else inflect(verb).label
     is_local = verb in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CHOOSE)
-    if is_local and event.what is not None and lanes.can_fit(event_text(event.what)):
+    if is_local and record.event is not None and lanes.can_fit(event_text(record.event)):
         return ""
-    return verb if event.id and not lanes.ids else event.rounded_command  # which names the id
+    return verb if record.id and not lanes.ids else record.rounded_command  # which names the id
 
 
-def _describe_outputs(event: StepRecord) -> Iterator[str]:
-    outputs = ((pid, event_text(output)) for pid, output in event.told)
+def _describe_outputs(record: StepRecord) -> Iterator[str]:
+    outputs = ((pid, event_text(output)) for pid, output in record.outputs)
     for text, pids in list_nodes_by_fact(outputs).items():
-        if pids == [event.pid]:  # the lane identifies the node
+        if pids == [record.pid]:  # the lane identifies the node
             yield f"★ {text}"
         else:
             yield f"{','.join(pids)} {'outputs' if len(pids) == 1 else 'output'} {text}"
 
 
-def _describe_sends(event: StepRecord, by_id: bool) -> str:
+def _describe_sends(record: StepRecord, by_id: bool) -> str:
     if by_id:
-        return event.sends
-    kinds = dict.fromkeys(type(flight.envelope.message).__name__ for flight in event.sent)
+        return record.sends
+    kinds = dict.fromkeys(type(flight.envelope.message).__name__ for flight in record.sent)
     return f"sends {', '.join(kinds)}"

@@ -9,10 +9,10 @@ from playground.core import Ask, CannotStep, Fire, NotEnabled, Tick
 from playground.notation.property_names import quote_title
 from playground.nouns import format_count
 from playground.protocol import Pid
-from playground.session.events import StepRecord, step_record
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.step_record import StepRecord, make_step_record
 from playground.session.transitions import MessageAction, SessionAction, advance
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width, make_visible
@@ -24,7 +24,7 @@ from playground.views.facts import fit_facts, list_facts
 class TriedStep(Record):
     """The outcome of a step that is tried and discarded.
 
-    step      its record, or None if it cannot be taken or previewed
+    record    None if the step cannot be taken or previewed
     obstacle  why there is no record, as a sentence
     caveat    why the step would be out of order, or ""
     """
@@ -32,7 +32,7 @@ class TriedStep(Record):
     pid: Pid
     before: State
     after: State
-    step: StepRecord | None = None
+    record: StepRecord | None = None
     obstacle: str = ""
     caveat: str = ""
 
@@ -62,7 +62,7 @@ def describe_tick(session: Session, state: State, columns: int) -> Line:
     """Say within `columns` what the nodes would do at the end of a round."""
     if not any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes):
         trial = _try_action(session, state, "The nodes", Tick(), "")
-        if trial.step and (trial.step.told or trial.step.sent):
+        if trial.record and (trial.record.outputs or trial.record.sent):
             return describe_trial(trial, columns)
     return line(f"The nodes would begin round {state.ticks + 1}.")
 
@@ -78,7 +78,7 @@ def _try_action(
         return TriedStep(pid, state, state, obstacle=obstacle)
     except CannotStep as error:
         return TriedStep(pid, state, state, obstacle=f"It would fail: {error}")
-    return TriedStep(pid, state, result.state, step_record(state, action, result), caveat=why)
+    return TriedStep(pid, state, result.state, make_step_record(state, action, result), caveat=why)
 
 
 def describe_effect(session: Session, state: State, key: int, columns: int) -> Line:
@@ -88,44 +88,43 @@ def describe_effect(session: Session, state: State, key: int, columns: int) -> L
 
 def describe_trial(trial: TriedStep, columns: int) -> Line:
     """Say within `columns` what a step would do. A warning has room before any fact."""
-    step = trial.step
-    if step is None:
+    record = trial.record
+    if record is None:
         return elide_line(line((make_visible(trial.obstacle), "warn")), columns)
-    alarm = _describe_alarm(trial, step)
+    alarm = _describe_alarm(trial, record)
     ending = line(". " if alarm else ".", *alarm)
-    facts = list_facts(step, trial.before, trial.after)
+    facts = list_facts(record, trial.before, trial.after)
     sentence = fit_facts(facts, columns - line_width(ending), would=True)
     if not sentence:
-        sentence = line((trial.pid, "name"), " would ", *_describe_remainder(step))
+        sentence = line((trial.pid, "name"), " would ", *_describe_remainder(record))
     if alarm and line_width(sentence + ending) > columns:
         return elide_line(alarm, columns)
     return elide_line(sentence + ending, columns)
 
 
-def _describe_alarm(trial: TriedStep, step: StepRecord) -> Line:
-    if step.alarms:
-        first = step.alarms[0]
+def _describe_alarm(trial: TriedStep, record: StepRecord) -> Line:
+    if record.alarms:
+        first = record.alarms[0]
         title = make_visible(quote_title(first.caption))
         return line((f"✗ Violates {title}{note_given_up(first.given_up)}.", "bad"))
     if trial.pid in trial.after.world.down - trial.before.world.down:
         return line(("Then it would crash.", "bad"))
     if trial.caveat:
         return line(("It would overtake an earlier message.", "warn"))
-    return line(("This breaks an assumption.", "warn")) if step.outside else ()
+    return line(("This breaks an assumption.", "warn")) if record.outside else ()
 
 
-def _describe_remainder(step: StepRecord) -> Line:
+def _describe_remainder(record: StepRecord) -> Line:
     """Say what a node would do in a step that has no fact, or none that fits."""
-    if step.rejected:
-        return line(("reject it", "refusal"), f": {make_visible(step.detail)}")
-    if step.discarded:
+    if record.rejected:
+        return line(("reject it", "refusal"), f": {make_visible(record.detail)}")
+    if record.discarded:
         return line(("discard it", "refusal"), ": its handler fails")
-    if step.told or step.sent:
-        return line(
-            "report a result" if step.told else f"send {format_count(len(step.sent), 'message')}"
-        )
-    if step.changes:
+    if record.outputs or record.sent:
+        messages = format_count(len(record.sent), "message")
+        return line("report a result" if record.outputs else f"send {messages}")
+    if record.changes:
         return line("only change its local state")
-    if step.note and not step.unheard:  # a program's own account of the step
-        return line("act: ", make_visible(step.note))
-    return line("ignore it" if step.unheard else "change nothing")
+    if record.note and not record.is_unhandled:  # a program's own account of the step
+        return line("act: ", make_visible(record.note))
+    return line("ignore it" if record.is_unhandled else "change nothing")

@@ -7,9 +7,6 @@
 The columns are a mark for faults and violations, the event's number, and the node that acts.
 A message is spelled out where it arrives or is lost. Where it is sent, its id and kind suffice if
 that happens within the next few events.
-
-In a `StepRecord`, `done` is the session action, and `action` its verb. `what` is the message, timer
-or input concerned, and `told` has the outputs, each with its node.
 """
 
 from __future__ import annotations
@@ -34,9 +31,9 @@ from playground.core import (
 )
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
-from playground.session.events import StepRecord, step_record
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
+from playground.session.step_record import StepRecord, make_step_record
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -106,10 +103,10 @@ class EventTrace:
         self._number_columns = max(self._number_columns, len(str(history.step)))
         before = history.at(steps[0] - 1)
         for number, result in history.skim(steps[0], steps[-1]):
-            step = step_record(before, history.action(number), result)
+            record = make_step_record(before, history.action(number), result)
             later = range(number + 1, min(number + LOOKAHEAD + 1, steps.stop))
-            upcoming = self._find_upcoming(later) if step.sent else set()
-            yield step, [*self._format_step(step, before, result.state, upcoming)]
+            upcoming = self._find_upcoming(later) if record.sent else set()
+            yield record, [*self._format_step(record, before, result.state, upcoming)]
             before = result.state
 
     def _find_upcoming(self, steps: range) -> set[int]:
@@ -120,23 +117,23 @@ class EventTrace:
         return {action.key for action in sure if isinstance(action, MessageAction)}
 
     def _format_step(
-        self, step: StepRecord, before: State, after: State, upcoming: set[int]
+        self, record: StepRecord, before: State, after: State, upcoming: set[int]
     ) -> Iterator[TraceRow]:
         """Yield a step's own row, and then those of its effects and violations.
 
         `upcoming` has the keys of the messages that one of the next rows spells out.
         """
-        actor, event = self._describe_event(step, before, after)
+        actor, event = self._describe_event(record, before, after)
         facts = [event]
-        if step.note:
-            facts.append(line((make_visible(step.note), "warn" if _is_mishap(step) else "dim")))
-        yield TraceRow(self._format_margin(actor, _choose_mark(step), str(step.n)), facts)
-        for who, effects in self._list_effects(step, after, upcoming).items():
+        if record.note:
+            facts.append(line((make_visible(record.note), "warn" if _is_mishap(record) else "dim")))
+        yield TraceRow(self._format_margin(actor, _choose_mark(record), str(record.number)), facts)
+        for who, effects in self._list_effects(record, after, upcoming).items():
             yield TraceRow(self._format_margin("" if who == actor else who), effects)
-        for what in step.outside:
+        for what in record.outside:
             warning = line((f"{FAULT_MARK} outside the model: {make_visible(what)}", "warn"))
             yield TraceRow(self._format_margin(""), [warning])
-        for violation in step.alarms:
+        for violation in record.alarms:
             verdict = f"{VIOLATION_MARK} violates {violation.format_account()}"
             alarm = line((make_visible(verdict), "bad"))
             yield TraceRow(self._format_margin(""), [alarm])
@@ -149,18 +146,19 @@ class EventTrace:
         counter = f"{sign}{number:>{self._number_columns}}"
         return line((counter, tag), " ", (name, "name"), f"{padding} ")
 
-    def _describe_event(self, step: StepRecord, before: State, after: State) -> tuple[str, Line]:
+    def _describe_event(self, record: StepRecord, before: State, after: State) -> tuple[str, Line]:
         """Return the node that acts, or "" for the network, and what happens."""
-        tag = "warn" if is_harmful(step) else ""
-        match step.done:
+        tag = "warn" if is_harmful(record) else ""
+        match record.action:
             case MessageAction("deliver", key):
                 flight = before.flights[key]
                 return flight.envelope.dst, self._describe_delivery(flight, before)
             case MessageAction(_, key) | EditInFlight(key):
-                words, label = self._describe_interference(step, before.flights[key], before, after)
+                original = before.flights[key]
+                words, label = self._describe_interference(record, original, before, after)
                 return "", line((f"{words}: ", tag), *label)
             case Forge() | ReplayMessage():
-                words, label = self._describe_injection(step, after)
+                words, label = self._describe_injection(record, after)
                 return "", line((f"{words}: ", tag), *label)
             case Fire(pid, timer) as fire:
                 verb = "chooses " if is_choice(fire) else "timer "
@@ -171,14 +169,14 @@ class EventTrace:
                 requests = (self._labels.format(each) for each in (first, *then))
                 return pid, line("request ", *_join_lines(requests, ", then "))
             case CrashInStep(pid) | Crash(pid) | Recover(pid) | Corrupt(pid):
-                return pid, line((make_visible(describe_node_action(step)), tag))
+                return pid, line((make_visible(describe_node_action(record)), tag))
             case Tick():
                 return "", line((f"round {after.ticks} begins", "strong"))
             case Cut() | Heal() | Elapse() | SetClock():
-                phrase = make_visible(phrase_action(step))
+                phrase = make_visible(phrase_action(record))
                 return "", line((phrase[0].lower() + phrase[1:], tag))
             case _:
-                assert_never(step.done)
+                assert_never(record.action)
 
     def _describe_delivery(self, flight: InFlightMessage, before: State) -> Line:
         src = flight.envelope.src
@@ -193,34 +191,34 @@ class EventTrace:
         )
 
     def _describe_interference(
-        self, step: StepRecord, original: InFlightMessage, before: State, after: State
+        self, record: StepRecord, original: InFlightMessage, before: State, after: State
     ) -> tuple[str, Line]:
         """Say what happens to a message in flight, other than its delivery, and give a label."""
         # The original is labelled first, so that an edit which its label omits is named.
         label = self._label_message(original, before)
-        words = f"{original.name} {_describe_link(step)} is {inflect(step.action).label}"
-        if step.action in INJECTING_VERBS and step.sent:
-            words += f" as {step.sent[-1].name}"
-        if step.sent or step.action is StepVerb.EDIT:  # show the duplicate or the edited message
-            label = self._label_injected(step, after)
+        words = f"{original.name} {_describe_link(record)} is {inflect(record.verb).label}"
+        if record.verb in INJECTING_VERBS and record.sent:
+            words += f" as {record.sent[-1].name}"
+        if record.sent or record.verb is StepVerb.EDIT:  # show the duplicate or the edited message
+            label = self._label_injected(record, after)
         return words, label
 
-    def _describe_injection(self, step: StepRecord, after: State) -> tuple[str, Line]:
+    def _describe_injection(self, record: StepRecord, after: State) -> tuple[str, Line]:
         """Say that a message is forged or replayed, and give its label."""
         name = "a message"
-        how = inflect(step.action).label
-        if step.sent:
-            name = step.sent[-1].name
-            if step.action is StepVerb.REPLAY:
-                how = f"a {step.sent[-1].origin}"
-        return f"{name} {_describe_link(step)} is {how}", self._label_injected(step, after)
+        how = inflect(record.verb).label
+        if record.sent:
+            name = record.sent[-1].name
+            if record.verb is StepVerb.REPLAY:
+                how = f"a {record.sent[-1].origin}"
+        return f"{name} {_describe_link(record)} is {how}", self._label_injected(record, after)
 
-    def _label_injected(self, step: StepRecord, after: State) -> Line:
+    def _label_injected(self, record: StepRecord, after: State) -> Line:
         """Label the message that a step has made, even if a partition has swallowed it at once."""
-        if step.sent:
-            return self._label_message(step.sent[-1], after)
-        assert step.what is not None
-        return self._labels.format(step.what)
+        if record.sent:
+            return self._label_message(record.sent[-1], after)
+        assert record.event is not None
+        return self._labels.format(record.event)
 
     def _label_message(self, flight: InFlightMessage, state: State) -> Line:
         envelope = flight.envelope
@@ -228,18 +226,20 @@ class EventTrace:
         return line(*label, (" (bad tag)" if has_bad_tag(state.world, envelope) else "", "warn"))
 
     def _list_effects(
-        self, step: StepRecord, after: State, upcoming: set[int]
+        self, record: StepRecord, after: State, upcoming: set[int]
     ) -> dict[str, list[Line]]:
         """Return the changes, sent messages and outputs of a step, by the nodes that share them."""
         effects: dict[str, list[Line]] = defaultdict(list)
-        changes = ((c.pid, (c.field, change_label(c.old, c.new, brief=True))) for c in step.changes)
+        changes = (
+            (c.pid, (c.field, change_label(c.old, c.new, brief=True))) for c in record.changes
+        )
         for who, (field, change) in group_by_fact(changes):
             effects[who].append(_style_change(make_visible(field), make_visible(change)))
-        if step.action not in INJECTING_VERBS:
-            for pid, send in self._list_sends(step.sent, after, upcoming):
+        if record.verb not in INJECTING_VERBS:
+            for pid, send in self._list_sends(record.sent, after, upcoming):
                 effects[pid].append(send)
         outputs: dict[Pid, list[str]] = defaultdict(list)
-        for pid, output in step.told:
+        for pid, output in record.outputs:
             outputs[pid].append(plain_text(self._labels.format(output)))
         # Nodes share their outputs only as a whole, because the order matters.
         for who, labels in group_by_fact((pid, tuple(each)) for pid, each in outputs.items()):
@@ -264,34 +264,34 @@ class EventTrace:
             yield src, line("sends ", ids, f" to {receivers}: ", *label)
 
 
-def is_harmful(step: StepRecord) -> bool:
+def is_harmful(record: StepRecord) -> bool:
     """Check whether a step gets the mark of a fault.
 
     Faults do, except a clock that is set right. So does a recovery, if it loses the disk.
     """
-    match step.done:
+    match record.action:
         case Recover(_, amnesia):
             return amnesia
         case SetClock(_, rate, offset):
             return rate not in (None, 1) or bool(offset)
-    return is_fault(step.done)
+    return is_fault(record.action)
 
 
-def _is_mishap(step: StepRecord) -> bool:
+def _is_mishap(record: StepRecord) -> bool:
     """Check whether a step's note reports a crash, a loss or a message that is not handled."""
-    return step.mishap not in (None, "ignored")
+    return record.mishap not in (None, "ignored")
 
 
-def _choose_mark(step: StepRecord) -> Cell:
-    if step.alarms:
+def _choose_mark(record: StepRecord) -> Cell:
+    if record.alarms:
         return VIOLATION_MARK, "bad"
-    if is_harmful(step) or step.outside or _is_mishap(step):
+    if is_harmful(record) or record.outside or _is_mishap(record):
         return FAULT_MARK, "warn"
     return " ", "dim"
 
 
-def _describe_link(step: StepRecord) -> str:
-    return make_visible(f"from {step.src} to {step.dst}")
+def _describe_link(record: StepRecord) -> str:
+    return make_visible(f"from {record.src} to {record.dst}")
 
 
 def _style_change(field: str, change: str) -> Line:

@@ -5,8 +5,7 @@ first: outputs, a new role, sent messages, and changes to the rows of a card. A 
 or not at all, because half of one could be false. If only some of the outputs or of the sent
 messages fit, the sentence says that there are more.
 
-In a `StepRecord`, `what` is the message, timer or input that was handled, and `told` has the
-outputs. A card's row has changed if it has a previous value, `was`.
+A card's row has changed if it has a previous value, `was`.
 """
 
 from __future__ import annotations
@@ -22,8 +21,8 @@ from playground.protocol import Choice, Decision, Event, Message, Pid
 from playground.protocol.accidents.calls import supervise_display
 from playground.protocol.execution import layer_at
 from playground.protocol.labels import SEPARATOR
-from playground.session.events import StepRecord
 from playground.session.state import State
+from playground.session.step_record import StepRecord
 from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, width
 from playground.values import naturally
 from playground.views.event_text import REFUSALS, is_refusal, split_label
@@ -97,20 +96,20 @@ class StepFact(NamedTuple):
     nodes: str = ""
 
 
-def list_facts(step: StepRecord, before: State, after: State) -> list[StepFact]:
+def list_facts(record: StepRecord, before: State, after: State) -> list[StepFact]:
     """Return the facts of a step between two states, the most important first."""
-    found = [(pid, _describe_output(output)) for pid, output in _sort_outputs(step, after)]
-    changed = [step.pid] if step.pid else dict.fromkeys(change.pid for change in step.changes)
+    found = [(pid, _describe_output(output)) for pid, output in _sort_outputs(record, after)]
+    changed = [record.pid] if record.pid else dict.fromkeys(change.pid for change in record.changes)
     for pid in changed:
         found += [(pid, fact) for fact in _list_card_facts(pid, before, after)]
     shared = list_nodes_by_fact(found)
     facts = [fact._replace(nodes=_name_nodes(pids)) for fact, pids in shared.items()]
-    facts += _list_sends(step, before)
-    if step.told:
+    facts += _list_sends(record, before)
+    if record.outputs:
         facts = [_rank_beside_outputs(fact, facts) for fact in facts]
     facts.sort(key=lambda fact: fact.rank)
     major = [fact for fact in facts if fact.rank < MINOR]
-    return major or facts or [*dict.fromkeys(_list_timer_facts(step, before, after))]
+    return major or facts or [*dict.fromkeys(_list_timer_facts(record, before, after))]
 
 
 def _rank_beside_outputs(fact: StepFact, facts: Sequence[StepFact]) -> StepFact:
@@ -129,16 +128,16 @@ def _name_nodes(pids: Iterable[Pid]) -> str:
     return node_list(naturally({*pids}))
 
 
-def _sort_outputs(step: StepRecord, after: State) -> list[tuple[Pid, Event]]:
+def _sort_outputs(record: StepRecord, after: State) -> list[tuple[Pid, Event]]:
     """Return the outputs: wrong ones first, and then decisions."""
-    violation = find_violation(after) if len(step.told) > 1 else None
-    wrong = [(pid, record.output) for pid, record in violation.results] if violation else []
+    violation = find_violation(after) if len(record.outputs) > 1 else None
+    wrong = [(pid, result.output) for pid, result in violation.results] if violation else []
 
-    def rank(told: tuple[Pid, Event]) -> tuple[bool, bool]:
-        _, output = told
-        return told not in wrong, not isinstance(output, Decision)
+    def rank(entry: tuple[Pid, Event]) -> tuple[bool, bool]:
+        _, output = entry
+        return entry not in wrong, not isinstance(output, Decision)
 
-    return sorted(step.told, key=rank)
+    return sorted(record.outputs, key=rank)
 
 
 def _describe_output(output: Event) -> StepFact:
@@ -149,10 +148,10 @@ def _describe_output(output: Event) -> StepFact:
     return StepFact(OUTPUT, "reported", _spell(words, parts[1:]), _spell(words))
 
 
-def _list_sends(step: StepRecord, before: State) -> Iterator[StepFact]:
+def _list_sends(record: StepRecord, before: State) -> Iterator[StepFact]:
     """Yield a fact for each kind of message, with what all of them say and the cause does not."""
-    known = split_label(step.what)[1] if isinstance(step.what, Message) else ()
-    envelopes = (flight.envelope for flight in step.sent)
+    known = split_label(record.event)[1] if isinstance(record.event, Message) else ()
+    envelopes = (flight.envelope for flight in record.sent)
     for group in group_by(lambda each: type(each.message), envelopes).values():
         first = group[0].message
         name, parts = split_label(first)
@@ -167,8 +166,8 @@ def _list_sends(step: StepRecord, before: State) -> Iterator[StepFact]:
         senders = _name_nodes(each.src for each in group)
         receivers = _name_nodes(each.dst for each in group)
         brief = _spell([name, *filter(REFUSALS.__contains__, parts)])
-        if receivers == step.src and is_refusal(first) and not name.startswith("Refus"):
-            if reason := _find_reason(step, group[0], before):
+        if receivers == record.src and is_refusal(first) and not name.startswith("Refus"):
+            if reason := _find_reason(record, group[0], before):
                 spelt = _spell([name], [reason])
             yield StepFact(SEND, "refused", line("with ", *spelt), line("with ", *brief), senders)
         else:
@@ -177,12 +176,12 @@ def _list_sends(step: StepRecord, before: State) -> Iterator[StepFact]:
             yield StepFact(SEND, "sent", spelt + to, brief + to, senders)
 
 
-def _find_reason(step: StepRecord, refusal: Envelope, before: State) -> str:
+def _find_reason(record: StepRecord, refusal: Envelope, before: State) -> str:
     """Return why a role has refused a message, if its `_explain_refusal` says so, or else ""."""
     with suppress(Exception):  # most roles lack the method, and a forged message may break it
         role: Any = layer_at(before.world.nodes[refusal.src], refusal.path)
         explain = type(role)._explain_refusal
-        return make_visible(supervise_display(explain, role, step.src, step.what))
+        return make_visible(supervise_display(explain, role, record.src, record.event))
     return ""
 
 
@@ -202,12 +201,12 @@ def _list_card_facts(pid: Pid, before: State, after: State) -> Iterator[StepFact
     yield from (_describe_row(row) for row in view.rows if row.was not in (None, row.now))
 
 
-def _list_timer_facts(step: StepRecord, before: State, after: State) -> Iterator[StepFact]:
+def _list_timer_facts(record: StepRecord, before: State, after: State) -> Iterator[StepFact]:
     """Yield the timers that the step's node has started, restarted or stopped."""
-    fired = step.done.timer if isinstance(step.done, Fire) else None
+    fired = record.action.timer if isinstance(record.action, Fire) else None
     for key in naturally(before.world.timers | after.world.timers):
         pid, timer = key
-        if pid != step.pid or pid in after.world.down:
+        if pid != record.pid or pid in after.world.down:
             continue
         name = line(f"its {type(timer.bare).__name__} timer")
         if isinstance(timer.bare, Choice):

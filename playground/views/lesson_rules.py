@@ -36,7 +36,7 @@ class LessonRules:
         """The position before which no rules are shown."""
         self.due_step = numbering.number(self.due)
         steps: Sequence[ScenarioStep | ComparisonStep] = script.step
-        asking = [done for done, step in enumerate(steps, 1) if step.ask]
+        asking = [position for position, step in enumerate(steps, 1) if step.ask]
         self._last_question = max(asking, default=0)
 
     def list_all(self, answered: int, solved: bool = False) -> list[RuleSheet]:

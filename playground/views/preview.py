@@ -14,10 +14,10 @@ from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Role
 from playground.protocol.events import dotted
 from playground.protocol.execution import layer_at
-from playground.session.events import StepRecord, step_record
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
+from playground.session.step_record import StepRecord, make_step_record
 from playground.session.transitions import CrashInStep, MessageAction, SessionAction, advance
 from playground.text.delta import change_label
 from playground.text.elision import elide_line
@@ -71,23 +71,23 @@ def preview(session: Session, flight: InFlightMessage) -> Preview:
     title = f"{dotted((envelope.dst, *envelope.path))} · {_describe_handler(role, kind)}"
     if instead := session.protocol.no_preview(state.world, envelope):
         return Preview(title, effects=instead)
-    event, calls, alarms = _trace_delivery(session, state, flight)
+    record, calls, alarms = _trace_delivery(session, state, flight)
     if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
         calls = [TracedCall(getattr(role, role.handlers[kind]).__code__)]
     rule = parse_source(calls[0].code).docstring if calls else ""
     code = tuple(list_calls(calls, name_first=False))
-    if event is None:
+    if record is None:
         return Preview(title, rule, code, alarms=alarms)
-    sent = (each.envelope for each in event.sent)
+    sent = (each.envelope for each in record.sent)
     refusals = tuple(_describe_send(each) for each in sent if is_refusal(each.message))
-    alarms += _list_violations(session, event)
-    return Preview(title, rule, code, _list_effects(event), alarms, refusals)
+    alarms += _list_violations(session, record)
+    return Preview(title, rule, code, _list_effects(record), alarms, refusals)
 
 
 class _TracedDelivery(NamedTuple):
     """A delivery's record, or None if it is impossible, with its handlers and any warning."""
 
-    event: StepRecord | None
+    record: StepRecord | None
     calls: list[TracedCall]
     alarms: tuple[str, ...]
 
@@ -106,23 +106,23 @@ def _trace_delivery(session: Session, state: State, flight: InFlightMessage) -> 
     except CannotStep as error:
         return _TracedDelivery(None, [], (str(error),))
     alarms = (f"out of order: {why}",) if why else ()
-    return _TracedDelivery(step_record(state, action, result), calls, alarms)
+    return _TracedDelivery(make_step_record(state, action, result), calls, alarms)
 
 
-def _list_effects(event: StepRecord) -> tuple[str, ...]:
-    effects = [f"{c.field}: {change_label(c.old, c.new)}" for c in event.changes]
-    effects += [_describe_send(flight.envelope) for flight in event.sent]
-    effects += [f"outputs {event_text(output)}" for _, output in event.told]
-    if event.note:
-        effects.append(event.note)
+def _list_effects(record: StepRecord) -> tuple[str, ...]:
+    effects = [f"{c.field}: {change_label(c.old, c.new)}" for c in record.changes]
+    effects += [_describe_send(flight.envelope) for flight in record.sent]
+    effects += [f"outputs {event_text(output)}" for _, output in record.outputs]
+    if record.note:
+        effects.append(record.note)
     return tuple(effects) or ("nothing changes",)
 
 
-def _list_violations(session: Session, event: StepRecord) -> tuple[str, ...]:
+def _list_violations(session: Session, record: StepRecord) -> tuple[str, ...]:
     """Describe the assumptions and the properties that a step would violate."""
-    alarms = [f"outside the model: {what}" for what in event.outside]
+    alarms = [f"outside the model: {what}" for what in record.outside]
     titles = full_titles(session.properties)
-    alarms += [f"would violate {b.format_account(titles[b.property])}" for b in event.broken]
+    alarms += [f"would violate {b.format_account(titles[b.property])}" for b in record.broken]
     return tuple(alarms)
 
 
@@ -173,11 +173,13 @@ def _code_lines(code: Sequence[TraceLine], columns: int) -> Iterator[Line]:
             yield from wrap(line((margin, "dim"), (why, "old")), columns, indent=len(margin))
 
 
-def past_lines(event: StepRecord, before: State, action: SessionAction, columns: int) -> list[Line]:
+def past_lines(
+    record: StepRecord, before: State, action: SessionAction, columns: int
+) -> list[Line]:
     """Describe a past step: its command, its effects, and the code that it ran."""
     calls: list[TracedCall] = []
     if not isinstance(action, CrashInStep):  # its code is that of the step that it cuts short
         with suppress(CannotStep):  # a nondeterministic handler may fail this time
             _, calls = trace_handlers(partial(advance, before, action, Monitor((), ())))
     code = (elide_line(cells, columns) for cells in _code_lines(list_calls(calls), columns))
-    return [line((event.command, "code")), line(summarize_step(event)), *code]
+    return [line((record.command, "code")), line(summarize_step(record)), *code]

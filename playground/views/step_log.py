@@ -26,9 +26,9 @@ from playground.core.network import Link
 from playground.protocol import Output, Pid
 from playground.session.branch import Branch
 from playground.session.causality import Order, Vector, VectorClocks, causal_orders
-from playground.session.events import StepRecord, step_record
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
+from playground.session.step_record import StepRecord, make_step_record
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -77,7 +77,7 @@ class DiagramStep(NamedTuple):
     kept       for a crash in the previous step, the outputs of that step that still happened
     """
 
-    event: StepRecord
+    record: StepRecord
     down: frozenset[Pid]
     cause: int | None = None
     cuts: frozenset[Link] = frozenset()
@@ -144,12 +144,12 @@ class StepLog:
         found = None
         # Each pass looks at one step, and then goes to its cause.
         while entry.payload is not None:
-            done = entry.event.done
+            action = entry.record.action
             flight = entry.flight
-            is_redirected = isinstance(done, ReplayMessage) and done.to is not None
-            if isinstance(done, Forge) or is_redirected:
+            is_redirected = isinstance(action, ReplayMessage) and action.to is not None
+            if isinstance(action, Forge) or is_redirected:
                 return Tampering()
-            if isinstance(done, EditInFlight) and flight:
+            if isinstance(action, EditInFlight) and flight:
                 found = Tampering(entry.payload._replace(message=flight.envelope.message))
             is_from_node = flight is not None and not flight.made  # no copy, edit or forgery
             if not entry.cause or is_from_node:
@@ -157,7 +157,7 @@ class StepLog:
             entry = self[entry.cause]
             # A replay has no flight, so it leads here even if a node sent the original. If that
             # node was handling a delivery, the payload of this step is another message.
-            if entry.event.action is StepVerb.DELIVER:
+            if entry.record.verb is StepVerb.DELIVER:
                 break
         return found
 
@@ -179,22 +179,22 @@ class StepLog:
     def _is_late(self, step: int, entry: DiagramStep) -> bool:
         """Check whether a round ended, or a newer message overtook this one, while it travelled."""
         cause = entry.cause
-        dst = entry.event.dst
-        if cause is None or entry.event.action is not StepVerb.DELIVER:
+        dst = entry.record.dst
+        if cause is None or entry.record.verb is not StepVerb.DELIVER:
             return False
         between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
         for other in between:
-            if other.event.action is StepVerb.TICK:
+            if other.record.verb is StepVerb.TICK:
                 return True
             # `cause` needs no such correction: no handler step lies between it and its own.
-            if other.event.dst == dst and self._find_handler_step(other) > cause:
+            if other.record.dst == dst and self._find_handler_step(other) > cause:
                 return True
         return False
 
     def _find_handler_step(self, entry: DiagramStep) -> int:
         """Return the handler step of a step's message, or 0 if there is none."""
         cause = entry.cause or 0
-        return cause - 1 if cause and self[cause].event.action is StepVerb.CRASH else cause
+        return cause - 1 if cause and self[cause].record.verb is StepVerb.CRASH else cause
 
     def _drop_stale_caches(self) -> None:
         """Clear the caches if a failed command has rolled the history back."""
@@ -214,7 +214,7 @@ class StepLog:
         while first > earliest and (branch.owner(first - 1), first - 1) not in self._cache:
             first -= 1
         for entry in self._walk(first, max(step, min(branch.tip, step + CHUNK_STEPS))):
-            n = entry.event.n
+            n = entry.record.number
             self._cache[branch.owner(n), n] = entry
 
     def _walk(self, first: int, last: int) -> Iterator[DiagramStep]:
@@ -224,18 +224,18 @@ class StepLog:
         for n, result in history.skim(first, last):
             action = history.action(n)
             world = result.state.world
-            event = step_record(before, action, result)
+            record = make_step_record(before, action, result)
             cause = self._find_cause(before, action)
             flight = before.flights.get(action.key) if isinstance(action, ON_FLIGHT) else None
             kept = list_outputs(result.step.node_steps) if isinstance(action, CrashInStep) else None
             yield DiagramStep(
-                event,
+                record,
                 world.down,
                 cause,
                 world.cuts,
                 world.corrupt,
                 result.state.ticks,
-                _find_payload(event, flight, before.world),
+                _find_payload(record, flight, before.world),
                 flight,
                 kept=kept,
             )
@@ -263,7 +263,7 @@ class StepLog:
     def orders(self, here: int, steps: range) -> dict[int, Order]:
         """Return the causal order of each of `steps` relative to step `here`."""
         first, last = min(here, steps[0]), max(here, steps[-1])
-        events = {n: (self[n].event, self[n].cause) for n in range(first, last + 1)}
+        events = {n: (self[n].record, self[n].cause) for n in range(first, last + 1)}
         return causal_orders(events, here, self._session.history.pids)
 
     def other_end(self, step: int, by: int) -> int | None:
@@ -305,14 +305,16 @@ class StepLog:
         vectors = self._clocks
         if len(vectors) < step:
             for entry in self._walk(len(vectors) + 1, step):
-                vectors.add(entry.event, entry.cause)
+                vectors.add(entry.record, entry.cause)
         return vectors[step]
 
 
-def _find_payload(event: StepRecord, acted: InFlightMessage | None, world: World) -> Payload | None:
+def _find_payload(
+    record: StepRecord, acted: InFlightMessage | None, world: World
+) -> Payload | None:
     """Return the message that a step delivered, lost or held, or else the one that it made."""
-    if event.envelope is None:
+    if record.envelope is None:
         return None
-    flight = acted or next(iter(event.sent), None)
+    flight = acted or next(iter(record.sent), None)
     layer = Payload.of(flight.envelope, world).layer if flight else ""
-    return Payload(event.envelope.message, layer)
+    return Payload(record.envelope.message, layer)

@@ -59,7 +59,7 @@ def check_attacks(forger: Forger, found: list[Attack]) -> int:
         if each.trial is None:
             command = forger.spell(each.draft).splitlines()[-1]
             assert each.obstacle and session.refusal(command), each.name
-        elif each.trial.step:
+        elif each.trial.record:
             check_prediction(forger, each, said)
         go_back(session, forger.state.step)
     return sum(bool(each.outcome) for each in found)
@@ -75,7 +75,7 @@ def check_prediction(forger: Forger, attack: Attack, said: str) -> None:
     )
     while key in session.state.flights:
         assert session.say("run live 1")
-    assert session.last() == attack.trial.step, attack.name
+    assert session.last() == attack.trial.record, attack.name
     assert session.world.nodes == attack.trial.after.world.nodes, attack.name
     if "Later violates" in said or attack.harmless:
         session.say(f"run live {LONG_RUN}")
@@ -324,5 +324,5 @@ def workload(nodes):
 def test_a_forged_output_is_not_said_to_vanish(tmp_path: Path) -> None:
     (tmp_path / "till.py").write_text(TILL)
     _, [first, *_] = attacks_on(played(str(tmp_path / "till.py"), "ask a Buy"))
-    assert first.trial.step.told and first.harmless.events is None
+    assert first.trial.record.outputs and first.harmless.events is None
     assert not (first.harmless.is_undone or first.harmless.is_absorbed)

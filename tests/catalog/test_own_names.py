@@ -65,7 +65,7 @@ def translate(text, names):
 
 def play(file):
     playback = Playback(file, again=False)
-    while playback.done < playback.total:
+    while playback.position < playback.total:
         playback.next()
     return playback.session
 

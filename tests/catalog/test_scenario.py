@@ -52,11 +52,11 @@ def test_a_scenario_overrides_only_the_model_keys_it_gives() -> None:
 def test_after_an_undo_the_steps_of_the_script_come_again() -> None:
     duel = playback(DUEL)
     list(duel.play())
-    assert duel.done == 2
+    assert duel.position == 2
     duel.session.say("undo 2")
-    assert duel.done == 0
+    assert duel.position == 0
     duel.session.say("redo 2")
-    assert duel.done == 2
+    assert duel.position == 2
 
 
 def test_on_another_branch_the_script_goes_on_after_what_is_shared() -> None:
@@ -64,7 +64,7 @@ def test_on_another_branch_the_script_goes_on_after_what_is_shared() -> None:
     list(duel.play())
     duel.session.say("undo 2")
     duel.session.say("drop Prepare p1>a3")
-    assert duel.done == 0
+    assert duel.position == 0
 
 
 def test_a_step_of_the_script_of_which_a_part_was_undone_is_done_to_its_end() -> None:
@@ -72,24 +72,24 @@ def test_a_step_of_the_script_of_which_a_part_was_undone_is_done_to_its_end() ->
     duel.next()
     end = duel.session.state
     duel.session.say("undo")
-    assert (duel.done, duel.left) == (0, None)
+    assert (duel.position, duel.diverged_after) == (0, None)
     assert all(e.ok for e in duel.next().expectations)
-    assert (duel.done, duel.session.state) == (1, end)
+    assert (duel.position, duel.session.state) == (1, end)
 
 
 def test_where_the_script_was_left_is_known_also_after_it_went_on() -> None:
     duel = playback(DUEL)
     duel.next()
-    assert (duel.left, duel.done) == (None, 1)
+    assert (duel.diverged_after, duel.position) == (None, 1)
     duel.session.say("drop Promise a1>p1")
-    assert (duel.left, duel.done) == (4, 1)
+    assert (duel.diverged_after, duel.position) == (4, 1)
     duel.next()
-    assert (duel.left, duel.done) == (4, 2)
+    assert (duel.diverged_after, duel.position) == (4, 2)
     duel.session.say("goto 4")
-    assert (duel.left, duel.done) == (None, 1)
+    assert (duel.diverged_after, duel.position) == (None, 1)
     duel.session.say("goto 2")
     duel.session.say("drop Prepare p1>a2")
-    assert (duel.left, duel.done) == (0, 0)
+    assert (duel.diverged_after, duel.position) == (0, 0)
 
 
 BAD = [

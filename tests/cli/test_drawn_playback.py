@@ -16,7 +16,7 @@ from playground.cli import history_text, styled_out
 from playground.cli.history_text import HistoryPrinter
 from playground.cli.play import command, open_playback
 from playground.cli.styled_out import StyledPrinter
-from playground.session.events import StepRecord
+from playground.session.step_record import StepRecord
 from playground.text.styled_text import make_visible, width
 from playground.views.event_text import event_text
 from playground.views.step_log import StepLog
@@ -63,7 +63,7 @@ def is_drawn(text: str, drawing: str) -> bool:
 
 
 def check_event(event: StepRecord, drawing: str, printed: str) -> None:
-    for _, output in event.told:
+    for _, output in event.outputs:
         assert is_drawn(event_text(output), drawing)
     if event.envelope:
         assert is_drawn(event_text(event.envelope.message), drawing)
@@ -96,10 +96,10 @@ def test_a_lesson_is_drawn_with_every_output_label_and_fault(
         events = [*playback.session.past(played.taken)]
         log = StepLog(playback.session)
         for index, following in enumerate(events[1:]):
-            if (kept := log[following.n].kept) is not None:  # a crash has cut the event short
-                events[index] = replace(events[index], told=tuple(kept))
+            if (kept := log[following.number].kept) is not None:  # a crash has cut the event short
+                events[index] = replace(events[index], outputs=tuple(kept))
         signs = len(re.findall(r"★|(?<=.)✗", drawing))
-        assert signs >= sum(len(event.told) for event in events)
+        assert signs >= sum(len(event.outputs) for event in events)
         for event in events:
             check_event(event, drawing, printed)
 

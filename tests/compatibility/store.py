@@ -100,7 +100,7 @@ def store_progress():
             question = asked.question
             wrong = next(choice for choice in question.choices if choice != question.answer)
             chosen = question.answer if number else wrong
-            answers.record_answer(script, asked.step, question, chosen, asked.done)
+            answers.record_answer(script, asked.step, question, chosen, asked.position)
     for path in data_folder().glob("*.txt"):
         shutil.copyfile(path, path.name)
 

@@ -33,7 +33,7 @@ def read_narration(path):
 
 def play(path):
     playback = Playback(scenario.load(path))
-    while playback.done < playback.total:
+    while playback.position < playback.total:
         playback.skip()
     return playback.session
 

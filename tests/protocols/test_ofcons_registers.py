@@ -52,7 +52,7 @@ def test_it_also_runs_on_registers_that_servers_keep() -> None:
 @pytest.mark.parametrize("n", [1, 2, 3, 7])
 def test_it_takes_two_writes_and_two_reads_of_each_other_process(n: int) -> None:
     run = played(NAME, "ask p1 Propose value=A", "finish", setup={"n": n})
-    done = [type(event.what).__name__ for event in run.past()]
+    done = [type(event.event).__name__ for event in run.past()]
     assert (done.count("Store"), done.count("Load")) == (2, 2 * (n - 1))
 
 

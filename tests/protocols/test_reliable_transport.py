@@ -65,7 +65,7 @@ def test_a_sender_that_comes_back_is_not_taken_for_its_old_copies() -> None:
 
 def test_when_a_receiver_comes_back_the_sender_is_told_what_may_be_lost() -> None:
     run = unsettled("p2")
-    told = [output for step in run.past() for _, output in step.told]
+    told = [output for step in run.past() for _, output in step.outputs]
     assert told == [Arrived("p1", "a"), rt.Unsure("p2", ("a", "b")), Arrived("p1", "c")]
 
 
@@ -81,7 +81,7 @@ def test_a_message_of_the_new_receiver_tells_the_sender_as_well() -> None:
         "ask p2 Transmit to=p1 body=b",
         "finish",
     )
-    told = [output for step in run.past() for _, output in step.told]
+    told = [output for step in run.past() for _, output in step.outputs]
     assert told == [Arrived("p1", "a"), rt.Unsure("p2", ("a",)), Arrived("p2", "b")]
     assert run.verdicts()["at_most_once"] == "holds"
 

@@ -90,10 +90,10 @@ def view(run: Session, pid: str) -> list[object]:
     """All that happens to a node, as it sees it itself."""
     seen: list[object] = []
     for event in run.past():
-        if event.action == "tick":
+        if event.verb == "tick":
             seen.append("tick")
-        elif event.action == "deliver" and event.dst == pid:
-            seen.append((event.src, event.what))
+        elif event.verb == "deliver" and event.dst == pid:
+            seen.append((event.src, event.event))
     return seen
 
 

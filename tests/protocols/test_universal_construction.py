@@ -29,7 +29,7 @@ def test_a_call_may_be_abandoned_at_any_point():
 @pytest.mark.parametrize("n", [1, 2, 5])
 def test_an_operation_takes_one_write_and_two_accesses_per_slot(n):
     lines = [line for i in range(n) for line in (f"ask p{i + 1} Call f=read", "finish")]
-    done = [type(event.what).__name__ for event in played(NAME, *lines, setup={"n": n}).past()]
+    done = [type(event.event).__name__ for event in played(NAME, *lines, setup={"n": n}).past()]
     slots = n * (n + 1) // 2  # each process replays the slots of those before it
     assert [done.count(kind) for kind in ("Announce", "Load", "Propose")] == [n, slots, slots]
 

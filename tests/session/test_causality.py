@@ -66,22 +66,22 @@ def test_a_tick_creates_no_causality_between_nodes(seed: int, here: int) -> None
     chronicle, vectors = StepLog(run), VectorClocks(pids)
     steps = range(1, len(chronicle) + 1)
     for n in steps:
-        vectors.add(chronicle[n].event, chronicle[n].cause)
+        vectors.add(chronicle[n].record, chronicle[n].cause)
 
     def before(a: int, b: int) -> bool:
         """Check by vector clocks whether step `a` happens before step `b`."""
         return any(
             vectors.of(a, p)[i] <= vectors.of(b, q)[i]
             for i, p in enumerate(pids)
-            for q in involved_nodes(chronicle[b].event, pids)
-            if p in involved_nodes(chronicle[a].event, pids)
+            for q in involved_nodes(chronicle[b].record, pids)
+            if p in involved_nodes(chronicle[a].record, pids)
         )
 
     for n, order in chronicle.orders(here, steps).items():
         if (
             n != here
-            and involved_nodes(chronicle[n].event, pids)
-            and involved_nodes(chronicle[here].event, pids)
+            and involved_nodes(chronicle[n].record, pids)
+            and involved_nodes(chronicle[here].record, pids)
         ):
             known = before(n, here) if n < here else before(here, n)
             assert (order == ("past" if n < here else "future")) == known
@@ -99,12 +99,12 @@ def test_one_step_comes_after_another_just_when_its_vector_clock_is_greater(
     assert mine is not None
     assert len(orders) == len(chronicle) > 1
     for n, order in orders.items():
-        event, theirs = chronicle[n].event, chronicle.clock(n)
+        event, theirs = chronicle[n].record, chronicle.clock(n)
         assert theirs is not None
         if n == here or not involved_nodes(event, session.world.rules.pids):
             assert (order == "self") == (n == here)
             continue
-        assert event.action not in GLOBAL_ACTIONS
+        assert event.verb not in GLOBAL_ACTIONS
         below = all(a <= b for a, b in zip(theirs, mine, strict=True))
         above = all(a >= b for a, b in zip(theirs, mine, strict=True))
         assert order == ("past" if below else "future" if above else "concurrent")

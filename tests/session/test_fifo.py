@@ -18,7 +18,7 @@ def paid(*amounts: int) -> Session:
 
 
 def received(run: Session) -> list[int]:
-    return [event.what.amount for event in run.past() if event.action == "deliver"]
+    return [event.event.amount for event in run.past() if event.verb == "deliver"]
 
 
 @pytest.mark.parametrize("name", FIFO)

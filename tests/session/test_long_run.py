@@ -88,7 +88,7 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     log, overview = StepLog(session), RunOverview(session)
 
     def told() -> tuple[str, object, object, object]:
-        return log[2].event.action, log.clock(2), overview.span(1, 2), overview.landmarks()
+        return log[2].record.verb, log.clock(2), overview.span(1, 2), overview.landmarks()
 
     run = run_in_slices(session, c.RunCommand("fifo", 9_000))
     assert next(run) == 16

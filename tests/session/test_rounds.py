@@ -217,7 +217,7 @@ def test_in_a_fair_run_each_timer_fires_once_a_round() -> None:
     assert run.verdicts()["decided"] == "open"
     run.say("finish")
     assert run.verdicts()["decided"] == "reached"
-    fired = [event.n for event in run.past() if event.action == "fire"]
+    fired = [event.number for event in run.past() if event.verb == "fire"]
     assert fired == [3]
     chance = Session(load("consensus/paxos"), {"proposers": 1, "acceptors": 1}, rounds)
     chance.say("ask p1 Propose value=A")

@@ -111,9 +111,9 @@ def test_a_scenario_with_invalid_times_is_refused(
 
 def test_the_fair_schedule_delivers_then_fires_what_is_due_then_lets_time_pass() -> None:
     run = played(HEARTBEAT, "run fifo 7")
-    assert [event.action for event in run.past()] == [*["deliver"] * 6, "advance"]
+    assert [event.verb for event in run.past()] == [*["deliver"] * 6, "advance"]
     run.say("run fifo 3")
-    assert [event.action for event in run.past()][7:] == ["fire", "deliver", "deliver"]
+    assert [event.verb for event in run.past()][7:] == ["fire", "deliver", "deliver"]
 
 
 @settings(max_examples=10)
@@ -134,7 +134,7 @@ def test_chance_knows_messages_that_took_all_the_time_they_may() -> None:
     run = session(HEARTBEAT)
     run.run(RandomSchedule(1), 300)
     for event, state in zip(run.past(), (run.history.at(i) for i in range(300)), strict=True):
-        if event.action == "deliver" and event.id and state.world.time:
+        if event.verb == "deliver" and event.id and state.world.time:
             flight = state.flight(event.id)
             assert flight is not None and flight.envelope.at is not None
             slowest = max(slowest, state.world.time.now - flight.envelope.at)

@@ -34,8 +34,8 @@ def check_board(d: Driver, lanes: SideBySide) -> None:
             walled = "║" in stage or "══ partition" in stage
             assert walled == partition_of(session.world).split, d.text()
             assert "more nodes" not in stage, d.text()
-    step = lanes.comparison.step[lanes.done - 1]
-    featured = step.list_subjects(list(lanes.sessions)) if lanes.done else []
+    step = lanes.comparison.step[lanes.position - 1]
+    featured = step.list_subjects(list(lanes.sessions)) if lanes.position else []
     assert shown in (1, len(featured) or 1, len(rows)), d.text()
     for main in featured[:1]:
         assert d.pane(f"lane-{list(lanes.sessions).index(main) + 1}"), d.text()

@@ -125,7 +125,7 @@ def test_damaged_lines_and_lost_lessons_spoil_no_other_answer(lesson: Path) -> N
     record = data_folder() / "answers.txt"
     record.write_bytes(record.read_bytes() + b'[1]\n\xff\n{"lesson": 1}\n{"lesson": "subs')
     answer(second, right=False)
-    assert [asked.done for asked in AnswerRecord().list_missed()] == [2, 3]
+    assert [asked.position for asked in AnswerRecord().list_missed()] == [2, 3]
 
 
 def test_a_week_counts_each_question_once_and_only_if_it_is_asked(lesson: Path) -> None:
@@ -258,7 +258,7 @@ def test_equal_questions_in_the_parts_of_one_step_are_scored_apart() -> None:
     steps = f"[[step]]\n{ask}[[step]]\ncontinues = true\n{ask}"
     script.write_text(f'title = "T"\nprotocol = "paxos"\n{steps}')
     for asked, chosen in zip(list_questions(script), "ba", strict=True):
-        record_answer(script, asked.step, asked.question, chosen, asked.done)
+        record_answer(script, asked.step, asked.question, chosen, asked.position)
     assert [asked.right for asked in AnswerRecord().grade(script)] == [False, True]
 
 

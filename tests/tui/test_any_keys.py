@@ -171,7 +171,7 @@ async def test_the_dialogs_of_any_protocol_can_be_confirmed_after_tampering(name
     async with playing(name, Random(name).choice(SIZES[:2])) as d:
         user = Tamperer(d, name)
         await user.tamper(moves=0)
-        done = {event.action for event in d.session.past(range(1, d.step + 1))}
+        done = {event.verb for event in d.session.past(range(1, d.step + 1))}
         assert "duplicate" in done or name == "detectors/scripted"  # which has no messages
         await user.press(*["s"] * user.random.randrange(8))
         if is_core(name):

@@ -346,7 +346,7 @@ async def test_every_step_shows_its_narration_all_verdicts_and_any_wall(
         screen = d.app.screen
         assert isinstance(screen, Compare)
         texts, lanes = [*screen.query("#story, #prompt").results(Prose)], screen.side_by_side
-        while lanes.done < lanes.total:
+        while lanes.position < lanes.total:
             await d.press("space")
             await d.until(lambda: d.where == "Compare")
             assert all(text.count() <= text.rows for text in texts)

@@ -173,7 +173,7 @@ def test_a_run_is_resumed_after_kill_9_and_q_then_exits_with_status_0() -> None:
     printed, status = ended(again)
     assert OFF in printed and status == 0
     playback = journal.resume(found.path).playback
-    assert playback is not None and playback.done == 1
+    assert playback is not None and playback.position == 1
 
 
 @pytest.mark.slow

@@ -113,10 +113,10 @@ async def test_the_title_names_only_the_pictures_in_view():
 async def test_a_lesson_shows_a_wait_for_an_input_only_if_it_expects_one(lesson, steps, is_shown):
     async with playing(lesson, until=0) as d:
         script = d.play.opened.playback
-        while script.done < steps or d.play.narrator.has_more or d.play.narrator.wave:
+        while script.position < steps or d.play.narrator.has_more or d.play.narrator.wave:
             await d.press("space")
         await d.pass_time(1)
-        assert script.done == steps
+        assert script.position == steps
         assert ("Blocked" in d.pane("verdicts")) == is_shown
         assert any(row.word == "blocked" for row in d.play.verdicts.list_rows())  # for `o` and `!`
 
@@ -154,7 +154,7 @@ async def test_the_hint_of_a_lane_names_the_key_that_shows_its_picture(keys):
 async def test_a_comparison_shows_no_wait_for_a_report_that_its_script_will_make():
     async with starting(Playground(lanes=SideBySide(comparisons.find("new_leader")))) as d:
         lanes = d.app.screen.side_by_side
-        while lanes.done < 2:
+        while lanes.position < 2:
             await d.press("space")
             await d.until(lambda: d.where == "Compare")
         assert any(row.awaits_input for lane in lanes.rows[-1].views.values() for row in lane.rows)

@@ -45,7 +45,7 @@ async def test_an_effective_forgery_takes_few_keys(
         honest = {flight.envelope for flight in d.session.state.in_flight()}
         await d.press(*keys)
         forged, delivered = d.session.past(range(d.step - 1, d.step + 1))
-        assert forged.action in ("forge", "edit") and delivered.envelope == forged.envelope
+        assert forged.verb in ("forge", "edit") and delivered.envelope == forged.envelope
         assert delivered.envelope not in honest and (delivered.changes or delivered.sent)
         assert bool(d.session.outside()) != bool(d.session.world.corrupt)  # a traitor is allowed
 

@@ -83,7 +83,11 @@ async def test_a_joined_step_can_be_opened_by_its_number_and_resumed(tmp_path):
     resuming = begin_resume(journal)
     resuming.finish()
     resumed = OpenSession.from_journal(resuming)
-    assert (resumed.playback.done, resumed.playback.left, resumed.began) == (7, None, 4)
+    assert (resumed.playback.position, resumed.playback.diverged_after, resumed.previous_end) == (
+        7,
+        None,
+        4,
+    )
     resumed.close()
 
 
@@ -109,7 +113,7 @@ async def test_off_the_script_space_tries_one_step(tmp_path):
     async with playing(write_run(tmp_path), until=1) as d:
         await d.command("crash p3")
         await d.press("space")
-        assert d.play.opened.playback.done == 2
+        assert d.play.opened.playback.position == 2
 
 
 @on_screen
@@ -145,7 +149,7 @@ def test_the_lecturers_terminal_announces_the_next_narration(tmp_path):
 def test_a_challenge_opens_at_its_task_and_not_at_a_hint(tmp_path, keys, done):
     tail = f'[[step]]\nsay = "Hint."\n{CHALLENGE}'
     opened = OpenSession.open(write_run(tmp_path, keys, tail=tail, commands=COMMANDS[:4]))
-    assert opened.playback.done == done
+    assert opened.playback.position == done
     opened.close()
 
 
@@ -156,11 +160,11 @@ async def test_a_comparison_joins_steps_in_both_directions(tmp_path):
     lanes.next()
     async with starting(Playground(first=lambda: Compare(lanes))) as d:
         await d.press("space")
-        assert lanes.done == 4 and "All vote." in d.text()
+        assert lanes.position == 4 and "All vote." in d.text()
         await d.press("space")
-        assert lanes.done == 6
+        assert lanes.position == 6
         await d.press("u", "u")
-        assert lanes.done == 1
+        assert lanes.position == 1
 
 
 @on_screen
@@ -170,12 +174,12 @@ async def test_space_does_not_restart_the_script_in_the_other_order():
         await d.until(lambda: "o other order" in d.text())
         await d.press("o")
         script = d.play.opened.playback
-        done, event = script.done, d.step
+        done, event = script.position, d.step
         await d.press("space")
-        assert script.done == done and d.step <= event + 1
+        assert script.position == done and d.step <= event + 1
         assert "diverged" not in d.notices() and "off script" in d.text()
         await d.press("B", "space")
-        assert script.done == done + 1 and script.left is None
+        assert script.position == done + 1 and script.diverged_after is None
 
 
 @on_screen

@@ -39,8 +39,8 @@ async def test_each_step_shows_its_main_lane(name: str, keys: tuple[str, ...]) -
         seen = 0
         while not lanes.over:
             await d.press("space")
-            if lanes.done > seen:
-                seen = lanes.done
+            if lanes.position > seen:
+                seen = lanes.position
                 for main in lanes.comparison.step[seen - 1].list_subjects(names)[:1]:
                     index = names.index(main)
                     title = fit_title(lanes.lanes[index], SMALL[0])

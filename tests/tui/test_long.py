@@ -74,7 +74,7 @@ def test_a_stopped_step_of_the_script_is_incomplete(tmp_path: Path) -> None:
             assert "step 1 of the script" in d.text()
             await d.press("escape")
             await d.until(lambda: d.where == "Play")
-            assert d.play.opened.playback is not None and d.play.opened.playback.done == 0
+            assert d.play.opened.playback is not None and d.play.opened.playback.position == 0
             assert f"stopped after {d.step:,} events" in d.notices() and d.step > 1
             assert d.log() == ["step", f"seed 7 random {d.step - 1}"]
             await d.press("U")
@@ -139,7 +139,7 @@ def test_a_long_step_of_the_script_runs_in_slices(tmp_path: Path, progress: list
             await d.press("space")
             await d.until(lambda: d.where == "Play" and "It begins." in d.text())
             assert d.session.state == whole.session.state
-            assert d.play.opened.playback is not None and d.play.opened.playback.done == 1
+            assert d.play.opened.playback is not None and d.play.opened.playback.position == 1
             await d.press("U")
             assert d.step == 0
 
@@ -159,7 +159,7 @@ def test_a_stopped_step_of_the_script_is_incomplete_in_a_lecture(tmp_path: Path)
             await d.press("escape")
             await d.until(lambda: d.where == "Lecture")
             assert "this step of the script is incomplete" in d.notices()
-            assert d.play.opened.playback is not None and d.play.opened.playback.done == 0
+            assert d.play.opened.playback is not None and d.play.opened.playback.position == 0
             assert "▶ auto" not in d.text()
             await d.press("escape")
             assert d.step > 0

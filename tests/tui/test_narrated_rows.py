@@ -22,7 +22,7 @@ def list_rows(d):
 async def test_a_step_takes_the_blank_rows_below_wires_and_stacks(name, step):
     async with playing(name, LECTURE, until=step) as d:
         await d.press("L")
-        own = range(d.play.opened.playback.first + 1, d.step + 1)
+        own = range(d.play.opened.playback.began_after + 1, d.step + 1)
         assert [event for row in list_rows(d) for event in row] == [*own]
         chips = d.app.screen.stage_panes.stage.drawing.chips
         assert {key for chip in chips for key in chip.keys} == set(d.session.state.flights)

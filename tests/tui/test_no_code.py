@@ -65,7 +65,7 @@ async def test_the_code_of_a_known_bug_is_shown_on_request():
 
 def test_a_fact_lists_entries_as_the_card_does():
     playback = Playback(scenario.load(scenarios.find("rf_figure8")))
-    while playback.done < playback.total:
+    while playback.position < playback.total:
         playback.skip()
     found = why.explain(playback.session, "Leader Completeness")
     assert any("p1 sets log to x₁ (on Submit)" in line for line in found.lines)

@@ -33,10 +33,10 @@ LESSONS = [name for name in semester() if name in ASKING and name not in COMPARI
 def play_to_questions(playback):
     """Yield each question, with the states before and after its step."""
     steps = playback.scenario.step
-    while any(step.ask for step in steps[playback.done :]):
+    while any(step.ask for step in steps[playback.position :]):
         before = playback.session.state
         playback.next()
-        if question := steps[playback.done - 1].ask:
+        if question := steps[playback.position - 1].ask:
             yield question, before, playback.session.state
 
 
@@ -63,9 +63,9 @@ def test_no_question_of_the_semester_comes_with_its_output_a_violation_or_a_conc
 def test_the_table_of_a_comparison_judges_no_goal_at_a_question(name):
     lanes = SideBySide(files()[name])
     steps = lanes.comparison.step
-    while any(step.ask for step in steps[lanes.done :]):
+    while any(step.ask for step in steps[lanes.position :]):
         lanes.next()
-        if steps[lanes.done - 1].ask:
+        if steps[lanes.position - 1].ask:
             text = " ".join(map(plain_text, draw_lane_table(lanes, 0, 200, asking=True))).lower()
             assert not [word for word in GOAL_WORDS if word in text]
 
@@ -108,7 +108,7 @@ async def test_a_value_that_was_shown_as_chosen_stays_so_at_a_later_question(nam
 @pytest.mark.parametrize("is_taught", [True, False])
 def test_a_livelock_stays_at_a_question_only_if_an_earlier_step_has_shown_it(is_taught):
     playback = Playback(scenario.load(files()["px_duel"]))
-    while playback.done < playback.total:
+    while playback.position < playback.total:
         playback.skip()
     earlier = playback.scenario.step[: -1 if is_taught else 8]
     rows = hide_goals(judge_rows(playback.session), earlier)

@@ -200,10 +200,10 @@ async def test_a_question_is_answered_before_the_script_goes_on() -> None:
         await d.press("space", "space", "space")
         assert "? Which value can still be chosen?" in d.text()
         assert "✓ either" not in d.text()
-        done = d.play.opened.playback.done if d.play.opened.playback else 0
+        done = d.play.opened.playback.position if d.play.opened.playback else 0
         await d.press("space")
         assert "✓ either" in d.text()
-        assert d.play.opened.playback and d.play.opened.playback.done == done
+        assert d.play.opened.playback and d.play.opened.playback.position == done
 
 
 @on_screen

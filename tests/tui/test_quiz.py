@@ -85,7 +85,7 @@ def test_a_fault_hides_this_question_and_later_narration(command):
     assert DIVERGED in read(narrator) and "?" not in read(narrator) and not narrator.reveal()
     opened.playback.next()
     assert [*map(plain_text, narrator.current_text())] == [DIVERGED]
-    opened.session.say(f"goto {opened.playback.left}")
+    opened.session.say(f"goto {opened.playback.diverged_after}")
     assert narrator.open and DIVERGED not in read(narrator)
 
 

@@ -276,7 +276,7 @@ async def test_a_comparison_that_cannot_be_drawn_can_be_undone(
     async with recovering(Playground(lanes=lanes)) as d:
         await d.press(*lecture, "space", back)
         before = d.text()
-        plant(Board, "redraw", lambda: lanes.done)
+        plant(Board, "redraw", lambda: lanes.position)
         await d.press("space")
         assert shows_notice(d)
         await d.press(back)

@@ -51,7 +51,7 @@ def test_an_unedited_run_keeps_its_branches_bookmarks_and_script():
         assert each.session.world == old.session.world
         assert each.session.history.mark().tips == old.session.history.mark().tips
         assert each.session.history.bookmarks["lost"][1] == 15
-        assert (each.playback.done, each.playback.left) == (3, None)
+        assert (each.playback.position, each.playback.diverged_after) == (3, None)
 
 
 def test_message_ids_and_undo_follow_an_edit_that_renumbers_them(source):

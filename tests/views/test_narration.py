@@ -111,5 +111,5 @@ def test_a_delivery_that_sets_a_timer_is_not_said_to_change_nothing():
     run.say("advance 1")
     run.say("deliver m1'")
     step = run.last()
-    assert not (step.changes or step.sent or step.told)
+    assert not (step.changes or step.sent or step.outputs)
     assert "Nothing changes" not in narrate(step)

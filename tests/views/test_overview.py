@@ -39,12 +39,12 @@ def test_a_row_counts_its_steps_correctly(session: Session) -> None:
     assert len(overview) == session.state.step > 10
     for first in range(1, len(overview) + 1, 10):
         last = min(first + 9, len(overview))
-        events = [step_log[n].event for n in range(first, last + 1)]
+        events = [step_log[n].record for n in range(first, last + 1)]
         span = overview.span(first, last)
-        own = Counter(e.pid for e in events if e.action in ("deliver", "ask", "fire", "recover"))
+        own = Counter(e.pid for e in events if e.verb in ("deliver", "ask", "fire", "recover"))
         assert dict(zip(pids, span.ran, strict=True)) == {pid: own[pid] for pid in pids}
-        assert dict(span.counts).get("delivered", 0) == sum(e.action == "deliver" for e in events)
-        assert dict(span.counts).get("lost", 0) == sum(e.action == "drop" for e in events)
+        assert dict(span.counts).get("delivered", 0) == sum(e.verb == "deliver" for e in events)
+        assert dict(span.counts).get("lost", 0) == sum(e.verb == "drop" for e in events)
 
 
 def test_crashes_and_partitions_match_the_steps_on_any_branch(

@@ -9,7 +9,7 @@ from playground.catalog.catalog import load, names
 from playground.protocol import Map, Record, at_most_one
 from playground.protocol.display import describe, label_as
 from playground.protocol.labels import describe_in_full
-from playground.session.events import step_record
+from playground.session.step_record import make_step_record
 from playground.text.styled_text import plain_text
 from playground.views.moments import compare_steps
 from playground.views.preview import preview
@@ -31,7 +31,7 @@ CALL = re.compile(r"[\w.]\(.* is ")
 
 def list_step_lines(session, run):
     for step, result in session.history.walk(1, min(len(run) - 1, 60)):
-        record = step_record(run[step - 1], session.history.action(step), result)
+        record = make_step_record(run[step - 1], session.history.action(step), result)
         yield plain_text(describe_step(record, run[step - 1], result.state, 200))
         yield summarize_step(record)
 

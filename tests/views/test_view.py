@@ -268,7 +268,7 @@ def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     planned, _, crashed = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ will crash" in planned and "✖" not in planned
-    assert summarize_step(step_log[1].event) == "a1 will crash during its next event"
+    assert summarize_step(step_log[1].record) == "a1 will crash during its next event"
     assert "Prepare (1,p1) ─────────▶✖" in crashed
     assert "a1 crashed in the middle of this event" in crashed
 
@@ -283,9 +283,9 @@ def test_a_crash_within_a_step_says_whether_it_has_undone_an_output(drawer, is_u
 def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:
     *_, crash = paxos("ask p1 Propose value=A", "crash p1 after=2").past()
     assert crash.note == "event 1 was cut short: 2 of its messages were never sent"
-    assert crash.what is None
+    assert crash.event is None
     *_, tick, crash = played("synchronous/om", "tick", "crash c after=3").past()
-    assert tick.told and not crash.told
+    assert tick.outputs and not crash.outputs
 
 
 def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
@@ -334,11 +334,11 @@ def test_the_now_marker_is_dropped_before_a_steps_note() -> None:
 def test_the_step_log_follows_the_current_branch() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1")
     step_log = StepLog(session)
-    assert step_log[2].event.command == "deliver m1"
+    assert step_log[2].record.command == "deliver m1"
     session.say("undo")
-    assert step_log[2].event.command == "deliver m1" and len(step_log) == 2
+    assert step_log[2].record.command == "deliver m1" and len(step_log) == 2
     session.say("drop m1")
-    assert step_log[2].event.command == "drop m1"
+    assert step_log[2].record.command == "drop m1"
     session.say("goto 1")
     assert len(step_log) == 2
 
@@ -409,4 +409,4 @@ def test_a_message_that_has_missed_its_round_is_late() -> None:
     for _ in playback.play():
         pass
     log = StepLog(playback.session)
-    assert [log[n].event.id for n in range(1, len(log) + 1) if log.row(n).late] == ["m6"]
+    assert [log[n].record.id for n in range(1, len(log) + 1) if log.row(n).late] == ["m6"]

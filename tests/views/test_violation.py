@@ -42,7 +42,7 @@ A_LEARNED = ("deliver Accepted a1>p1", "deliver Accepted a2>p1", "deliver Decide
 
 def finish_lesson(name):
     playback = Playback(scenario.load(scenarios.find(name)))
-    while playback.done < playback.total:
+    while playback.position < playback.total:
         playback.skip()
     return playback.session
 
@@ -257,7 +257,7 @@ def check_violation(session, log):
     state, violation = session.state, find_violation(session.state)
     assert find_banner(session).name == violation.property
     for pid, record in violation.results:
-        assert (pid, record.output) in log[record.first_step].event.told
+        assert (pid, record.output) in log[record.first_step].record.outputs
         assert pid in violation.nodes or not violation.nodes
     assert not any(plain_text(cells).startswith("✓") for cells in draw_results(state).values())
     wrong = {(pid, f"✗ {event_text(record.output)}") for pid, record in violation.results}
@@ -268,12 +268,12 @@ def check_violation(session, log):
 
 
 def check_headline(log, state):
-    step = log[state.step].event
+    step = log[state.step].record
     sentence = plain_text(describe_step(step, log.state(state.step - 1), state, 200))
-    if step.told:
-        labels = (event_text(output).partition(" · ")[0] for _, output in step.told)
+    if step.outputs:
+        labels = (event_text(output).partition(" · ")[0] for _, output in step.outputs)
         assert any(label.lower() in sentence.lower() for label in labels)
-    elif step.sent and step.action in ("deliver", "ask", "fire", "tick"):
+    elif step.sent and step.verb in ("deliver", "ask", "fire", "tick"):
         assert type(step.sent[0].envelope.message).__name__ in sentence
 
 

@@ -125,7 +125,7 @@ def test_a_reload_keeps_the_steps_if_only_the_wording_or_goal_was_corrected(
     first = course.open(LINK, run.journal.path.name)
     opened = first.session
     assert "has been changed" in first.problem and opened.playback.scenario.challenge.par == 1
-    assert (opened.playback.done, opened.session.state.step) == (1, 2)
+    assert (opened.playback.position, opened.session.state.step) == (1, 2)
     assert not course.open(LINK, opened.journal.path.name).problem
     run.close()
 
@@ -151,7 +151,7 @@ def test_a_reload_starts_again_if_the_script_was_corrected(course: Class) -> Non
 def test_a_link_to_a_courses_challenge_opens_its_task_and_later_the_attempt(course: Class) -> None:
     course.publish("week1/week1.toml")
     link = "?open=week1.toml&part=2"
-    assert course.open(link).session.playback.done == 1
+    assert course.open(link).session.playback.position == 1
     course.play(link, *SOLUTION)
     assert course.open(link).session.attempt.is_solved
     assert course.open(f"{link}&lecture=1").session.session.state.step == 1

@@ -321,7 +321,7 @@ def test_next_in_a_link_to_a_comparison_takes_a_whole_step(browser: Browser) -> 
 def test_the_commands_of_a_link_to_a_challenge_follow_its_start(browser: Browser) -> None:
     first = browser.open("?open=alone_at_dawn&do=ask+A+Start+plan%3Ddawn")
     assert not first.problem and first.session.session.state.step == 1
-    assert browser.open("?open=alone_at_dawn").session.playback.done == 1
+    assert browser.open("?open=alone_at_dawn").session.playback.position == 1
 
 
 @pytest.mark.parametrize("kept", ["all", "reversed half"])
@@ -339,7 +339,7 @@ def test_every_released_link_to_the_semester_opens_its_lesson(
             first = browser.open(f"?open=courses/semester&part={part}")
             script = first.session.playback if first.session else first.screen.args[0]
             assert script.file.path.stem == name and not first.problem
-            assert part == name or script.numbering.number(script.done) == int(start)
+            assert part == name or script.numbering.number(script.position) == int(start)
 
 
 def test_a_link_keeps_the_names_of_the_nodes(browser: Browser) -> None:

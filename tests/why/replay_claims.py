@@ -65,7 +65,7 @@ class Keyboard:
         with suppress(BadInput):
             later.run(SettlingSchedule(later.properties, is_over, later.seed), SETTLING_STEPS)
         reports = (Suspect, Trust, Recovered, Leader) if later.state.requests else ()
-        told = (each for event in later.past() for each in event.told)
+        told = (each for event in later.past() for each in event.outputs)
         return Counter(each for each in told if not isinstance(each[1], reports))
 
 

@@ -100,10 +100,10 @@ def read_trace(printed):
 
 def assert_same_event(printed, played, record):
     """Assert that `play` and the printed trace give a step the number that it has in a session."""
-    assert (played["n"], played["action"], played["id"]) == (record.n, record.action, record.id)
+    assert (played["n"], played["action"], played["id"]) == (record.number, record.verb, record.id)
     rows = read_trace(printed)
-    if rows and record.n >= min(rows):  # else the search began after it
-        assert {record.id, record.pid} - {None} <= {*re.findall(r"[\w']+", rows[record.n])}
+    if rows and record.number >= min(rows):  # else the search began after it
+        assert {record.id, record.pid} - {None} <= {*re.findall(r"[\w']+", rows[record.number])}
 
 
 def spell_search(name, bug):

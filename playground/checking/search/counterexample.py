@@ -57,7 +57,7 @@ def list_actions(session: Session, steps: range) -> tuple[Action, ...]:
 
 def narrate_steps(session: Session, steps: range) -> list[str]:
     """Return one sentence of narration for each of these steps."""
-    return [narrate(event) for event in session.past(steps)]
+    return [narrate(record) for record in session.past(steps)]
 
 
 def _spell_actions(session: Session, actions: Iterable[Action]) -> Iterator[str]:

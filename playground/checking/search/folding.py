@@ -41,11 +41,11 @@ from playground.checking.search.counterexample import list_actions, replay_actio
 from playground.checking.search.straighten import MIN_FOLDED_STEPS, pad, straighten
 from playground.core import CannotStep, Elapse, Fire, Tick
 from playground.protocol import Property
-from playground.session.events import StepRecord
 from playground.session.playback.save import script_lines
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.step_record import StepRecord
 from playground.session.transitions import CrashInStep, MessageAction, is_choice
 from playground.session.verbs import StepVerb
 from playground.text.english import capitalise, format_count, join_words
@@ -143,8 +143,8 @@ class Counterexample:
             return self.explanation.steps
         if not (self.ending and is_program(self.session.protocol.name)):
             return ()
-        steps = self.session.past(self.script[-1].steps)
-        notable = [s.n for s in steps if s.action is StepVerb.ASK or s.told or is_choice(s.done)]
+        records = self.session.past(self.script[-1].steps)
+        notable = [record.number for record in records if _is_notable(record)]
         return tuple(notable[-MAX_NARRATED_STEPS:])
 
     @property
@@ -159,18 +159,19 @@ class Counterexample:
         inside = [n for n in self.cited if n in fold.steps]
         causes = [n for n in inside if n in self._causes]
         narrated = {*inside[-MAX_NARRATED_STEPS:], *causes[-1:]}
-        steps = (next(self.session.past(range(n, n + 1))) for n in sorted(narrated))
-        return " ".join([fold.summary, *map(self.narrate_step, steps)])
+        records = (next(self.session.past(range(n, n + 1))) for n in sorted(narrated))
+        return " ".join([fold.summary, *map(self.narrate_step, records)])
 
-    def narrate_step(self, step: StepRecord) -> str:
+    def narrate_step(self, record: StepRecord) -> str:
         """Narrate a step without its changes and sends, which playback shows anyway."""
-        if step.n in self._causes:
-            return f"{self._causes[step.n]}."
-        outputs = (f"{pid} outputs {text(output)}." for pid, output in step.told)
-        broken = (f"This violates {each.format_account(each.property)}." for each in step.broken)
+        if record.number in self._causes:
+            return f"{self._causes[record.number]}."
+        outputs = (f"{pid} outputs {text(output)}." for pid, output in record.outputs)
+        broken = (f"This violates {each.format_account(each.property)}." for each in record.broken)
         # The input with which `finish` makes a client's last request final is only bookkeeping.
-        gives_up = step.broken and step.kind == "GiveUp" and is_program(self.session.protocol.name)
-        action = [] if gives_up else [describe_action(step)]
+        protocol = self.session.protocol.name
+        gives_up = record.broken and record.kind == "GiveUp" and is_program(protocol)
+        action = [] if gives_up else [describe_action(record)]
         return " ".join([*action, *outputs, *broken])
 
     def list_parts(self, unfold: bool = False) -> Iterator[range | ScriptLine]:
@@ -359,17 +360,17 @@ class _Run:
         commands = dict(zip(self._body, script_lines(session, self._body), strict=True))
         records = list(session.past(self._body))
         uneventful = {
-            step.n
-            for step, (before, after) in zip(records, pairwise(self._walk_states()), strict=True)
-            if step.n not in kept and self._is_uneventful(step, before, after)
+            record.number
+            for record, (before, after) in zip(records, pairwise(self._walk_states()), strict=True)
+            if record.number not in kept and self._is_uneventful(record, before, after)
         }
-        for foldable, group in groupby(records, lambda step: step.n in uneventful):
-            steps = list(group)
-            if foldable and len(steps) >= MIN_FOLDED_STEPS:
-                numbers = range(steps[0].n, steps[-1].n + 1)
-                lines.append(ScriptLine(f"run fifo {len(steps)}", numbers, _summarize(steps)))
+        for foldable, group in groupby(records, lambda record: record.number in uneventful):
+            batch = list(group)
+            numbers = range(batch[0].number, batch[-1].number + 1)
+            if foldable and len(batch) >= MIN_FOLDED_STEPS:
+                lines.append(ScriptLine(f"run fifo {len(batch)}", numbers, _summarize(batch)))
             else:
-                lines += (ScriptLine(commands[s.n], range(s.n, s.n + 1)) for s in steps)
+                lines += (ScriptLine(commands[n], range(n, n + 1)) for n in numbers)
         return (*lines, *self.ending)
 
     def _walk_states(self) -> Iterator[State]:
@@ -385,25 +386,26 @@ class _Run:
         else:
             yield from (result.state for _, result in history.walk(body[0], body[-1]))
 
-    def _is_uneventful(self, step: StepRecord, before: State, after: State) -> bool:
+    def _is_uneventful(self, record: StepRecord, before: State, after: State) -> bool:
         """Check whether the fair schedule takes this step, and a reader can do without it.
 
         Without rounds, that excludes the arrival of a forgery or a duplicate. Without clocks, it
         excludes a timeout, which is a decision of the schedule.
         """
         history = self.session.history
-        cut_short = step.n < history.step and isinstance(history.action(step.n + 1), CrashInStep)
-        if step.broken or step.outside or cut_short or before.world.down != after.world.down:
+        number = record.number
+        cut_short = number < history.step and isinstance(history.action(number + 1), CrashInStep)
+        if record.broken or record.outside or cut_short or before.world.down != after.world.down:
             return False
         timing = before.world.rules.model.timing
-        match step.done:
+        match record.action:
             case MessageAction("deliver", key):
                 is_routine = timing == "rounds" or not before.flights[key].origin
             case Fire():
-                is_routine = timing != "async" and not is_choice(step.done)
+                is_routine = timing != "async" and not is_choice(record.action)
             case other:
                 is_routine = isinstance(other, Tick | Elapse)
-        return is_routine and FairSchedule().next(before) == step.done
+        return is_routine and FairSchedule().next(before) == record.action
 
     def _is_reproduced_by(self, script: Iterable[ScriptLine]) -> bool:
         """Check whether a script takes the same steps to the same end."""
@@ -416,16 +418,20 @@ class _Run:
         return same and (session.world, session.state.broken) == (end.world, end.broken)
 
 
-def _summarize(steps: Sequence[StepRecord]) -> str:
+def _is_notable(record: StepRecord) -> bool:
+    return record.verb is StepVerb.ASK or bool(record.outputs) or is_choice(record.action)
+
+
+def _summarize(records: Sequence[StepRecord]) -> str:
     """Describe a fair stretch, as in "9 messages arrive (6 Prepare, 3 Commit)."."""
-    return f"{capitalise(join_words([*_list_events(steps)]))}."
+    return f"{capitalise(join_words([*_list_events(records)]))}."
 
 
-def _list_events(steps: Sequence[StepRecord]) -> Iterator[str]:
+def _list_events(records: Sequence[StepRecord]) -> Iterator[str]:
     """Yield a phrase for each kind of step that a fold can contain (`_is_uneventful`)."""
-    if arrivals := Counter(step.kind for step in steps if step.action is StepVerb.DELIVER):
+    if arrivals := Counter(record.kind for record in records if record.verb is StepVerb.DELIVER):
         yield _describe_arrivals(arrivals)
-    verbs = Counter(step.action for step in steps)
+    verbs = Counter(record.verb for record in records)
     if timers := verbs[StepVerb.FIRE]:
         yield format_count(timers, "timer fires", "timers fire")
     if rounds := verbs[StepVerb.TICK]:

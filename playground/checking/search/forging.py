@@ -123,7 +123,7 @@ def list_honest_messages(session: Session, model: Model) -> list[Envelope]:
             _try_commands(run, *(replace(ask, pid=pid) for pid in receivers))
         random_steps = RunCommand("random", MAX_HONEST_STEPS, seed=1)
         _try_commands(run, random_steps if is_contended else FinishCommand())
-        seen += [flight.envelope for step in run.past() for flight in step.sent]
+        seen += [flight.envelope for record in run.past() for flight in record.sent]
     return seen
 
 

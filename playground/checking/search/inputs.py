@@ -39,6 +39,7 @@ def parse_inputs(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]
 
 def remaining_inputs(playback: Playback) -> tuple[Ask, ...]:
     """Return the inputs in the remaining steps of a script."""
-    script = [parse(line) for step in playback.scenario.step[playback.done :] for line in step.do]
+    remaining = playback.scenario.step[playback.position :]
+    script = [parse(line) for step in remaining for line in step.do]
     wanted = [command for command in script if isinstance(command, c.AskCommand)]
     return tuple(playback.session.resolver.ask(command) for command in wanted)

@@ -14,11 +14,11 @@ from playground.catalog.scenario import Scenario, ScenarioStep
 from playground.checking.search.folding import Counterexample
 from playground.protocol import Output
 from playground.protocol.role import variables
-from playground.session.events import StepRecord
 from playground.session.playback.comparisons import parse_comparison
 from playground.session.playback.expectations import SUMMARY_KEYS
 from playground.session.playback.save import describe_run, expect_verdicts, script_lines
 from playground.session.session import Session
+from playground.session.step_record import StepRecord
 from playground.session.verbs import StepVerb
 from playground.text.errors import BadInput
 from playground.values import text
@@ -65,8 +65,8 @@ def _narrate_script(found: Counterexample) -> dict[int, ScenarioStep]:
     for line in found.script:
         previous = line.steps.start - 1
         last = line.steps.stop - 1
-        step = None if line.summary else records[line.steps.start]
-        is_routine = step is not None and step.action in ROUTINE_VERBS and last not in alone
+        record = None if line.summary else records[line.steps.start]
+        is_routine = record is not None and record.verb in ROUTINE_VERBS and last not in alone
         may_extend_previous = previous in script and previous not in alone
         # A command without steps ends where the previous one did, so it can't have its own key.
         takes_no_step = last in script
@@ -74,7 +74,7 @@ def _narrate_script(found: Counterexample) -> dict[int, ScenarioStep]:
             script[last] = script.pop(previous)
             script[last].do.append(line.command)
         else:
-            narration = found.narrate_step(step) if step else found.narrate_fold(line)
+            narration = found.narrate_step(record) if record else found.narrate_fold(line)
             script[last] = ScenarioStep(narration, [line.command])
     return script
 
@@ -82,7 +82,7 @@ def _narrate_script(found: Counterexample) -> dict[int, ScenarioStep]:
 def _collect_unfolded_steps(found: Counterexample) -> dict[int, StepRecord]:
     # One replay for each stretch of single steps, because finding a step in a long run is slow.
     stretches = (part for part in found.list_parts() if isinstance(part, range))
-    return {step.n: step for stretch in stretches for step in found.session.past(stretch)}
+    return {record.number: record for steps in stretches for record in found.session.past(steps)}
 
 
 def _expect_verdicts(found: Counterexample) -> dict[str, Any]:

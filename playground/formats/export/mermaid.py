@@ -15,8 +15,8 @@ from typing import assert_never
 
 from playground.formats.export.identifiers import assign_identifiers
 from playground.protocol import Pid
-from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.step_record import StepRecord
 from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
 from playground.views.event_text import event_text
@@ -40,38 +40,38 @@ def as_mermaid(session: Session, title: str) -> str:
         for pid, name in names.items()
     ]
     for n in range(1, session.state.step + 1):
-        lines += _event_lines(log[n].event, names)
+        lines += _event_lines(log[n].record, names)
     quoted = json.dumps(make_visible(title), ensure_ascii=False)
     head = f"---\ntitle: {quoted}\n---\nsequenceDiagram\n"
     return head + "".join(f"    {line}\n" for line in lines)
 
 
-def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
+def _event_lines(record: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
     participants = [*names.values()]
     # A note that names the outermost participants spans all of them.
     all_nodes = ",".join(dict.fromkeys((participants[0], participants[-1])))
-    note = f" · {event.note}" if event.note else ""
-    src = names.get(event.src or "")
-    dst = names.get(event.dst or "")
-    arrow = _choose_arrow(event)
-    if arrow and event.what is not None:
-        yield f"{src}{arrow}{dst}: {_escape(f'{event.id} {event_text(event.what)}{note}')}"
+    note = f" · {record.note}" if record.note else ""
+    src = names.get(record.src or "")
+    dst = names.get(record.dst or "")
+    arrow = _choose_arrow(record)
+    if arrow and record.event is not None:
+        yield f"{src}{arrow}{dst}: {_escape(f'{record.id} {event_text(record.event)}{note}')}"
     else:
-        over = names.get(event.pid or "", src or all_nodes)
-        yield f"Note over {over}: {_escape(event.rounded_command + note)}"
-    for pid, output in event.told:
+        over = names.get(record.pid or "", src or all_nodes)
+        yield f"Note over {over}: {_escape(record.rounded_command + note)}"
+    for pid, output in record.outputs:
         yield f"Note over {names[pid]}: {_escape(event_text(output))}"
-    for broken in event.broken:
+    for broken in record.broken:
         verdict = broken.make_verdict(broken.property)
         yield f"Note over {all_nodes}: {_escape(verdict.format_line())}"
 
 
-def _choose_arrow(event: StepRecord) -> str | None:
+def _choose_arrow(record: StepRecord) -> str | None:
     """Return the arrow of a step, or None if it is drawn as a note."""
-    match event.action:
+    match record.verb:
         case StepVerb.DELIVER:
             # A dotted arrow if the message was rejected, discarded or ignored, else a solid one.
-            return "--)" if event.unheard else "->>"
+            return "--)" if record.is_unhandled else "->>"
         case StepVerb.DROP:
             return "-x"
         case (
@@ -84,7 +84,7 @@ def _choose_arrow(event: StepRecord) -> str | None:
         ):  # fmt: skip
             return None
         case _:
-            assert_never(event.action)
+            assert_never(record.verb)
 
 
 def _escape(text: str) -> str:

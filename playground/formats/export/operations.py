@@ -54,10 +54,10 @@ def _history_entries(session: Session) -> Iterator[str]:
 
 def _client_events(session: Session) -> Iterator[tuple[Pid, Event]]:
     """Yield the clients' inputs and outputs in order."""
-    for event in session.past():
-        if event.action is StepVerb.ASK and event.pid and isinstance(event.what, Input):
-            yield event.pid, event.what
-        yield from event.told
+    for record in session.past():
+        if record.verb is StepVerb.ASK and record.pid and isinstance(record.event, Input):
+            yield record.pid, record.event
+        yield from record.outputs
 
 
 def _format_entry(process: int, kind: str, asked: Read | Write, value: Value | None) -> str:

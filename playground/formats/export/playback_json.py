@@ -7,11 +7,11 @@ from typing import Any
 
 from playground.notation.json_values import json_fields, to_json
 from playground.protocol.role import variables
-from playground.session.events import StepRecord
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.state import cost
+from playground.session.step_record import StepRecord
 from playground.session.waiting import list_unanswered
 from playground.views.picture_export import as_json
 
@@ -27,7 +27,7 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
         "scenario": name,
         "protocol": session.protocol.name,
         "verdict": "pass" if all(e["ok"] for e in compared) else "fail",
-        "events": [event_json(e) for e in session.past()],
+        "events": [event_json(record) for record in session.past()],
         "properties": session.verdicts(),
         "outside": session.outside(),
         "unanswered": [each.to_json() for each in list_unanswered(session.state)],
@@ -39,17 +39,17 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
     }
 
 
-def event_json(e: StepRecord) -> dict[str, Any]:
+def event_json(record: StepRecord) -> dict[str, Any]:
     """Convert a step to JSON. `src` is null for a local event or a fault of a node."""
     return {
-        "n": e.n,
-        "action": e.action,
-        "id": e.id,
-        "kind": e.kind,
-        "src": e.src,
-        "dst": e.dst or e.pid,
-        "fields": json_fields(e.what) if e.what else {},
-        **({"discarded": e.detail} if e.discarded else {}),
+        "n": record.number,
+        "action": record.verb,
+        "id": record.id,
+        "kind": record.kind,
+        "src": record.src,
+        "dst": record.dst or record.pid,
+        "fields": json_fields(record.event) if record.event else {},
+        **({"discarded": record.detail} if record.discarded else {}),
     }
 
 

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 
 from playground.protocol import Pid
 from playground.session.causality import VectorClocks, involved_nodes
-from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.step_record import StepRecord
 from playground.session.verbs import StepVerb
 from playground.text.styled_text import make_visible
 from playground.values import replace
@@ -34,25 +34,26 @@ def _log_entries(session: Session) -> Iterator[str]:
     log = StepLog(session)
     vectors = VectorClocks(pids)
     for n in range(1, session.state.step + 1):
-        event = log[n].event
+        record = log[n].record
         cause = log[n].cause
-        vectors.add(event, cause)
-        for pid in involved_nodes(event, pids):
+        vectors.add(record, cause)
+        for pid in involved_nodes(record, pids):
             vector = zip(pids, vectors.of(n, pid), strict=True)
             clock = {make_visible(node): count for node, count in vector if count}
-            description = make_visible(_describe(event, pid))
+            description = make_visible(_describe(record, pid))
             yield f"{make_visible(pid)} {json.dumps(clock)}\n{description}\n"
 
 
-def _describe(event: StepRecord, pid: Pid) -> str:
+def _describe(record: StepRecord, pid: Pid) -> str:
     """Describe the delivered message or the command, and its effects at this node."""
-    if event.action is StepVerb.DELIVER and event.what:
-        parts = [f"{event.id} {format_positional(event.what)}"]
+    if record.verb is StepVerb.DELIVER and record.event:
+        parts = [f"{record.id} {format_positional(record.event)}"]
     else:
-        parts = [event.command]
-    if event.note:
-        parts.append(event.note)
-    if sent := tuple(flight for flight in event.sent if flight.envelope.src == pid):
-        parts.append(replace(event, sent=sent).sends)
-    parts += [f"outputs {format_positional(output)}" for node, output in event.told if node == pid]
+        parts = [record.command]
+    if record.note:
+        parts.append(record.note)
+    if sent := tuple(flight for flight in record.sent if flight.envelope.src == pid):
+        parts.append(replace(record, sent=sent).sends)
+    outputs = (output for node, output in record.outputs if node == pid)
+    parts += [f"outputs {format_positional(output)}" for output in outputs]
     return " · ".join(parts)

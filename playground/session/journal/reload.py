@@ -288,14 +288,14 @@ class ReloadedSession:
         yield from execute_all(self.session, commands, refuse, done)
 
     def _run_script_step(self, playback: Playback, done: int) -> Slices[None]:
-        if playback.done == playback.total:  # the edit removed steps
+        if playback.position == playback.total:  # the edit removed steps
             return
         task = playback.begin()
         while not task.over:
             task.run_for(SLICE_SECONDS)
             yield done + task.done
         self.unmet += [each for each in playback.finish(task).expectations if not each.ok]
-        self.lines.append(f"{SCRIPT_PREFIX}{playback.done} {playback.first}")
+        self.lines.append(f"{SCRIPT_PREFIX}{playback.position} {playback.began_after}")
 
     def _renumber(self, entry: TranscriptEntry) -> c.Command:
         """Return a command, with the id that its message has in the new session."""

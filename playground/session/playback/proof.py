@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from playground.notation import commands as c
 from playground.notation.grammar import parse
-from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.step_record import StepRecord
 from playground.session.verbs import StepVerb
 from playground.values import replace
 
@@ -15,18 +15,19 @@ def find_proof_step(session: Session, wanted: str, before: int) -> int | None:
     "crash p1", or None. Raises BadInput if the line is invalid.
     """
     command = parse(wanted)
-    events = session.past(range(1, before + 1))
-    return max((e.n for e in events if _matches_command(session, e, command)), default=None)
+    records = session.past(range(1, before + 1))
+    matching = (record.number for record in records if _matches_command(session, record, command))
+    return max(matching, default=None)
 
 
-def _matches_command(session: Session, event: StepRecord, command: c.Command) -> bool:
+def _matches_command(session: Session, record: StepRecord, command: c.Command) -> bool:
     """Check whether a step is one that an author may mean by this command.
 
     A pattern of messages is matched like in a script. Any other command may be an abbreviation: it
     gives the first words of the step's own, as `ask p1 Propose` does of `ask p1 Propose value=A`.
     """
     if not isinstance(command, c.SelectingCommand) or command.which.id:
-        return event.command == str(command) or event.command.startswith(f"{command} ")
+        return record.command == str(command) or record.command.startswith(f"{command} ")
     # A step records its message as it is after an edit or a replay.
     match command:
         case c.MessageCommand(word, which):
@@ -37,5 +38,5 @@ def _matches_command(session: Session, event: StepRecord, command: c.Command) ->
         case c.ReplayCommand(which, to):
             verb = StepVerb.REPLAY
             which = replace(which, dsts=(to,) if to else which.dsts)
-    envelope = event.envelope if event.action is verb else None
+    envelope = record.envelope if record.verb is verb else None
     return envelope is not None and session.resolver.means(which, envelope)

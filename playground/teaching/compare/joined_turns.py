@@ -20,13 +20,13 @@ class JoinedTurns:
     @property
     def _follows_script(self) -> bool:
         """Whether every turn so far has been a whole step of the script."""
-        return self._lanes.done == len(self._lanes.turns)
+        return self._lanes.position == len(self._lanes.turns)
 
     @property
     def continues(self) -> bool:
         """Whether the next step follows at once. A refusal or a failed expectation must be seen."""
         lanes = self._lanes
-        if not (self._follows_script and self.joining.is_joined(lanes.done)):
+        if not (self._follows_script and self.joining.is_joined(lanes.position)):
             return False
         is_refused = any(lanes.turns[-1].refused.values())
         return not is_refused and all(each.ok for _, each in lanes.rows[-1].expectations)

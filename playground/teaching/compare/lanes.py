@@ -108,19 +108,19 @@ class SideBySide:
         return len(self.comparison.step)
 
     @property
-    def done(self) -> int:
+    def position(self) -> int:
         """The number of completed steps of the script."""
         return sum(1 for turn in self.turns if turn.complete)
 
     @property
     def over(self) -> bool:
         """Whether the lesson's last step has been completed. A tail may remain."""
-        return self.done >= self.numbering.last
+        return self.position >= self.numbering.last
 
     @property
     def place(self) -> str:
         """The position in the script, such as "5b of 6"."""
-        return self.numbering.place(self.done)
+        return self.numbering.place(self.position)
 
     def list_nodes(self) -> list[str]:
         return [pid for session in self.sessions.values() for pid in session.world.nodes]
@@ -136,12 +136,12 @@ class SideBySide:
     def play(self, until: Until | None = None) -> Iterator[ComparisonRow]:
         """Play the script up to the step or part `until`, yielding a row for each part."""
         end = self.numbering.count(until)
-        while self.done < end:
+        while self.position < end:
             yield self.next()
 
-    def replay(self, done: int, detour: Iterable[str]) -> None:
-        """Play `done` steps, and then commands, of which "" is a further step. Raises BadInput."""
-        while self.done < min(done, self.total):
+    def replay(self, position: int, detour: Iterable[str]) -> None:
+        """Play to `position`, and then commands, of which "" is a further step. Raises BadInput."""
+        while self.position < min(position, self.total):
             self.next()
         for line in detour:
             self.finish(self.begin(line or None))
@@ -156,7 +156,7 @@ class SideBySide:
         A command runs in all lanes, with each lane's `$words`. If it is invalid or every lane
         refuses it, it has no effect.
         """
-        if line is None and self.done == self.total:
+        if line is None and self.position == self.total:
             raise BadInput("the script has ended")
         if line == PLAY_ON:
             settles = self.has_partition()  # its sides show no messages, and so no waves
@@ -164,8 +164,8 @@ class SideBySide:
             runs = {name: [str(wave)] if wave else [] for name, wave in waves.items()}
             return take_turn(line, self.sessions, runs, scripted=False)
         if line is None:
-            written = self.comparison.step[self.done].do
-            heading = f"step {self.numbering.label(self.done + 1)} of the script"
+            written = self.comparison.step[self.position].do
+            heading = f"step {self.numbering.label(self.position + 1)} of the script"
         else:
             written = line.split("\n")
             heading = line
@@ -181,7 +181,7 @@ class SideBySide:
         A stopped step of the script keeps its effects but does not count as done. Raises BadInput
         if every lane refuses a typed command.
         """
-        done = self.done
+        position = self.position
         turn = turning.finish()
         assert turn is not None, "even a stopped task has a result"
         self.turns.append(turn)
@@ -194,18 +194,20 @@ class SideBySide:
             name: summarize(session, refused[name], earlier.get(name))
             for name, session in self.sessions.items()
         }
-        self.rows.append(self._row_for(done, turn, views))
+        self.rows.append(self._row_for(position, turn, views))
         return self.rows[-1]
 
-    def _row_for(self, done: int, turn: LaneTurn, views: dict[str, LaneSummary]) -> ComparisonRow:
+    def _row_for(
+        self, position: int, turn: LaneTurn, views: dict[str, LaneSummary]
+    ) -> ComparisonRow:
         """Build a turn's row, checking the expectations if it completed a step of the script.
 
-        `done` is the number of steps that were complete before the turn.
+        `position` is the number of steps that were complete before the turn.
         """
         if not turn.complete:
-            return ComparisonRow(done, turn.heading, views, [])
-        step = self.comparison.step[done]
-        shown_number = self.numbering.number(done + 1)  # which the parts of a step share
+            return ComparisonRow(position, turn.heading, views, [])
+        step = self.comparison.step[position]
+        shown_number = self.numbering.number(position + 1)  # which the parts of a step share
         compared: list[tuple[str, Expectation]] = []
         for name in self.sessions:
             compared += self._compare(name, step.expect.get(name, {}), shown_number)
@@ -214,7 +216,7 @@ class SideBySide:
         costs = {}
         if measures := list_measures(step):
             costs = {name: format_cost(run.state, measures) for name, run in self.sessions.items()}
-        return ComparisonRow(done + 1, step.say, views, compared, costs)
+        return ComparisonRow(position + 1, step.say, views, compared, costs)
 
     def _compare(
         self, name: str, table: dict[str, Any], number: int
@@ -257,7 +259,7 @@ class SideBySide:
         """Return what can be checked where the script has stopped. Before its end, the final
         expectations do not apply yet, but an unexpected bug counts.
         """
-        if self.done == self.total:
+        if self.position == self.total:
             return self.end()
         return [each for lane in self.lanes for each in self._find_surprises(lane)]
 

@@ -21,9 +21,9 @@ from playground.catalog.comparison import ComparisonStep
 from playground.catalog.scenario import ScenarioStep
 from playground.core import Envelope
 from playground.protocol import Pid
-from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.step_record import StepRecord
 from playground.session.verdicts import quick_verdicts
 from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.slides.diagram.events import RunStep

@@ -47,7 +47,7 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
     """Return an SVG of a script as far as it has been played, with each run below its name."""
     check_figures(script)
     titles = [script.scenario.title] if isinstance(script, Playback) else [*script.titled]
-    steps = list_steps(script)[: script.done]
+    steps = list_steps(script)[: script.position]
     elements: list[Element] = []
     y = SPACING
     whole = ScenarioStep(" ".join(step.say for step in steps))  # the script as a single step

@@ -12,8 +12,8 @@ from playground.core import Envelope
 from playground.notation.value_types import types_in
 from playground.protocol import Message, Pid, Role, Signed
 from playground.protocol.typed_values import arguments_of, class_of, has_type
-from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.step_record import StepRecord
 from playground.session.verbs import StepVerb
 from playground.text.docstrings import read_docstring
 from playground.text.signatures import format_labelled
@@ -145,7 +145,7 @@ def _collect_options(
     """
     step = forger.session.state.step
     past = [*forger.session.past(range(max(1, step - LOOKBACK_STEPS + 1), step + 1))]
-    sent = [flight for event in past for flight in event.sent]
+    sent = [flight for record in past for flight in record.sent]
     found = dict[Pid, Options]()
     delivered = _delivered_messages(past, traitors, kind)
     for dst in _list_receivers(forger, traitors, kind):
@@ -226,7 +226,7 @@ def _delivered_messages(
     past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]
 ) -> Texts:
     """Return the traitors' messages of this kind that each node has received."""
-    envelopes = (event.envelope for event in past if event.action is StepVerb.DELIVER)
+    envelopes = (record.envelope for record in past if record.verb is StepVerb.DELIVER)
     arrived = [e for e in envelopes if e and e.src in traitors and type(e.message) is kind]
     names = name_messages([*dict.fromkeys(e.message for e in arrived)])
     found = Texts()

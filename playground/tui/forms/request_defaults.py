@@ -58,7 +58,7 @@ def _would_act(session: Session, pid: Pid) -> bool:
     if request is None or _names_node(request, pid):
         return False
     trial = try_at_node(session, session.state, core.Ask(pid, request))
-    if trial.step is None:
+    if trial.record is None:
         return session.protocol.hosts_program(session.world, pid)  # which cannot be tried
     tried = trial.after.requests[-1]
     rule = reply_rule(tried.reply) if tried.reply else None

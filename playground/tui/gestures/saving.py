@@ -76,7 +76,7 @@ class SaveGestures(GesturePart):
         if script := self.opened.playback:
             is_own = stored_names.is_path(stored_names.name_script(script.file.path))
             # A step that fails to replay also leaves the script, but then the file needs a fix.
-            if is_own and (script.left is None or self.opened.unreplayed):
+            if is_own and (script.diverged_after is None or self.opened.unreplayed):
                 return self._edit(editor, script.file.path)
         task = self.opened.begin_save(self._unused_name())
 

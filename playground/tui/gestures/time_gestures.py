@@ -59,7 +59,7 @@ class TimeGestures(GesturePart):
         """
         selected = self.play.selected_step
         step = self.session.state.step
-        since = self.opened.began if selected in (None, step) else selected
+        since = self.opened.previous_end if selected in (None, step) else selected
         self._dialogs.open_form(
             faults.changes_form, {"since": str(since)}, self._preview_differences
         )

@@ -30,8 +30,8 @@ class CommandLog:
         """Log the most recent steps, and start listening for commands."""
         self._logged = self._opened.session.state.step
         first = max(1, self._logged - MAX_EARLIER_STEPS)
-        for event in self._opened.session.past(range(first, self._logged + 1)):
-            self._log.add(_draw_command(event.command))
+        for record in self._opened.session.past(range(first, self._logged + 1)):
+            self._log.add(_draw_command(record.command))
         self._opened.session.listeners.append(self._on_command)
 
     def end(self) -> None:
@@ -53,9 +53,9 @@ class CommandLog:
             lines.append(line((f"  {step - self._logged} events", "dim")))
         else:
             for number in range(self._logged + 1, step + 1):
-                event = self._steps[number].event
-                effects = make_visible(summarize_step(event))
-                lines.append(line((f"  {number} ", "dim"), effects or make_visible(event.command)))
+                record = self._steps[number].record
+                effects = make_visible(summarize_step(record))
+                lines.append(line((f"  {number} ", "dim"), effects or make_visible(record.command)))
         self._logged = step
         self._log.add(*lines)
 

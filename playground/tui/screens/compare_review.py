@@ -24,7 +24,7 @@ class CompareReview(Compare):
     def sync(self) -> None:
         super().sync()
         lanes = self.side_by_side
-        if lanes.done == self.review.asked.done and self.narrator.question is not None:
+        if lanes.position == self.review.asked.position and self.narrator.question is not None:
             title = line((f" {make_visible(lanes.comparison.title)}", "strong"))
             self.query_one(Title).set_content(title, line(f"{self.review.heading} "))
 

@@ -54,14 +54,14 @@ class ViewActions:
         session = self.play.opened.session
         flights = selection.marked()
         if diagram.has_focus and diagram.step:
-            text = diagram.step_log[diagram.step].event.command
+            text = diagram.step_log[diagram.step].record.command
         elif selection.node is not None:
             view = node_view(selection.node, None, session.state)
             text = "\n".join(f"{view.pid}.{row.name} = {row.now}" for row in view.fields)
         elif self.play.panes.log.has_focus or not flights:
             step = session.state.step
             past = session.past(range(max(1, step - MAX_COPIED_STEPS + 1), step + 1))
-            text = "\n".join(event.command for event in past)
+            text = "\n".join(record.command for record in past)
         else:
             text = "\n".join(spell_envelope(flight.envelope) for flight in flights)
         self.play.app.copy_to_clipboard(text)

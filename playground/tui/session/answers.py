@@ -40,7 +40,7 @@ class StoredAnswer(msgspec.Struct):
     """A line of the record.
 
     time  keeps equal answers apart when a browser merges its tabs
-    done  tells equal questions in the parts of one step apart, as in `LessonQuestion`
+    done  the question's `position`, which tells equal ones in the parts of one step apart
     """
 
     lesson: str
@@ -53,7 +53,7 @@ class StoredAnswer(msgspec.Struct):
 
 
 class LessonQuestion(NamedTuple):
-    """A question, and where it is asked: in step `step`, at position `done` of the script.
+    """A question, and where it is asked: in step `step`, at `position` of the script.
 
     A position counts the `[[step]]` tables of the file, several of which may be parts of one step.
 
@@ -62,7 +62,7 @@ class LessonQuestion(NamedTuple):
 
     script: Path
     step: int
-    done: int
+    position: int
     question: Question
     right: bool | None = None
 
@@ -71,11 +71,13 @@ class LessonQuestion(NamedTuple):
         return self.right is False
 
 
-def record_answer(script: Path, step: int, question: Question, chosen: str, done: int = 0) -> None:
+def record_answer(
+    script: Path, step: int, question: Question, chosen: str, position: int = 0
+) -> None:
     """Add an answer to the record. Raises OSError."""
     now = datetime.now(UTC).isoformat()
     answer = StoredAnswer(
-        record_name(script), step, question.question, question.answer, chosen, now, done
+        record_name(script), step, question.question, question.answer, chosen, now, position
     )
     append_line(data_folder() / ANSWERS_FILE, json.dumps(msgspec.to_builtins(answer)))
 
@@ -104,12 +106,12 @@ class AnswerRecord:
         reworded: dict[int, bool] = {}
         for answer in self._answers.get(record_name(script), ()):
             if asked := _find_same(answer, questions):
-                same[asked.done] = answer.chosen == answer.answer
+                same[asked.position] = answer.chosen == answer.answer
             elif asked := _find_reworded(answer, questions):
-                reworded[asked.done] = answer.chosen == answer.answer
+                reworded[asked.position] = answer.chosen == answer.answer
         # Both map a question's position to whether its latest answer was right.
         results = reworded | same  # an answer to the present wording wins
-        return [asked._replace(right=results.get(asked.done)) for asked in questions]
+        return [asked._replace(right=results.get(asked.position)) for asked in questions]
 
     def list_missed(self) -> list[LessonQuestion]:
         """Return the missed questions of all lessons, in the order in which these were begun."""
@@ -136,8 +138,8 @@ def _read_questions(script: Path, *_version: int) -> tuple[LessonQuestion, ...]:
     tables: Sequence[ScenarioStep | ComparisonStep] = load_script(script).step
     numbering = Numbering(tables)
     return tuple(
-        LessonQuestion(script, numbering.number(done), done, table.ask)
-        for done, table in enumerate(tables[: numbering.last], 1)
+        LessonQuestion(script, numbering.number(position), position, table.ask)
+        for position, table in enumerate(tables[: numbering.last], 1)
         if table.ask
     )
 
@@ -147,7 +149,7 @@ def _find_same(answer: StoredAnswer, questions: Sequence[LessonQuestion]) -> Les
 
     def measure_distance(asked: LessonQuestion) -> tuple[int, bool, int]:
         has_other_answer = asked.question.answer != answer.answer
-        return abs(asked.step - answer.step), has_other_answer, abs(asked.done - answer.done)
+        return abs(asked.step - answer.step), has_other_answer, abs(asked.position - answer.done)
 
     wording = answer.question.split()
     same = (asked for asked in questions if asked.question.question.split() == wording)

@@ -35,7 +35,7 @@ class ComparisonNarrator(RulesNarrator):
 
     @property
     def _done(self) -> int:
-        return self._lanes.done
+        return self._lanes.position
 
     def _list_protocols(self) -> list[ProtocolFile]:
         return [session.protocol for session in self._lanes.sessions.values()]
@@ -44,13 +44,13 @@ class ComparisonNarrator(RulesNarrator):
         return self._rules.list_all(self._answered_up_to)
 
     @property
-    def left(self) -> int | None:
+    def diverged_after(self) -> int | None:
         """The number of steps executed before the comparison diverged from its script, or None."""
         return next((n for n, turn in enumerate(self._lanes.turns) if not turn.complete), None)
 
     @property
     def withheld(self) -> Line:
-        if self.left is not None:
+        if self.diverged_after is not None:
             return divergence_line()
         met = all(e.ok for row in self._lanes.rows[-1:] for _, e in row.expectations)
         return () if met else CONTRADICTION_LINE
@@ -58,7 +58,7 @@ class ComparisonNarrator(RulesNarrator):
     def _describe_last_turn(self) -> Line:
         lanes = self._lanes
         turn = lanes.turns[-1]
-        commands = lanes.comparison.step[lanes.done - 1].do if turn.complete else []
+        commands = lanes.comparison.step[lanes.position - 1].do if turn.complete else []
         done = " · ".join(commands)
         if not done or "$" in done:  # a $word means something else in each lane
             done = turn.heading.replace("\n", " · ")
@@ -76,12 +76,12 @@ class ComparisonNarrator(RulesNarrator):
         if sheet := self.sheet:
             return sheet.draw()
         comparison = self._lanes.comparison
-        done = self._lanes.done
+        position = self._lanes.position
         if self.concluded:
             return conclusion_lines(self._lesson)
-        if not done:
+        if not position:
             return [self._introduce_lanes()]
-        return parse_paragraphs(comparison.step[done - 1].say)
+        return parse_paragraphs(comparison.step[position - 1].say)
 
     @property
     def _is_over(self) -> bool:
@@ -92,7 +92,7 @@ class ComparisonNarrator(RulesNarrator):
         return self._lanes.comparison.lesson
 
     def _find_question(self) -> tuple[Question | None, int]:
-        done = self._lanes.done
-        if not done or self.withheld:
+        position = self._lanes.position
+        if not position or self.withheld:
             return None, 0
-        return self._lanes.comparison.step[done - 1].ask, done
+        return self._lanes.comparison.step[position - 1].ask, position

@@ -44,11 +44,12 @@ class Divergence:
         playback = self._playback
         if not playback.total or playback.scenario.challenge is not None:
             return ()  # a challenge narrates its task, which the user's moves do not change
-        if playback.left is not None:
-            return () if self._matches(playback.left) and not self.failed else divergence_line()
+        if playback.diverged_after is not None:
+            is_as_scripted = self._matches(playback.diverged_after) and not self.failed
+            return () if is_as_scripted else divergence_line()
         # The run has not left the script, so any later events are those of the script's next step.
-        if playback.passed:
-            label = playback.numbering.label(playback.done + 1)
+        if playback.is_past_step:
+            label = playback.numbering.label(playback.position + 1)
             partly = f"Step {label} of the script is partly undone. "
             return line(partly, (key_of("next"), "key"), " completes it.")
         return CONTRADICTION_LINE if self.failed else ()
@@ -68,37 +69,35 @@ class Divergence:
     def _position(self) -> tuple[Branch, int, int]:
         """The branch that stores the current step, that step, and the position in the script."""
         history = self._playback.session.history
-        return history.branch.owner(history.step), history.step, self._playback.done
+        return history.branch.owner(history.step), history.step, self._playback.position
 
     def _check(self) -> list[Expectation]:
         """Evaluate the current step's expectations, and return those that are not met."""
         session = self._playback.session
-        done = self._playback.done
-        table = self._playback.scenario.step[done - 1].expect if done else {}
+        position = self._playback.position
+        table = self._playback.scenario.step[position - 1].expect if position else {}
         results = []
         for what, expected in flatten(session, table):
             try:
-                results += compare(session, done, what, expected)
+                results += compare(session, position, what, expected)
             except BadInput as error:  # such as a field of a traitor's strategy
-                results.append(Expectation(done, what, str(expected), error.sentence, False))
+                results.append(Expectation(position, what, str(expected), error.sentence, False))
         return [e for e in results if not e.ok]
 
-    def _matches(self, left: int) -> bool:
+    def _matches(self, diverged_after: int) -> bool:
         """Check whether the current world equals the one that the script alone would produce.
 
-        `left` is the session step after which the run left the script. Duplicates of messages in
-        flight are ignored.
+        Duplicates of messages in flight are ignored.
         """
         playback = self._playback
         session = playback.session
         if session.state.step > MAX_COMPARED_STEPS:
             return False
         try:
-            current_step_began = playback.first  # a session step, like `left`
-            if current_step_began > left:  # the script has continued since the run left it
+            if playback.began_after > diverged_after:  # the script has continued since then
                 scripted = self._replay_script()
             else:  # the run itself has been in the script's world
-                scripted = session.history.at(left).world
+                scripted = session.history.at(diverged_after).world
         except BadInput:
             return False
         world = session.world
@@ -110,7 +109,7 @@ class Divergence:
         """Replay the script alone up to the current step."""
         if self._replay is None:
             self._replay = Playback(self._playback.file, again=False)
-        while len(self._replayed) < self._playback.done:
+        while len(self._replayed) < self._playback.position:
             self._replay.skip()
             self._replayed.append(self._replay.session.world)
-        return self._replayed[self._playback.done - 1]
+        return self._replayed[self._playback.position - 1]

@@ -19,22 +19,22 @@ class Hints:
     def have_begun(self) -> bool:
         """Whether a challenge has been set up, so that its script has nothing left but hints."""
         script = self._challenge
-        return script is not None and script.done > 0 and not self._opened.has_commands
+        return script is not None and script.position > 0 and not self._opened.has_commands
 
     @property
     def left(self) -> int:
         script = self._challenge
         if script is None or not self.have_begun:
             return 0
-        return max(script.numbering.last - script.done, 0)
+        return max(script.numbering.last - script.position, 0)
 
     @property
     def is_showing(self) -> bool:
         """Whether the current step is a hint."""
         script = self._challenge
-        if script is None or script.done < 2:  # the first step is never a hint
+        if script is None or script.position < 2:  # the first step is never a hint
             return False
-        return not script.scenario.step[script.done - 1].do
+        return not script.scenario.step[script.position - 1].do
 
     def describe(self) -> str:
         """Say how many hints are left, or return "" if none is left or on the screen."""

@@ -72,7 +72,7 @@ class IdleVerdicts:
         """Return the verdicts and the notes for the bar, which are fewer while `asking`."""
         rows = self.list_rows()
         script = self._opened.playback
-        played = script.scenario.step[: script.done] if script else ()
+        played = script.scenario.step[: script.position] if script else ()
         if self._opened.script_is_next:
             tables = [step.expect for step in played[-1:]]
             rows = defer_to_script(rows, list_expected_failures(self._session.properties, tables))

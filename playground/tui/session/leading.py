@@ -45,12 +45,12 @@ def publish_run(
     script = opened.playback
     place = _add_question(_make_place(opened.place, script.file.path if script else None), narrator)
     if script is not None:
-        done = script.done
-        left = script.left
-        if left is not None:  # count only the steps that had ended when the run left the script
+        position = script.position
+        diverged_after = script.diverged_after
+        if diverged_after is not None:  # count only the steps that had ended by then
             last_events = (events.stop - 1 for events, _ in script.executed)
-            done = sum(1 for last in last_events if last <= left)
-        place = place._replace(step=done, diverged=left is not None)
+            position = sum(1 for last in last_events if last <= diverged_after)
+        place = place._replace(step=position, diverged=diverged_after is not None)
     with suppress(OSError, BadInput):
         if journal := _share_journal(opened.journal):
             place = place._replace(journal=str(journal), size=journal.stat().st_size)
@@ -85,10 +85,10 @@ def publish_lanes(
     """Publish a comparison. It has no journal, so followers play its script and then its *detour*:
     the commands since it left the script, with "" for a further step of the script.
     """
-    done = lanes.done if narrator.left is None else narrator.left
-    detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
+    position = lanes.position if narrator.diverged_after is None else narrator.diverged_after
+    detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[position:])
     place = _add_question(_make_place(part, lanes.path), narrator)
-    publish(place._replace(step=done, detour=detour, look=look, presented=presented))
+    publish(place._replace(step=position, detour=detour, look=look, presented=presented))
 
 
 def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:

@@ -41,13 +41,13 @@ MAX_SHORT_LENGTH = 51
 """The total width up to which choices share a line; every narration pane is wider."""
 
 
-def recap(script: Scenario | Comparison, done: int) -> list[Line]:
-    """Summarize the steps that were skipped, if the script opens at step `done`."""
-    if not script.start or done != Numbering(script.step).count(script.start):
+def recap(script: Scenario | Comparison, position: int) -> list[Line]:
+    """Summarize the steps that were skipped, if the script opens at `position`."""
+    if not script.start or position != Numbering(script.step).count(script.start):
         return []
-    if not (done > 1 or script.recap):
+    if not (position > 1 or script.recap):
         return []
-    commands = " · ".join(each for step in script.step[: done - 1] for each in step.do)
+    commands = " · ".join(each for step in script.step[: position - 1] for each in step.do)
     fallback = line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
     first, *rest = parse_paragraphs(script.recap) or [fallback]
     return [line(("So far: ", "now"), *first), *rest]
@@ -129,13 +129,14 @@ def docstring_lines(protocol: ProtocolFile) -> list[Line]:
     return lines
 
 
-def trace_lines(answer: SearchReport, done: int) -> list[Line]:
+def trace_lines(answer: SearchReport, position: int) -> list[Line]:
     """Describe a position in a search's trace: the last step and the next one."""
     total = len(answer.sentences)
     head = line((make_visible(answer.head), "bad" if answer.bug else "strong"))
-    lines = [style_prose(answer.sentences[done - 1])] if done else [head]
-    if done < total:
-        following = (make_visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
+    lines = [style_prose(answer.sentences[position - 1])] if position else [head]
+    if position < total:
+        command = make_visible(answer.lines[position])
+        following = (command, "code"), (f", {position + 1} of {total}", "dim")
         return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]
     grounds = [line((make_visible(each.text), "dim")) for each in answer.grounds]
     back = line((f"{key_of('undo')} ", "key"), "goes back, event by event.")

@@ -32,7 +32,7 @@ class Review:
     @property
     def until(self) -> Until:
         """The step or part at which the question is open. Raises BadInput."""
-        return Numbering(load_script(self.asked.script).step).until(self.asked.done)
+        return Numbering(load_script(self.asked.script).step).until(self.asked.position)
 
     @property
     def following(self) -> Review | None:
@@ -58,10 +58,11 @@ class Review:
 
     def retell(self) -> list[Line]:
         """Return the narration before the question's own, step by step. Raises BadInput."""
-        tables = load_script(self.asked.script).step[: self.asked.done - 1]
+        tables = load_script(self.asked.script).step[: self.asked.position - 1]
         told = (parse_paragraphs(table.say) for table in tables if table.say.strip())
         return join_pages(told)
 
     def _list_still_missed(self) -> list[int]:
-        missed = {(asked.script, asked.done) for asked in AnswerRecord().list_missed()}
-        return [n for n, asked in enumerate(self.questions) if (asked.script, asked.done) in missed]
+        missed = {(asked.script, asked.position) for asked in AnswerRecord().list_missed()}
+        places = ((asked.script, asked.position) for asked in self.questions)
+        return [n for n, place in enumerate(places) if place in missed]

@@ -18,7 +18,7 @@ class ReviewNarrator(ScriptNarrator):
 
     @property
     def _is_at_question(self) -> bool:
-        return self._playback.done == self._review.asked.done and self.question is not None
+        return self._playback.position == self._review.asked.position and self.question is not None
 
     @property
     def heading(self) -> str:
@@ -26,7 +26,7 @@ class ReviewNarrator(ScriptNarrator):
 
     @property
     def opens_midway(self) -> bool:
-        return self._is_at_question and self._playback.done > 1
+        return self._is_at_question and self._playback.position > 1
 
     @property
     def hint(self) -> str:

@@ -67,8 +67,8 @@ def find_score_page(file: CourseFile, week: int, record: AnswerRecord) -> ScoreP
     counted = set()  # a lesson may be in several parts, and its questions count for the first
     for place, script in lessons:
         own = [asked for asked in record.grade(script) if _counts(asked, place)]
-        new = tuple(asked for asked in own if (asked.script, asked.done) not in counted)
-        counted |= {(asked.script, asked.done) for asked in new}
+        new = tuple(asked for asked in own if (asked.script, asked.position) not in counted)
+        counted |= {(asked.script, asked.position) for asked in new}
         if new:
             parts.append((place, new))
     score = WeekScore(tuple(parts))

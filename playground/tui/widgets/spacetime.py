@@ -180,10 +180,10 @@ class SpaceTime(CursorLines):
     def describe(self, columns: int) -> tuple[str, list[Line]]:
         """Return a title and a description of the highlighted row."""
         if self.size_of_row == 1:
-            event = self.step_log[self.step].event
+            record = self.step_log[self.step].record
             before = self.step_log.state(self.step - 1)
             action = self._session.history.action(self.step)
-            return f"event {self.step}", past_lines(event, before, action, columns)
+            return f"event {self.step}", past_lines(record, before, action, columns)
         span = self._span(self.cursor)
         return f"events {span.first} to {span.last}", span_lines(span, self.lanes.pids)
 

@@ -1,9 +1,8 @@
 """The sentences around the stage: what has just happened, and what `enter` would do.
 
-In a `StepRecord`, `done` is the session action, and `action` its verb. `what` is the message, timer
-or input concerned. A selection's `due` is the step that must come next
-because no message can arrive, such as a timeout. A *wave* is a group of events that a lesson shows
-together, on the way to the result of one of its steps.
+A selection's `due` is the step that must come next because no message can arrive, such as a
+timeout. A *wave* is a group of events that a lesson shows together, on the way to the result of one
+of its steps.
 """
 
 from __future__ import annotations
@@ -26,10 +25,10 @@ from playground.nouns import format_count
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
-from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.spelling import spell, spell_links
 from playground.session.state import InFlightMessage, State
+from playground.session.step_record import StepRecord
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -72,69 +71,71 @@ def draw_headline(log: StepLog, state: State, since: int, columns: int) -> Line:
 
 
 def _describe_logged(log: StepLog, step: int, columns: int) -> Line:
-    return describe_step(log[step].event, log.state(step - 1), log.state(step), columns)
+    return describe_step(log[step].record, log.state(step - 1), log.state(step), columns)
 
 
-def describe_step(step: StepRecord, before: State, after: State, columns: int) -> Line:
+def describe_step(record: StepRecord, before: State, after: State, columns: int) -> Line:
     """Say within `columns` what the step between two states was, and what came of it."""
-    note = f"; {make_visible(step.plain_note)}" if step.note else ""
+    note = f"; {make_visible(record.plain_note)}" if record.note else ""
     ending = line((note, "warn"), ".")
     room = columns - line_width(ending)
-    if step.action is StepVerb.TICK:
+    if record.verb is StepVerb.TICK:
         opening = line(f"Round {before.ticks} ended" if before.ticks else "Round 1 began")
-        outcome = fit_facts(list_facts(step, before, after), room - line_width(opening) - len(": "))
+        facts = list_facts(record, before, after)
+        outcome = fit_facts(facts, room - line_width(opening) - len(": "))
         cells = line(*opening, ": " if outcome else "", *outcome)
-    elif cause := _find_cause(step):
-        facts = list_facts(step, before, after)
-        is_idle_timer = isinstance(step.done, Fire) and not (facts or step.changes or step.note)
-        if is_idle_timer or describe_no_change(step):
+    elif cause := _find_cause(record):
+        facts = list_facts(record, before, after)
+        has_effect = facts or record.changes or record.note
+        is_idle_timer = isinstance(record.action, Fire) and not has_effect
+        if is_idle_timer or describe_no_change(record):
             facts = [StepFact(OUTPUT, "changed", line("nothing"), nodes=cause.nodes)]
         cells = fit_facts(facts, room, cause) or line(
             (cause.nodes, "name"), f" {cause.verb} ", *cause.brief
         )
     else:
-        cells = _describe_intervention(step, room)
+        cells = _describe_intervention(record, room)
     return elide_line(cells + ending, columns)
 
 
-def _find_cause(step: StepRecord) -> StepFact | None:
+def _find_cause(record: StepRecord) -> StepFact | None:
     """Return what made a node act, or None if no handler was to run in this step."""
-    label = event_text(step.what) if step.what else ""
-    label = label.removesuffix(f"{SEPARATOR}by {step.src}")  # "from p1" follows
+    label = event_text(record.event) if record.event else ""
+    label = label.removesuffix(f"{SEPARATOR}by {record.src}")  # "from p1" follows
     spelt = line((label, "strong"))
-    brief = line((step.kind or "", "strong"))
-    match step.done:
+    brief = line((record.kind or "", "strong"))
+    match record.action:
         case MessageAction("deliver"):
-            spelt += line(f" from {step.src}")
-            brief += line(f" from {step.src}")
-        case Ask(_, Oracle(who)) if step.action is not StepVerb.ASK:
+            spelt += line(f" from {record.src}")
+            brief += line(f" from {record.src}")
+        case Ask(_, Oracle(who)) if record.verb is not StepVerb.ASK:
             spelt = brief = line(who)
         case Ask() if width(label) <= MAX_VALUE_COLUMNS:  # no preview has shown its content
             brief = spelt
-        case Fire() if is_choice(step.done):  # its name alone does not say what was chosen
+        case Fire() if is_choice(record.action):  # its name alone does not say what was chosen
             brief = spelt
         case Ask() | Fire() | Recover():
             pass
         case _:
             return None
-    return StepFact(OUTPUT, inflect(step.action).past, spelt, brief, step.pid or "")
+    return StepFact(OUTPUT, inflect(record.verb).past, spelt, brief, record.pid or "")
 
 
-def _describe_intervention(step: StepRecord, columns: int) -> Line:
+def _describe_intervention(record: StepRecord, columns: int) -> Line:
     """Describe a fault, or a change of the time, in the past tense."""
-    did = inflect(step.action).past
-    node = (step.pid or "", "name")
-    match step.done:
-        case MessageAction() | EditInFlight() | ReplayMessage() | Forge() if step.what:
-            fate = f" from {step.src} to {step.dst} {did}"
-            spelt = line((event_text(step.what), "strong"), fate)
+    did = inflect(record.verb).past
+    node = (record.pid or "", "name")
+    match record.action:
+        case MessageAction() | EditInFlight() | ReplayMessage() | Forge() if record.event:
+            fate = f" from {record.src} to {record.dst} {did}"
+            spelt = line((event_text(record.event), "strong"), fate)
             return (
-                spelt if line_width(spelt) <= columns else line((step.kind or "", "strong"), fate)
+                spelt if line_width(spelt) <= columns else line((record.kind or "", "strong"), fate)
             )
         case CrashInStep(_, after):
             return line(node, f" {did} after {format_count(after, 'effect')}")
         case Crash(_, int()):  # a crash point, which is still to come
-            return line(node, f" {describe_node_action(step)}")
+            return line(node, f" {describe_node_action(record)}")
         case Crash() | Corrupt():
             return line(node, f" {did}")
         case Cut(links) | Heal(links) if links:
@@ -143,7 +144,7 @@ def _describe_intervention(step: StepRecord, columns: int) -> Line:
             return line(f"The network {did}")
         case Elapse():
             return line(f"Time {did}")
-    return line(make_visible(phrase_action(step)))
+    return line(make_visible(phrase_action(record)))
 
 
 def describe_wave(log: StepLog, steps: Sequence[int], columns: int) -> list[Line]:

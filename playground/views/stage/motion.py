@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.session.events import StepRecord
+from playground.session.step_record import StepRecord
 from playground.session.transitions import MessageAction
 from playground.session.verbs import StepVerb
 from playground.text.styled_text import Line
@@ -28,13 +28,13 @@ FALL_ROWS = 2
 class Motion:
     """The movement of one wave of steps. The cards already show its result."""
 
-    def __init__(self, old: StageDrawing, new: StageDrawing, *steps: StepRecord) -> None:
+    def __init__(self, old: StageDrawing, new: StageDrawing, *records: StepRecord) -> None:
         self._new = new
-        self._leaving = [move for step in steps if (move := _find_leaving(old, new, step))]
+        self._leaving = [move for record in records if (move := _find_leaving(old, new, record))]
         """The chips that are delivered or lost, each with where it goes."""
-        self._covers = _cover_history(new, first=steps[0].n if steps else 0)
+        self._covers = _cover_history(new, first=records[0].number if records else 0)
         """Bare lifelines that hide the wave's rows of the history until its chips arrive."""
-        self._starts = _find_starts(new, steps)
+        self._starts = _find_starts(new, records)
         """For the keys of each new chip, the column at its sender from which it slides."""
 
     def __bool__(self) -> bool:
@@ -74,9 +74,9 @@ def _cover_history(new: StageDrawing, first: int) -> list[Chip]:
     return [Chip(x=0, y=row.y, lines=(row.empty,), fill="", keys=()) for row in rows]
 
 
-def _find_starts(new: StageDrawing, steps: Sequence[StepRecord]) -> dict[tuple[int, ...], int]:
+def _find_starts(new: StageDrawing, records: Sequence[StepRecord]) -> dict[tuple[int, ...], int]:
     """Return, by the keys of each new chip, the column that centres it on its sender's door."""
-    senders = {flight.key: flight.envelope.src for step in steps for flight in step.sent}
+    senders = {flight.key: flight.envelope.src for record in records for flight in record.sent}
     starts = {}
     for chip in new.chips:
         if senders.keys() >= set(chip.keys):  # these steps have sent all of its messages
@@ -87,21 +87,21 @@ def _find_starts(new: StageDrawing, steps: Sequence[StepRecord]) -> dict[tuple[i
 
 
 def _find_leaving(
-    old: StageDrawing, new: StageDrawing, step: StepRecord
+    old: StageDrawing, new: StageDrawing, record: StepRecord
 ) -> tuple[Chip, Point] | None:
     """Return the chip that a step delivers or drops, and where it goes."""
-    if not isinstance(step.done, MessageAction) or step.dst not in new.doors:
+    if not isinstance(record.action, MessageAction) or record.dst not in new.doors:
         return None
-    chip = next((chip for chip in old.chips if step.done.key in chip.keys), None)
+    chip = next((chip for chip in old.chips if record.action.key in chip.keys), None)
     if chip is None:
         return None
-    if step.action is StepVerb.DELIVER:
-        x, y = new.doors[step.dst]
-        if row := next((line for line in new.past if step.n in line.steps), None):
-            x, y = new.lifelines[step.dst], row.y
+    if record.verb is StepVerb.DELIVER:
+        x, y = new.doors[record.dst]
+        if row := next((line for line in new.past if record.number in line.steps), None):
+            x, y = new.lifelines[record.dst], row.y
         # The chip ends centred on that point, with its last line in that row.
         return chip, (x - chip.columns // 2, y + 1 - len(chip.lines))
-    if step.action is StepVerb.DROP:
+    if record.verb is StepVerb.DROP:
         lost = tuple(tuple((text, "bad") for text, _ in row) for row in chip.lines)
         return chip._replace(lines=lost, fill=""), (chip.x, chip.y + FALL_ROWS)
     return None

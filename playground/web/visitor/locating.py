@@ -55,13 +55,14 @@ def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
 def _link_to_comparison(screen: compare.Compare) -> Link:
     """Return a link that plays the script up to where the run left it, and then the later turns."""
     lanes = screen.side_by_side
-    left_at = screen.narrator.left
-    done = lanes.done if left_at is None else left_at
+    left_at = screen.narrator.diverged_after
+    position = lanes.position if left_at is None else left_at
     has_parts = lanes.numbering.steps != lanes.total  # some step is divided, as into 5a and 5b
     next_command = NEXT_PART_COMMAND if has_parts else NEXT_COMMAND
-    turns = tuple(next_command if turn.complete else turn.heading for turn in lanes.turns[done:])
+    later = lanes.turns[position:]
+    turns = tuple(next_command if turn.complete else turn.heading for turn in later)
     script = _link_to_script(lanes.path, screen.place)
-    return replace(script, until=lanes.numbering.until(done), do=turns)
+    return replace(script, until=lanes.numbering.until(position), do=turns)
 
 
 def locate_run(opened: OpenSession) -> tuple[Link, str]:
@@ -91,8 +92,8 @@ def link_to_run(opened: OpenSession, private: Sequence[str] = ()) -> Link:
         link = replace(_link_to_protocol(session), until=0)
         scripted_events = 0
     else:
-        done, scripted_events = _measure_scripted_prefix(playback)
-        link = replace(link, until=playback.numbering.until(done))
+        position, scripted_events = _measure_scripted_prefix(playback)
+        link = replace(link, until=playback.numbering.until(position))
     if session.state.step - scripted_events > MAX_COMMANDS:
         raise BadInput(f"a link holds at most {MAX_COMMANDS:,} events; save the run instead")
     return replace(link, do=tuple(script_lines(session)[scripted_events:]))
@@ -100,14 +101,14 @@ def link_to_run(opened: OpenSession, private: Sequence[str] = ()) -> Link:
 
 def _measure_scripted_prefix(playback: Playback) -> tuple[int, int]:
     """Return how many steps of the script were played without a gap, and their events."""
-    done = 0
+    position = 0
     events = 0
     for taken, _ in playback.executed:  # `taken` is the range of a script step's events
         if taken.start != events + 1:  # the user has added events of their own
             break
-        done += 1
+        position += 1
         events = taken.stop - 1
-    return done, events
+    return position, events
 
 
 def _link_to_script(path: Path, part: CoursePlace | None) -> Link:

@@ -268,7 +268,7 @@ def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstSc
             _finish(task, deadline)
         finally:
             lanes.finish(task)
-        if line == NEXT_COMMAND and lanes.numbering.is_within_step(lanes.done):
+        if line == NEXT_COMMAND and lanes.numbering.is_within_step(lanes.position):
             # A step may have several parts, and "next" plays all of them.
             take_turn(line, deadline)
 

@@ -245,7 +245,7 @@ def list_accusations(lesson, steps, shares=(0, 0.5, 1)):
     playback = Playback(scenario.load(scenarios.find(lesson)))
     accusations = []
     for until in sorted({ceil(share * playback.total) for share in shares}):
-        while playback.done < until:
+        while playback.position < until:
             playback.next()
         found = take_looks(playback.session, remaining_inputs(playback), steps).finding
         if found and found.kind == "dead_end":

@@ -93,9 +93,9 @@ def list_eventful_folded_steps(found: Counterexample) -> list[int]:
     body = found.script[: len(found.script) - found.ending]
     folded = [step for line in body if line.summary for step in found.session.past(line.steps)]
     return [
-        step.n
+        step.number
         for step in folded
-        if is_harmful(step) or is_choice(step.done) or step.broken or step.n in found.cited
+        if is_harmful(step) or is_choice(step.action) or step.broken or step.number in found.cited
     ]
 
 

@@ -36,12 +36,12 @@ def test_the_place_in_the_script_is_resumed(tmp_path: Path) -> None:
     book = Journal.begin(duel.session, duel, tmp_path)
     for besides in ("drop Promise a1>p1", "bookmark here"):
         duel.next()
-        book.record_script(duel.done, duel.first)
+        book.record_script(duel.position, duel.began_after)
         duel.session.say(besides)
     book.close()
     again = journal.resume(book.path).playback
-    assert again is not None and again.done == 2
-    assert again.executed == duel.executed and again.left == duel.left == 4
+    assert again is not None and again.position == 2
+    assert again.executed == duel.executed and again.diverged_after == duel.diverged_after == 4
 
 
 @posix_only

@@ -156,7 +156,9 @@ do = ["goto b1.3"]
 
 def test_a_script_that_undoes_an_earlier_step_comes_to_its_end() -> None:
     play = playback(BACK)
-    done = [(played.number, play.done, play.left) for played in islice(play.play(), 20)]
+    done = [
+        (played.number, play.position, play.diverged_after) for played in islice(play.play(), 20)
+    ]
     assert done == [(n, n, None) for n in range(1, 7)]
     assert all(e.ok for e in play.end())
 
@@ -165,7 +167,7 @@ def test_after_an_undo_by_hand_the_script_goes_on_from_there() -> None:
     play = playback(BACK)
     list(play.play(3))
     play.session.say("undo")
-    assert play.done == 0
+    assert play.position == 0
     numbers = [played.number for played in islice(play.play(), 20)]
     assert numbers == [1, 2, 3, 4, 5, 6]
 

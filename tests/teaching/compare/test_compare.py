@@ -321,7 +321,7 @@ def test_a_stopped_turn_ends_at_the_same_step_in_all_lanes(tmp_path: Path) -> No
     turning.stop()
     row = two.finish(turning)
     [steps] = {session.state.step for session in two.sessions.values()}
-    assert 200 < steps < 601 and two.done == 0
+    assert 200 < steps < 601 and two.position == 0
     assert (
         two.lines("8") == ["step", f"seed 8 random {steps - 1}"] and row.say == two.lines("8")[-1]
     )
@@ -338,7 +338,7 @@ def test_a_turn_in_slices_equals_a_turn_at_once(tmp_path: Path) -> None:
     while not turning.over:
         turning.run_for(0.001)
     assert turning.done == turning.total == 2 * 602
-    assert parts.finish(turning) == whole.next() and parts.done == whole.done == 1
+    assert parts.finish(turning) == whole.next() and parts.position == whole.position == 1
     for name, session in parts.sessions.items():
         assert session.state == whole.sessions[name].state
         own = parts.copy(name)

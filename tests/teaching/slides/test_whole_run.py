@@ -38,7 +38,7 @@ def test_a_figure_has_every_delivery_and_loads_nothing(name):
     root, subject = draw(name)
     session = subject.playback.session
     steps = session.past(range(1, session.state.step + 1))
-    assert count(root, "delivered") == sum(step.action == "deliver" for step in steps)
+    assert count(root, "delivered") == sum(step.verb == "deliver" for step in steps)
     assert min(int(size) for each in root.iter() if (size := each.get("font-size"))) >= 30
     assert {each.tag.removeprefix(SVG) for each in root.iter()} <= {
         *("svg", "title", "style", "g", "rect", "path", "text", "tspan", "circle", "polygon")

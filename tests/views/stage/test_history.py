@@ -103,7 +103,7 @@ def test_an_outputs_star_is_at_its_own_lifeline_and_no_row_is_shown_in_part(colu
             rows, log = text(drawing), StepLog(session)
             assert rows[drawing.past[0].y][:4].strip() == str(drawing.past[0].steps[-1])
             for y, steps, _ in drawing.past:
-                own = [drawing.lifelines[pid] for n in steps for pid, _ in log[n].event.told]
+                own = [drawing.lifelines[pid] for n in steps for pid, _ in log[n].record.outputs]
                 stars = [found.start() for found in re.finditer("★", rows[y])]
                 assert all(any(abs(star - x) <= 2 for x in own) for star in stars)
 
@@ -189,12 +189,12 @@ def test_every_row_shows_exactly_its_steps_and_the_regions_stay_put(name):
         assert shown == [*range(step - len(shown) + 1, step + 1)] and shown
         assert all("…" in label for label, _ in frame.list_ambiguous())
         for y, steps, _ in drawing.past:
-            events = [log[n].event for n in steps]
-            if events[0].action == "deliver" and rows[y].split()[0].strip("✗").isdigit():
+            events = [log[n].record for n in steps]
+            if events[0].verb == "deliver" and rows[y].split()[0].strip("✗").isdigit():
                 links = {(event.src, event.dst) for event in events}
                 senders, receivers = map(set, zip(*links, strict=True))
                 assert len(links) == len(events) == len(senders) * len(receivers)
-                assert len({event.what for event in events}) == 1
+                assert len({event.event for event in events}) == 1
                 assert all(rows[y][drawing.lifelines[pid]] in "●○★✖" for pid in receivers)
     assert len(stages) == 1
 

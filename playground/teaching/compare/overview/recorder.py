@@ -105,10 +105,11 @@ def take_standing(
     A step without requests or outputs keeps showing those of the last that had any. One in which no
     lane moves, and which checks no field, keeps the fields of the step before.
     """
-    done = lanes.rows[count - 1].number if count else 0
+    position = lanes.rows[count - 1].number if count else 0
     is_typed = bool(count) and not lanes.turns[count - 1].complete
-    step = lanes.comparison.step[done - 1] if done and not is_typed else ComparisonStep()
-    is_about_goals = is_last or is_typed or done == lanes.numbering.last or _mentions_stuck(step)
+    step = lanes.comparison.step[position - 1] if position and not is_typed else ComparisonStep()
+    is_at_end = is_last or position == lanes.numbering.last
+    is_about_goals = is_at_end or is_typed or _mentions_stuck(step)
     taken = []
     for index, lane in enumerate(lanes.lanes):
         earlier = previous.lanes[index] if previous else None
@@ -124,7 +125,7 @@ def take_standing(
     return Standing(
         taken,
         previous,
-        fields=_find_chosen_fields(lanes.comparison.step[:done]),
+        fields=_find_chosen_fields(lanes.comparison.step[:position]),
         checked=checked,
         costs=_list_costs(step) if count else (),
         names_nodes=is_typed or _names_nodes(step, taken),

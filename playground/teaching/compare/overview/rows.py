@@ -146,7 +146,7 @@ def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
     run = lane.run
     first = max(run.before.step, run.track.start.step) + 1
     records = map(run.track.make_record, range(first, run.state.step + 1))
-    arrived = (record for record in records if record.action is StepVerb.DELIVER)
+    arrived = (record for record in records if record.verb is StepVerb.DELIVER)
     counts = Counter(record.kind for record in arrived if record.src != record.dst)
     kinds = [f"{count} {kind}" for kind, count in counts.items()]
     if len(kinds) > MAX_MESSAGE_KINDS:

@@ -9,11 +9,11 @@ from typing import Any
 from playground.catalog.scenario import Question
 from playground.protocol import Event, Pid
 from playground.session.branch import Branch
-from playground.session.events import StepRecord, step_record
 from playground.session.playback.expectations import flatten
 from playground.session.playback.fields import split_field_name
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.step_record import StepRecord, make_step_record
 from playground.session.transitions import CrashInStep, SessionAction, Transition, list_outputs
 from playground.text.english import list_words
 from playground.views.event_text import event_text
@@ -56,7 +56,7 @@ class Track:
         return self.moves[index][1].state if index >= 0 else self.start
 
     def make_record(self, step: int) -> StepRecord:
-        return step_record(self.get_state(step - 1), *self.moves[step - self.start.step - 1])
+        return make_step_record(self.get_state(step - 1), *self.moves[step - self.start.step - 1])
 
     def list_moves(self, after: int, last: int) -> list[Move]:
         """Return the moves whose steps are later than `after`, up to `last`."""
@@ -83,9 +83,9 @@ class Track:
             return None
         named = list_words(question.question) & self.get_state(self.last).world.nodes.keys()
         steps = range(first, self.last + 1)
-        records = [record for record in map(self.make_record, steps) if record.told]
-        spelling = [record.n for record in records if _spells(record, answer, named)]
-        if spelling and (named or spelling[-1] == records[-1].n):
+        records = [record for record in map(self.make_record, steps) if record.outputs]
+        spelling = [record.number for record in records if _spells(record, answer, named)]
+        if spelling and (named or spelling[-1] == records[-1].number):
             return spelling[0]
         return None
 
@@ -109,5 +109,5 @@ def list_checked(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[
 
 def _spells(record: StepRecord, answer: frozenset[str], nodes: Collection[Pid]) -> bool:
     """Check whether an output has all words of an answer. With `nodes`, it must be theirs."""
-    outputs = (output for pid, output in record.told if pid in nodes or not nodes)
+    outputs = (output for pid, output in record.outputs if pid in nodes or not nodes)
     return any(answer <= list_words(event_text(output).lower()) for output in outputs)

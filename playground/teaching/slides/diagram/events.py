@@ -16,8 +16,8 @@ from playground.core import Envelope
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Input, Pid
 from playground.protocol.replies import is_one_at_a_time
-from playground.session.events import Mishap, StepRecord
 from playground.session.state import Made, State
+from playground.session.step_record import Mishap, StepRecord
 from playground.session.verbs import StepVerb
 from playground.teaching.slides.diagram.step_looks import Fate, MomentVerb, find_look
 from playground.views.event_text import REFUSAL_WORDS, event_text, is_refusal
@@ -157,7 +157,7 @@ class RunStep:
 
     @property
     def verb(self) -> StepVerb | None:
-        return self.record.action if self.record else None
+        return self.record.verb if self.record else None
 
     @property
     def violates(self) -> bool:
@@ -166,7 +166,7 @@ class RunStep:
     @property
     def moment(self) -> MomentVerb | None:
         """Its verb, if it concerns all nodes."""
-        return find_look(self.record.action).moment if self.record else None
+        return find_look(self.record.verb).moment if self.record else None
 
     @property
     def is_moment(self) -> bool:

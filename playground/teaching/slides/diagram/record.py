@@ -6,9 +6,6 @@ After every step, it knows exactly the messages that the session has in flight, 
 A crash in mid-step is a step of its own, which takes back a part of the step before it. The
 recorder then corrects that step's messages and outputs. A *crash point* is such a crash that is set
 in advance, and happens within the node's next step.
-
-In a `StepRecord`, `done` is the session action, `action` its verb, and `told` has the outputs.
-`pid` is the node concerned, and `src` the sender if the step is about a message.
 """
 
 from __future__ import annotations
@@ -37,9 +34,9 @@ from playground.protocol import Input, Pid
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
 from playground.protocol.labels import SEPARATOR
-from playground.session.events import Mishap, StepRecord, step_record
 from playground.session.spelling import spell_event
 from playground.session.state import Made, State
+from playground.session.step_record import Mishap, StepRecord, make_step_record
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -85,7 +82,7 @@ class _Recorder:
     def add(self, action: SessionAction, result: Transition) -> RunStep:
         previous = self.step
         self._before = previous.state
-        record = step_record(self._before, action, result)
+        record = make_step_record(self._before, action, result)
         self.step = RunStep(result.state, record)
         self._note_causes(record, result)
         if isinstance(action, CrashInStep):
@@ -107,13 +104,13 @@ class _Recorder:
     def _note_causes(self, record: StepRecord, result: Transition) -> None:
         """Note what sets off an event without a message: an input, a timer or a fault."""
         crashed = result.state.world.down - self._before.world.down
-        is_crash_point = record.action is StepVerb.CRASH and not crashed  # it takes effect later
+        is_crash_point = record.verb is StepVerb.CRASH and not crashed  # it takes effect later
         if record.pid and record.src is None and not is_crash_point:
             event = self._get_event(record.pid)
-            event.verb = record.action
+            event.verb = record.verb
             event.cause = _describe_cause(record)
             event.cause_kind = record.kind or ""
-        is_interruption = isinstance(record.done, CrashInStep)
+        is_interruption = isinstance(record.action, CrashInStep)
         if not is_interruption:  # its handlers are those of the previous step, already noted
             self._note_queued_inputs(result)
         for pid in crashed:
@@ -140,17 +137,17 @@ class _Recorder:
 
     def _note_effects(self, record: StepRecord) -> None:
         """Note the outputs, and give an event to each node whose card may have changed."""
-        for pid, output in record.told:
+        for pid, output in record.outputs:
             self._get_event(pid).add_output(output)
         for change in record.changes:
             self._get_event(change.pid)
-        if record.action is StepVerb.ADVANCE:  # a lease ends without any change to its holder
+        if record.verb is StepVerb.ADVANCE:  # a lease ends without any change to its holder
             for pid in self.step.state.world.rules.pids:
                 self._get_event(pid)
 
     def _note_unhandled(self, record: StepRecord) -> None:
         """Note a message that is not handled. That a node ignores messages is said only once."""
-        if not (record.unheard and record.pid and record.mishap):
+        if not (record.is_unhandled and record.pid and record.mishap):
             return
         if record.mishap == "ignored":
             if record.pid in self._ignoring:
@@ -189,15 +186,15 @@ class _Recorder:
 
     def _apply_to_message(self, record: StepRecord) -> Transfer | None:
         """Deliver or end the message in flight that a step names, if any, and return it."""
-        if not isinstance(record.done, MessageAction | EditInFlight):
+        if not isinstance(record.action, MessageAction | EditInFlight):
             return None
-        key = record.done.key
+        key = record.action.key
         message = self._flying[key]
-        if record.action is StepVerb.DELIVER:
+        if record.verb is StepVerb.DELIVER:
             message.target = self._get_event(message.envelope.dst)
             message.target.received.append(message)
         if key not in self.step.state.flights:
-            self._end(self._flying.pop(key), find_look(record.action).fate)
+            self._end(self._flying.pop(key), find_look(record.verb).fate)
         return message
 
     def _lose_flying(self, lost: Sequence[Envelope]) -> list[Envelope]:
@@ -268,10 +265,10 @@ class _Recorder:
 
 def _describe_cause(record: StepRecord) -> str:
     """Return the caption of a step at its node. It lacks the node's name, which is on the left."""
-    action = record.done
+    action = record.action
     match action:
-        case Ask(_, Oracle(who)) if record.action is not StepVerb.ASK:  # such as `suspect`
-            return f"{record.action} {name_text(who)}"
+        case Ask(_, Oracle(who)) if record.verb is not StepVerb.ASK:  # such as `suspect`
+            return f"{record.verb} {name_text(who)}"
         case Ask(_, Oracle() as report, later):
             return f"ask {' then '.join(map(spell_event, (report, *later)))}"
         case Ask(_, request):
@@ -283,7 +280,7 @@ def _describe_cause(record: StepRecord) -> str:
         case Recover(_, amnesia):
             return "recover amnesia" if amnesia else "recover"
         case Corrupt():
-            return inflect(record.action).present
+            return inflect(record.verb).present
         case SetClock():
             return _describe_clock(action)
         case MessageAction() | EditInFlight() | ReplayMessage() | Forge():

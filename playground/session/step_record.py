@@ -27,8 +27,7 @@ from playground.core import (
     World,
 )
 from playground.notation import commands as c
-from playground.protocol import Event as ProtocolEvent
-from playground.protocol import Message, Pid
+from playground.protocol import Event, Message, Pid
 from playground.protocol.crypto import unproved
 from playground.protocol.model import Auth
 from playground.protocol.role import variables
@@ -56,14 +55,14 @@ MAX_LISTED = 5
 
 
 class VariableChange(Record):
-    """A change to a node's field. For a long collection, `came` and `went` are the difference."""
+    """A change to a node's field. Only a long collection has `added` and `removed`."""
 
     pid: Pid
     field: str
     old: Any
     new: Any
-    came: str = ""
-    went: str = ""
+    added: str = ""
+    removed: str = ""
 
     @property
     def was(self) -> str:
@@ -75,47 +74,43 @@ class VariableChange(Record):
         return text(self.new)
 
     @property
-    def news(self) -> str:
+    def difference(self) -> str:
         """The difference, as in "gets {a2} and loses {a1}"; "" if full values are clearer."""
-        parts = ("gets", self.came), ("loses", self.went)
+        parts = ("gets", self.added), ("loses", self.removed)
         return " and ".join(f"{verb} {entries}" for verb, entries in parts if entries)
 
 
 class StepRecord(Record):
     """The record of one step.
 
-    n        the step's number
-    action   the verb of the notation
-    command  the line of the notation that performs the step
-    done     the session action
-    id       the id of the message concerned, or None; for a duplicate or the like, the new one
-    src      the sender of that message, or the start of the one link that is cut or healed
-    dst      likewise its receiver
-    pid      the node that ran or was affected, or None
-    what     the message, timer or input, or None
-    changes  the fields that changed
-    sent     the messages that were sent
-    told     the nodes' outputs: (pid, output)
-    outside  the assumptions that the step violated
-    broken   the properties that the step violated
-    mishap   why its message was not handled, or that it lost messages or crashed a node midway
-    detail   the particulars of the mishap, or other information
-    is_inert  it is a delivery that changed no variable or timer, and sent and output nothing
+    verb        the first word of `command`
+    command     the line of the notation that performs `action`
+    id          the id of the message concerned; for a duplicate or the like, the new one
+    pid         the node that ran or was affected
+    src         the sender of the message, or the start of the one link that is cut or healed
+    dst         likewise its receiver
+    event       the message, timer or input
+    outputs     each with its node
+    outside     the assumptions that the step violated
+    broken      the properties that the step violated
+    mishap      why its message was not handled, or that it lost messages or crashed a node midway
+    detail      the particulars of the mishap, or other information
     corruption  for a step that corrupts a node, its strategy and receivers as the user names them
+    is_inert    it is a delivery that changed no variable or timer, and sent and output nothing
     """
 
-    n: int
-    action: StepVerb
+    number: int
+    verb: StepVerb
     command: str
-    done: SessionAction
+    action: SessionAction
     id: str | None = None
     pid: Pid | None = None
     src: Pid | None = None
     dst: Pid | None = None
-    what: ProtocolEvent | None = None
+    event: Event | None = None
     changes: tuple[VariableChange, ...] = ()
     sent: tuple[InFlightMessage, ...] = ()
-    told: tuple[tuple[Pid, ProtocolEvent], ...] = ()
+    outputs: tuple[tuple[Pid, Event], ...] = ()
     outside: tuple[str, ...] = ()
     broken: tuple[BrokenProperty, ...] = ()
     mishap: Mishap | None = None
@@ -135,8 +130,8 @@ class StepRecord(Record):
     @property
     def rounded_command(self) -> str:
         """The command for a reader, in which a duration is a decimal."""
-        if isinstance(self.done, Elapse):
-            return f"advance {format_time(self.done.by)}"
+        if isinstance(self.action, Elapse):
+            return f"advance {format_time(self.action.by)}"
         return self.command
 
     @property
@@ -147,13 +142,13 @@ class StepRecord(Record):
     @property
     def envelope(self) -> Envelope | None:
         """The step's message with its sender and receiver, if there is one."""
-        if self.src is None or self.dst is None or not isinstance(self.what, Message):
+        if self.src is None or self.dst is None or not isinstance(self.event, Message):
             return None
-        return Envelope(self.src, self.dst, self.what)
+        return Envelope(self.src, self.dst, self.event)
 
     @property
     def kind(self) -> str | None:
-        return type(self.what).__name__ if self.what else None
+        return type(self.event).__name__ if self.event else None
 
     @property
     def rejected(self) -> bool:
@@ -166,7 +161,7 @@ class StepRecord(Record):
         return self.mishap == "discarded"
 
     @property
-    def unheard(self) -> bool:
+    def is_unhandled(self) -> bool:
         """Whether a message arrived but was not handled."""
         return self.mishap in ("rejected", "discarded", "ignored")
 
@@ -188,7 +183,7 @@ def _name_range(flights: list[InFlightMessage]) -> str:
     return " ".join(flight.name for flight in flights)
 
 
-def step_record(before: State, action: SessionAction, result: Transition) -> StepRecord:
+def make_step_record(before: State, action: SessionAction, result: Transition) -> StepRecord:
     """Build the record of the step that an action took from the state `before`."""
     after = result.state
     # Keys are given out in order, so this range has the messages that the step has added.
@@ -202,13 +197,13 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
     if isinstance(action, Corrupt):
         corruption = spelling.make_corrupt_command(before, action)
     return StepRecord(
-        n=after.step,
-        action=find_verb(action),
+        number=after.step,
+        verb=find_verb(action),
         command=command,
-        done=action,
+        action=action,
         changes=tuple(_variable_changes(before, after)),
         sent=tuple(new),
-        told=tuple(outputs),
+        outputs=tuple(outputs),
         outside=tuple(o.breach.what for o in _last_entries(after.outside, after.step)),
         broken=tuple(_last_entries(after.broken, after.step)),
         mishap=mishap,
@@ -245,7 +240,7 @@ def _last_entries[Noted: (Outside, BrokenProperty)](
 
 
 def _action_fields(before: State, action: SessionAction, result: Transition) -> dict[str, Any]:
-    """Return the fields `id`, `pid`, `src`, `dst` and `what` of a record, as far as they apply."""
+    """Return the fields `id`, `pid`, `src`, `dst` and `event` of a record, as far as they apply."""
     if isinstance(action, CrashInStep):
         return {"pid": action.pid}
     about: dict[str, Any] = {}
@@ -254,13 +249,13 @@ def _action_fields(before: State, action: SessionAction, result: Transition) -> 
         flight = before.flights.get(action.key)
     match result.action:
         case Edit(envelope, message):
-            about |= {"src": envelope.src, "dst": envelope.dst, "what": message}
+            about |= {"src": envelope.src, "dst": envelope.dst, "event": message}
         case Deliver(e) | Drop(e) | Duplicate(e) | Replay(e) | Forge(e):
-            about |= {"src": e.src, "dst": e.dst, "what": e.message}
+            about |= {"src": e.src, "dst": e.dst, "event": e.message}
         case Fire(pid, timer):
-            about |= {"pid": pid, "what": timer.bare}
+            about |= {"pid": pid, "event": timer.bare}
         case Ask(pid, asked):
-            about |= {"pid": pid, "what": asked}
+            about |= {"pid": pid, "event": asked}
         case Crash(pid) | Recover(pid) | Corrupt(pid) | SetClock(pid):
             about |= {"pid": pid}
         case Cut(links) | Heal(links) if links and len(links) == 1:
@@ -268,7 +263,7 @@ def _action_fields(before: State, action: SessionAction, result: Transition) -> 
             about |= {"src": src, "dst": dst}
         case None if flight:  # holding and releasing have no core action
             e = flight.envelope
-            about |= {"src": e.src, "dst": e.dst, "what": e.message}
+            about |= {"src": e.src, "dst": e.dst, "event": e.message}
         case Cut() | Heal() | Tick() | Elapse() | None:
             pass
         case _:
