@@ -98,7 +98,7 @@ class HistoryPrinter:
         rows = self._past.fold_steps(self._session.state, batch)
         labels = scene.with_past(rows).labels
         for row in rows:
-            records = [self._past.log[step].record for step in row.stroke.steps]
+            records = [self._past.log[step].record for step in row.content.steps]
             for record in records:
                 if hues.learn(record.command):
                     hues.complete(self._session.protocol)

@@ -23,8 +23,8 @@ from playground.views.grouping import list_nodes_by_fact
 from playground.views.lanes import MIN_NOTE_COLUMNS, Lanes
 from playground.views.message_labels import MIN_NAME_COLUMNS, Labels, Payload
 from playground.views.stage.history import RowPainter
-from playground.views.stage.past import StrokeRow, make_stroke
-from playground.views.stage.strip import Slot, choose_slot
+from playground.views.stage.line_buffer import FreeSpace, choose_space
+from playground.views.stage.past import HistoryRow, make_row_content
 from playground.views.step_log import DiagramStep
 
 
@@ -127,7 +127,7 @@ def _list_warnings(record: StepRecord, mark: Cell | None) -> list[Cell]:
 def _draw_step(lanes: Lanes, moment: DiagramStep, is_now: bool, labels: Labels | None) -> Line:
     labels = labels or Labels(list_payloads([moment]))
     label = labels[moment.payload] if moment.payload else None
-    row = StrokeRow(make_stroke(moment), is_now, violates=False, mark=None)
+    row = HistoryRow(make_row_content(moment), is_now, violates=False, mark=None)
     lifelines = lanes.place_lifelines(lanes.end + 1 if lanes.tight else lanes.columns)
     [cells] = _OneLinePainter(row, lifelines, label).draw()
     # Faint lifelines would be darker than those of the dimmed rows.
@@ -138,19 +138,19 @@ class _OneLinePainter(RowPainter):
     """Draws a step on a single line, without its number and its outputs."""
 
     def draw(self) -> tuple[Line, ...]:
-        self._draw_stroke([])
-        return (self._strip.finish(),)
+        self._draw_steps([])
+        return (self._buffer.finish(),)
 
-    def _write_text(self, slots: list[Slot]) -> None:
+    def _write_text(self, spaces: list[FreeSpace]) -> None:
         """Shorten the text to fit. If not even a message's name does, say only what happened."""
         before, after = self._affixes
         shortest = min(line_width(before + after) + MIN_NAME_COLUMNS + 1, self._measure_text())
-        slot = choose_slot(slots, shortest)
+        space = choose_space(spaces, shortest)
         words = self._pattern.text
-        if slot.columns >= shortest:
-            self._fit_text(self._strip, slots)
-        elif words and slot.columns >= width(f" {words} "):
-            self._strip.fill(slot, line((f" {words} ", self._tag)))
+        if space.columns >= shortest:
+            self._fit_text(self._buffer, spaces)
+        elif words and space.columns >= width(f" {words} "):
+            self._buffer.fill(space, line((f" {words} ", self._tag)))
 
 
 def _draw_gutter(moment: DiagramStep) -> Cell:

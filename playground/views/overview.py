@@ -23,7 +23,7 @@ from playground.text.styled_text import Cell, Line, dim, line, merge_cells
 from playground.values import Record, naturally, replace
 from playground.views.diagram import NOW_MARKER, ORDER_SYMBOLS
 from playground.views.lanes import Lanes
-from playground.views.stage.strip import Strip
+from playground.views.stage.line_buffer import LineBuffer
 
 ZOOM_LEVELS = (1, 10, 100, 1_000, 10_000)
 """The number of steps per row at each zoom level."""
@@ -284,11 +284,11 @@ def _draw_lanes(lanes: Lanes, span: StepSpan, size: int) -> Line:
     A bar is full at twice a node's even share, so that a busy leader stands out: in a row of 100
     steps with 5 nodes, at 40 steps. It ends before its number and the next lane.
     """
-    strip = Strip(lanes.x(lanes.pids[-1]) + lanes.pitch - 1)
+    buffer = LineBuffer(lanes.x(lanes.pids[-1]) + lanes.pitch - 1)
     even_share = size / max(len(lanes.pids), 1)
     full = min(2 * even_share, size)
     for pid, steps in zip(lanes.pids, span.ran, strict=True):
-        strip.write(lanes.x(pid), line(("┊" if pid in span.down else "│", "dim")))
+        buffer.write(lanes.x(pid), line(("┊" if pid in span.down else "│", "dim")))
         if not steps:
             continue
         number = "" if lanes.pitch < NUMBERED_PITCH else f" {steps}"
@@ -296,11 +296,11 @@ def _draw_lanes(lanes: Lanes, span: StepSpan, size: int) -> Line:
         length = round(steps * room / full)
         eighths = max(min(length, room), 1)  # even one step shows
         bar = BAR_BLOCKS[8] * (eighths // 8) + BAR_BLOCKS[eighths % 8].strip()
-        strip.write(lanes.x(pid) + 1, line((bar, "arrow"), number))
+        buffer.write(lanes.x(pid) + 1, line((bar, "arrow"), number))
     for mark in span.marks:
         if mark.pid in lanes.pids:
-            strip.write(lanes.x(mark.pid), line((mark.kind.sign, mark.kind.tag)))
-    return strip.finish()
+            buffer.write(lanes.x(mark.pid), line((mark.kind.sign, mark.kind.tag)))
+    return buffer.finish()
 
 
 def span_lines(span: StepSpan, pids: Sequence[Pid]) -> list[Line]:

@@ -25,7 +25,7 @@ from tests.tui.driver import DUEL, on_screen, playing
 async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path) -> None:
     async with playing() as d:
         while d.play.opened.scripted:
-            d.play.action_next()
+            d.play.gestures.script.action_next()
         words: dict[str, Status] = d.session.verdicts()
         assert (words["agreement"], words["chosen"]) == ("holds", "livelock")
         before = d.step
@@ -127,13 +127,13 @@ GESTURES = [
 @on_screen
 async def test_every_gesture_echoes_its_command_and_can_be_undone() -> None:
     async with playing() as d:
-        d.play.action_next()
+        d.play.gestures.script.action_next()
         start = d.session.state
         for line in GESTURES:
             assert d.play.gestures.execute(line) is None, line
             assert d.log()[-1].replace(" ", "") == line.replace(" ", "")
             assert d.step > start.step
-            d.play.action_undo_all()
+            d.play.gestures.times.action_undo_all()
             assert d.session.state == start, line
             d.play.gestures.act(f"redo {d.session.history.branch.tip - start.step}")
             d.play.gestures.act(f"undo {d.step - start.step}")
@@ -175,7 +175,7 @@ async def test_undo_goes_back_one_step_and_backspace_one_command() -> None:
 @on_screen
 async def test_forms_come_up_filled_in(keys: tuple[str, ...], command: str) -> None:
     async with playing() as d:
-        d.play.action_next()
+        d.play.gestures.script.action_next()
         await d.press(*keys)
         assert d.log()[-1] == command
 
@@ -275,7 +275,7 @@ async def test_an_idle_run_continues_after_the_next_request() -> None:
 async def test_a_bug_is_called_a_bug() -> None:
     async with playing("consensus/px_no_log") as d:
         while d.play.opened.scripted:
-            d.play.action_next()
+            d.play.gestures.script.action_next()
         await d.pilot.pause()
         assert "Agreement is violated at event" in d.text()
         assert "BUG: the property's assumptions held" in d.text()
@@ -300,7 +300,7 @@ async def test_a_click_on_the_verdicts_opens_their_page_with_violations_first() 
 async def test_slow_verdicts_appear_automatically() -> None:
     async with playing() as d:
         while d.play.opened.scripted:
-            d.play.action_next()
+            d.play.gestures.script.action_next()
         await d.until(lambda: "↻ Livelock while p1 and p2 keep sending Prepare: " in d.text())
 
 
@@ -370,7 +370,9 @@ def test_every_action_is_in_the_registry_once() -> None:
     assert len({a.id for a in PLAY_ACTIONS}) == len(PLAY_ACTIONS)
     play = Play(OpenSession.open(DUEL))
     methods = {a.id.partition("(")[0] for a in PLAY_ACTIONS if "." not in a.id}
-    assert all(hasattr(play, f"action_{name}") for name in methods)
+    owners = play, play.view_actions, *play.gestures.parts
+    for name in methods:
+        assert any(hasattr(owner, f"action_{name}") for owner in owners), name
 
 
 @on_screen

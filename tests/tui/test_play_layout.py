@@ -80,7 +80,7 @@ async def test_below_60x16_a_message_replaces_the_screen_until_it_is_enlarged() 
 async def test_the_screen_works_at_any_size(size: tuple[int, int]) -> None:
     async with playing(size=size) as d:
         for _ in range(3):
-            d.play.action_next()
+            d.play.gestures.script.action_next()
         await d.press("f", "escape", "o", "escape")
         assert "p1" in d.pane("stage") and "either" in d.pane("prompt")
 

@@ -96,9 +96,9 @@ class _Check:
             f.InFlight: self.check_in_flight,
             f.Vanished: self.check_vanished,
             f.Unsent: self.check_unsent,
-            f.Ended: self.check_ended,
-            f.Lasting: self.check_lasting,
-            f.Dormant: self.check_dormant,
+            f.Repaired: self.check_repaired,
+            f.StillActive: self.check_still_active,
+            f.NeverTriggered: self.check_never_triggered,
         }
         return checks[type(finding)](finding)
 
@@ -331,22 +331,22 @@ class _Check:
         later = self.events[self.place(self.fault) : end]
         return later[[*map(self.is_out, later)].index(True) :]
 
-    def check_lasting(self, finding):
+    def check_still_active(self, finding):
         in_flight = [each.envelope for each in self.state.in_flight()]
         world = self.state.world
         return all(map(self.is_out, self.list_outage(len(self.events)))) and all(
             each in in_flight and (each.dst in world.down or (each.src, each.dst) in world.cuts)
-            for each in finding.held_up
+            for each in finding.blocked
         )
 
-    def check_ended(self, finding):
+    def check_repaired(self, finding):
         event = self.look_up(finding.move)
         action = self.fault.action
         waiting = (each.envelope for each in event.before.in_flight())
-        held_up = (
+        blocked = (
             [] if isinstance(action, Ask) else [e for e in waiting if self.is_stopped(e, event)]
         )
-        if [*finding.held_up] != held_up:
+        if [*finding.blocked] != blocked:
             return False
         if not all(self.has_waited(self.look_up(each), event) for each in finding.released):
             return False
@@ -358,7 +358,7 @@ class _Check:
             return has_lasted and isinstance(event.action, Heal) and not self.is_out(event)
         return has_lasted and isinstance(event.action, Recover) and event.action.pid == action.pid
 
-    def check_dormant(self, finding):
+    def check_never_triggered(self, finding):
         if isinstance(self.fault.action, Crash):
             return self.run.list_faults()[self.fault.step] == "crash point"
         later = self.events[self.place(self.fault) :]

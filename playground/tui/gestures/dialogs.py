@@ -106,4 +106,4 @@ class Dialogs(GesturePart):
         if value and value.startswith(":"):
             self.report(self._execute(value[1:]))
         elif value:
-            self.screen.call_later(self.screen.run_action, value)
+            self.screen.call_later(self.play.perform, value)

@@ -47,6 +47,9 @@ class PlayView(Protocol):
     def explains_idle(self) -> bool:
         """Whether the screen says that nothing is in flight, and why. No notice repeats that."""
 
+    async def perform(self, action: str) -> None:
+        """Run an action as its key would."""
+
     def sync(self, since: int | None = None) -> None:
         """Show the current state or the narrator's wave, marking changes after `since`."""
 

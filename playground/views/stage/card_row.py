@@ -143,9 +143,9 @@ class CardRow:
             if timer is not None:
                 self._drawing.spots.append(Spot(across, range(y, y + 1), timer))
 
-    def _frame(self, cells: Line, inner: int, strokes: str) -> Line:
-        """Fill a card's row. Without colours, `strokes` has its two edges around a filler."""
-        left, filler, right = list(strokes if self._scene.look.plain else "   ")
+    def _frame(self, cells: Line, inner: int, contents: str) -> Line:
+        """Fill a card's row. Without colours, `contents` has its two edges around a filler."""
+        left, filler, right = list(contents if self._scene.look.plain else "   ")
         return _fill_row(left * self._left_margin, cells, filler, inner, right * self._right_margin)
 
     def _label_sides(self) -> None:

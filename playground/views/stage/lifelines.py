@@ -1,8 +1,7 @@
 """The places of the nodes' lifelines in the history, and the lines that have no step on them.
 
-A *wall* is the vertical line between two sides of a partition. A `Stroke` is the step, or the
-steps, of one row, with the faults that held afterwards. The *now line* is the rule that stands for
-the present.
+A *wall* is the vertical line between two sides of a partition. The *now line* is the rule that
+stands for the present.
 """
 
 from __future__ import annotations
@@ -17,9 +16,9 @@ from playground.nouns import format_count
 from playground.protocol import Pid
 from playground.text.styled_text import Line, clip, line, line_width, pad, width
 from playground.views.node_view import NodeView
-from playground.views.stage.past import Stroke
+from playground.views.stage.line_buffer import RIGHT, LineBuffer
+from playground.views.stage.past import RowContent
 from playground.views.stage.scene import Scene
-from playground.views.stage.strip import RIGHT, Strip
 
 MIN_DIGITS = 3
 """The columns that step numbers get from the start, so that they seldom move."""
@@ -106,27 +105,27 @@ def _find_severed(scene: Scene) -> frozenset[Link]:
     return frozenset((src, dst) for src, dst in cuts if scene.side[src] != scene.side[dst])
 
 
-def list_walls(lifelines: Lifelines, stroke: Stroke) -> tuple[int, ...]:
+def list_walls(lifelines: Lifelines, content: RowContent) -> tuple[int, ...]:
     """Return the present walls if they already stood after a step."""
-    were_all_cut = lifelines.severed <= stroke.cuts
+    were_all_cut = lifelines.severed <= content.cuts
     return lifelines.walls if were_all_cut else ()
 
 
-def start_row(lifelines: Lifelines, stroke: Stroke) -> Strip:
+def start_row(lifelines: Lifelines, content: RowContent) -> LineBuffer:
     """Return a line with only the lifelines and the walls, as they were after a step."""
-    strip = Strip(lifelines.columns)
+    buffer = LineBuffer(lifelines.columns)
     for pid, x in lifelines.places:
-        char = "┊" if pid in stroke.down else "│"
-        strip.draw_line(x, x + 1, char, "refusal" if pid in stroke.traitors else "faint")
-    for x in list_walls(lifelines, stroke):
-        strip.draw_line(x, x + 1, "║", "bad")
-    strip.reserve(0, lifelines.margin - 1)
-    return strip
+        char = "┊" if pid in content.down else "│"
+        buffer.draw_line(x, x + 1, char, "refusal" if pid in content.traitors else "faint")
+    for x in list_walls(lifelines, content):
+        buffer.draw_line(x, x + 1, "║", "bad")
+    buffer.reserve(0, lifelines.margin - 1)
+    return buffer
 
 
 @lru_cache(maxsize=512)
-def draw_empty_row(lifelines: Lifelines, stroke: Stroke) -> Line:
-    return start_row(lifelines, stroke).finish()
+def draw_empty_row(lifelines: Lifelines, content: RowContent) -> Line:
+    return start_row(lifelines, content).finish()
 
 
 def draw_names(scene: Scene, lifelines: Lifelines, is_now: bool) -> Line:
@@ -142,20 +141,20 @@ def _choose_name_tag(view: NodeView) -> str:
 
 @lru_cache(maxsize=16)
 def _draw_names(lifelines: Lifelines, tags: tuple[str, ...], is_now: bool) -> Line:
-    strip = Strip(lifelines.columns)
+    buffer = LineBuffer(lifelines.columns)
     if is_now:
-        strip.draw_line(0, lifelines.columns, "─", "wire")
-        strip.write(0, line((" now ", "dim")))
+        buffer.draw_line(0, lifelines.columns, "─", "wire")
+        buffer.write(0, line((" now ", "dim")))
     for x in lifelines.walls:
-        strip.draw_line(x, x + 1, "╫" if is_now else "║", "bad")
+        buffer.draw_line(x, x + 1, "╫" if is_now else "║", "bad")
     for (pid, x), tag in zip(lifelines.places, tags, strict=True):
         name = lifelines.fit_name(pid, x)
         start = x - width(name) // 2
-        if strip.measure_slot(start, RIGHT).columns:  # in a crowd, another name may be there
+        if buffer.measure_space(start, RIGHT).columns:  # in a crowd, another name may be there
             cells = line(" ", (name, tag), " ")
-            strip.write(start - 1, cells)
-            strip.reserve(0, start - 1 + line_width(cells))
-    return strip.finish()
+            buffer.write(start - 1, cells)
+            buffer.reserve(0, start - 1 + line_width(cells))
+    return buffer.finish()
 
 
 def draw_gap(lifelines: Lifelines, steps: int) -> Line:

@@ -1,8 +1,11 @@
 """Writes the outputs of a row of the history at their nodes' lifelines.
 
-An output goes beside its step's symbol if there is room, as in "● ★ Decided A". If not, it gets a
-line of its own, with the star on the lifeline. A `Strip` is one line that knows which of its
-columns are taken, and a `Slot` is a free stretch of it.
+An output goes beside its step's symbol if there is room, as in row 7. If not, it gets a line of its
+own, with the star on the lifeline, as in row 8:
+
+    7  a1─ Accepted ─▶● ★ Decided A       │
+    8  │              p1─ Chosen A ──────▶●
+       │              │         Decided A ★
 """
 
 from __future__ import annotations
@@ -13,8 +16,8 @@ from playground.text.elision import fit_event
 from playground.text.styled_text import clip, line, width
 from playground.views.grouping import group_by
 from playground.views.stage.lifelines import Lifelines
-from playground.views.stage.past import RowOutput, Stroke
-from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
+from playground.views.stage.line_buffer import LEFT, RIGHT, FreeSpace, LineBuffer, choose_space
+from playground.views.stage.past import RowContent, RowOutput
 
 
 def merge_outputs(outputs: Iterable[RowOutput]) -> list[RowOutput]:
@@ -27,7 +30,7 @@ def merge_outputs(outputs: Iterable[RowOutput]) -> list[RowOutput]:
 
 
 def write_beside(
-    strip: Strip, lifelines: Lifelines, stroke: Stroke, outputs: Sequence[RowOutput]
+    buffer: LineBuffer, lifelines: Lifelines, content: RowContent, outputs: Sequence[RowOutput]
 ) -> list[RowOutput]:
     """Write outputs beside the symbols on their lifelines, and return those that find no room.
 
@@ -37,71 +40,75 @@ def write_beside(
     x_of = dict(lifelines.places)
     are_all_equal = len({output.text for output in outputs}) == 1
     unplaced = []
-    for equal in group_by(lambda output: (output.text, output.tag), outputs).values():
-        slots = [_find_room(strip, lifelines, stroke, output) for output in equal]
-        cramped = (output for output, slot in zip(equal, slots, strict=True) if slot is None)
-        misleads = any(_precedes_words(strip, stroke, x_of[output.pid]) for output in cramped)
-        has_room = any(slots) if are_all_equal and not misleads else all(slots)
-        if equal[0].is_wrong or lifelines.crowded or not has_room:
-            unplaced += equal
+    for group in group_by(lambda output: (output.text, output.tag), outputs).values():
+        spaces = [_find_space_beside(buffer, lifelines, content, output) for output in group]
+        no_room = (x_of[each.pid] for each, space in zip(group, spaces, strict=True) if not space)
+        is_star_ambiguous = any(_precedes_text(buffer, content, x) for x in no_room)
+        has_room = any(spaces) if are_all_equal and not is_star_ambiguous else all(spaces)
+        if group[0].is_wrong or lifelines.crowded or not has_room:
+            unplaced += group
             continue
-        for output in equal:
-            if not try_beside(strip, lifelines, stroke, output):
-                strip.write(x_of[output.pid], line(("★", output.tag)))
+        for output in group:
+            if not try_beside(buffer, lifelines, content, output):
+                buffer.write(x_of[output.pid], line(("★", output.tag)))
     return unplaced
 
 
-def _precedes_words(strip: Strip, stroke: Stroke, x: int) -> bool:
-    """Whether a mark's words follow column `x`, so that a star there would make them an output."""
-    return stroke.pattern.shape == "mark" and strip.measure_slot(x + 1, RIGHT).columns == 0
+def _precedes_text(buffer: LineBuffer, content: RowContent, x: int) -> bool:
+    """Whether text such as "crashed" follows column `x`. After a star, it reads as an output."""
+    return content.pattern.shape == "mark" and buffer.measure_space(x + 1, RIGHT).columns == 0
 
 
-def try_beside(strip: Strip, lifelines: Lifelines, stroke: Stroke, output: RowOutput) -> bool:
+def try_beside(
+    buffer: LineBuffer, lifelines: Lifelines, content: RowContent, output: RowOutput
+) -> bool:
     """Write an output beside its node's symbol, and return whether there was room."""
-    slot = _find_room(strip, lifelines, stroke, output)
-    if slot:
-        text = f" ★ {output.text} " if slot.direction == RIGHT else f" {output.text} ★ "
-        strip.fill(slot, line((text, output.tag)))
-    return slot is not None
+    space = _find_space_beside(buffer, lifelines, content, output)
+    if space:
+        text = f" ★ {output.text} " if space.direction == RIGHT else f" {output.text} ★ "
+        buffer.fill(space, line((text, output.tag)))
+    return space is not None
 
 
-def _find_room(
-    strip: Strip, lifelines: Lifelines, stroke: Stroke, output: RowOutput
-) -> Slot | None:
+def _find_space_beside(
+    buffer: LineBuffer, lifelines: Lifelines, content: RowContent, output: RowOutput
+) -> FreeSpace | None:
     """Return the room for an output beside its node's symbol.
 
     A text that follows another node's symbol reads as that node's, so it must be true of that too.
     """
     x_of = dict(lifelines.places)
-    slot = find_side(strip, x_of[output.pid], width(f" ★ {output.text} "))
-    if slot is None or slot.direction == RIGHT:
-        return slot
-    texts = {each.pid: each.text for each in merge_outputs(stroke.outputs)}
-    earlier = (pid for pid in stroke.receivers or stroke.senders if x_of[pid] < slot.edge)
-    return slot if all(texts.get(pid) == texts[output.pid] for pid in earlier) else None
+    space = find_adjacent_space(buffer, x_of[output.pid], width(f" ★ {output.text} "))
+    if space is None or space.direction == RIGHT:
+        return space
+    texts = {each.pid: each.text for each in merge_outputs(content.outputs)}
+    earlier = (pid for pid in content.receivers or content.senders if x_of[pid] < space.edge)
+    return space if all(texts.get(pid) == texts[output.pid] for pid in earlier) else None
 
 
-def find_side(strip: Strip, x: int, columns: int) -> Slot | None:
+def find_adjacent_space(buffer: LineBuffer, x: int, columns: int) -> FreeSpace | None:
     """Return the room after or else before column `x`, if either has this many `columns`."""
-    sides = strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)
-    return next((slot for slot in sides if slot.columns >= columns), None)
+    sides = buffer.measure_space(x + 1, RIGHT), buffer.measure_space(x - 1, LEFT)
+    return next((space for space in sides if space.columns >= columns), None)
 
 
-def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[RowOutput]) -> None:
+def write_on_lifelines(
+    buffer: LineBuffer, lifelines: Lifelines, outputs: Sequence[RowOutput]
+) -> None:
     """Put each output's sign on its lifeline, and its text after it, or else before it."""
     x_of = dict(lifelines.places)
     for output in outputs:
-        strip.write(x_of[output.pid], line(("✗" if output.is_wrong else "★", output.tag)))
+        buffer.write(x_of[output.pid], line(("✗" if output.is_wrong else "★", output.tag)))
     for output in sorted(outputs, key=lambda output: x_of[output.pid]):
         x = x_of[output.pid]
         who = f"{output.pid}: " if lifelines.crowded else ""
-        sides = strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)
+        sides = buffer.measure_space(x + 1, RIGHT), buffer.measure_space(x - 1, LEFT)
         padding = width(f" {who} ")
-        slot = choose_slot(sides, width(output.text) + padding)
-        if slot.columns > padding + 1:
-            room = slot.columns - padding
+        space = choose_space(sides, width(output.text) + padding)
+        if space.columns > padding + 1:
+            room = space.columns - padding
             text = fit_event(output.text, room, mark=" …") or clip(output.text, room)
-            strip.fill(slot, line((f" {who}{text} ", output.tag)))
-            other = sides[1] if slot is sides[0] else sides[0]
+            buffer.fill(space, line((f" {who}{text} ", output.tag)))
+            other = sides[1] if space is sides[0] else sides[0]
             if other.columns:  # a line that touched the sign would look like an arrow
-                strip.draw_line(other.edge, other.edge + 1, " ", output.tag)
+                buffer.draw_line(other.edge, other.edge + 1, " ", output.tag)

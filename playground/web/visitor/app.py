@@ -133,7 +133,7 @@ class VisitorApp(Playground):
             self.notify("only the run of a scenario or protocol can be saved", markup=False)
         else:
             screen = next(s for s in reversed(self.screen_stack) if isinstance(s, play.Play))
-            await screen.run_action("save")
+            await screen.perform("save")
 
     async def _go_to_menu(self) -> None:
         if (lecture := self._lecture) is not None and not self._covered:

@@ -15,7 +15,7 @@ from playground.protocol.detector import Oracle
 from playground.session.transitions import is_choice
 from playground.views.node_view import find_pane
 from playground.why.run import Move
-from playground.why.survival.ledger import list_outputs
+from playground.why.survival.run_index import list_outputs
 from playground.why.survival.settling import Step
 
 

@@ -92,11 +92,11 @@ def _is_removal(move: Move) -> bool:
     return is_drop or isinstance(move.action, EditInFlight)
 
 
-class Ledger:
-    """The index of a run. `read_ledger` fills it.
+class RunIndex:
+    """The index of a run. `index_run` fills it.
 
-    senders     by number, the move in which a node sent the message; START for the initial state
-    copies      by number, the arrivals of a message and its duplicates
+    sent_at     by number, the move in which a node sent the message; START for the initial state
+    deliveries  by number, the arrivals of a message and its duplicates
     made        by number, how a message that no node has sent came about
     removals    by number, the last move that lost or edited a copy of the message
     intakes     by intake, the arrivals that were handled, whether or not a node had sent them
@@ -115,8 +115,8 @@ class Ledger:
         self.moves = run.moves
         self.end = len(run.moves)
         self._roots = trace_causes(run.moves)
-        self.senders = {flight.number: START for flight in run.first.flights.values()}
-        self.copies: dict[int, list[int]] = defaultdict(list)
+        self.sent_at = {flight.number: START for flight in run.first.flights.values()}
+        self.deliveries: dict[int, list[int]] = defaultdict(list)
         self.made: dict[int, Made] = {}
         self.removals: dict[int, Move] = {}
         self.intakes: dict[Intake, list[int]] = defaultdict(list)
@@ -134,11 +134,11 @@ class Ledger:
         """Return the move that sent the message of an arrival. A node must have sent it."""
         flight = self.moves[arrival].flight
         assert flight is not None
-        return self.senders[flight.number]
+        return self.sent_at[flight.number]
 
     def find_gathering(self, flight: InFlightMessage) -> Gathering:
         """Return the gathering of a sent message."""
-        root = self.find_root(self.senders[flight.number])
+        root = self.find_root(self.sent_at[flight.number])
         envelope = flight.envelope
         return Gathering(root, envelope.dst, type(envelope.message), envelope.path)
 
@@ -151,7 +151,7 @@ class Ledger:
     def add(self, index: int) -> None:
         move = self.moves[index]
         if move.result.step.node_steps:
-            self.senders |= {flight.number: index for flight in self.list_sent(index)}
+            self.sent_at |= {flight.number: index for flight in self.list_sent(index)}
         else:
             self.made |= {f.number: f.made for f in self.list_sent(index) if f.made != "copy"}
         if move.flight and _is_removal(move):
@@ -162,28 +162,28 @@ class Ledger:
             self.repairs.append(index)
 
     def _add_arrival(self, index: int, flight: InFlightMessage) -> None:
-        self.copies[flight.number].append(index)
+        self.deliveries[flight.number].append(index)
         step = self.moves[index].result.step
         if step.rejected or step.discarded:
             return
         envelope = flight.envelope
         self.intakes[read_intake(envelope)].append(index)
-        if flight.number not in self.senders:
+        if flight.number not in self.sent_at:
             return
         content = read_content(envelope)
         self.repeats[envelope.src, content].append(index)
         self.equals[content].append(index)
         self.routes[route_of(envelope)].append(index)
         self.gatherings[self.find_gathering(flight)].append(index)
-        sender = self.senders[flight.number]
+        sender = self.sent_at[flight.number]
         trigger = None if sender == START else self.moves[sender].delivered
         if trigger and trigger.message == envelope.message:
             self.relays[content].append(index)
 
 
-def read_ledger(run: RecordedRun, programs: Collection[Pid]) -> Slices[Ledger]:
-    ledger = Ledger(run, programs)
+def index_run(run: RecordedRun, programs: Collection[Pid]) -> Slices[RunIndex]:
+    run_index = RunIndex(run, programs)
     for index in range(len(run.moves)):
         yield 0  # a pause, in which the screen can respond
-        ledger.add(index)
-    return ledger
+        run_index.add(index)
+    return run_index
