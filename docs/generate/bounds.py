@@ -88,9 +88,9 @@ def row(name: str, found: RecordedSearch) -> str:
     return f'"{name}" = {{ states = {found.states}, options = "{found.options}" }}\n'
 
 
-def main() -> None:
-    FILE.write_text(text(parse_protocols(sys.argv[1:])), encoding="utf-8")
+def main(renewed: Collection[str] = ()) -> None:
+    FILE.write_text(text(renewed), encoding="utf-8")
 
 
 if __name__ == "__main__":
-    main()
+    main(parse_protocols(sys.argv[1:]))

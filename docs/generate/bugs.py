@@ -187,9 +187,9 @@ def page(renewed: Collection[str] = ()) -> str:
     return text
 
 
-def main() -> None:
-    FILE.write_text(page(parse_protocols(sys.argv[1:])), encoding="utf-8")
+def main(renewed: Collection[str] = ()) -> None:
+    FILE.write_text(page(renewed), encoding="utf-8")
 
 
 if __name__ == "__main__":
-    main()
+    main(parse_protocols(sys.argv[1:]))

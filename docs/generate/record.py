@@ -1,0 +1,28 @@
+"""Record the searches of new or changed protocols, and update the manual's lists.
+
+make record ARGS=PROTOCOL
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Sequence
+
+from docs.generate import bounds, bugs, forgeries, reference, slide_indexes, syllabus
+from docs.generate.arguments import parse_protocols
+
+
+def main(typed: Sequence[str]) -> None:
+    if not typed:  # the generators would repeat the searches of all protocols
+        sys.exit("no protocol is named; name one, as in `make record ARGS=paxos`")
+    protocols = parse_protocols(typed)
+    bounds.main(protocols)
+    bugs.main(protocols)
+    forgeries.main(protocols)
+    syllabus.main()
+    reference.main()
+    slide_indexes.main()
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])
