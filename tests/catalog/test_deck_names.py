@@ -7,6 +7,7 @@ import pytest
 from playground.catalog import entry_search, not_included, protocol_index, resolver
 from playground.catalog.entries import Entry, list_installed
 from playground.text.errors import BadInput
+from tests.not_included import PAXOS_VARIANT
 
 NAMES = {
     "spanner_style": "Google Spanner",
@@ -103,7 +104,14 @@ def test_a_lacking_protocol_opens_nothing_or_is_told_apart(listed: list[Entry]) 
 
 
 @pytest.mark.parametrize(
-    "name", ["Fast Paxos", "swim", "SWIM failure detector", "Disk-Paxos", "the Berkeley algorithm"]
+    "name",
+    [
+        PAXOS_VARIANT,
+        PAXOS_VARIANT.lower(),
+        PAXOS_VARIANT.replace(" ", "-"),
+        f"{PAXOS_VARIANT} failure detector",
+        f"the {PAXOS_VARIANT} algorithm",
+    ],
 )
 def test_a_lacking_protocol_is_refused_with_the_difference(name: str) -> None:
     with pytest.raises(BadInput, match=r"is not included\. It.*The nearest protocol is \w+/"):
@@ -111,7 +119,10 @@ def test_a_lacking_protocol_is_refused_with_the_difference(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["Speculative Paxos", "Aurora", "Marzullo's algorithm"])
-def test_an_unknown_protocol_is_not_taken_for_a_typo(name: str) -> None:
+def test_an_unknown_protocol_is_not_taken_for_a_typo(listed: list[Entry], name: str) -> None:
+    assert not resolver.find_candidates(name, listed), (
+        f"{name} is included now; replace it in this test with a protocol that is not"
+    )
     with pytest.raises(BadInput, match="playground list shows the names"):
         resolver.resolve(name)
 
@@ -124,6 +135,6 @@ def test_words_that_only_occur_together_are_not_called_a_name() -> None:
 
 def test_a_file_of_ones_own_may_take_the_name_of_a_lacking_protocol(tmp_path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
-    (tmp_path / "mine.py").write_text('"""Mine.\n\nAliases  SWIM\n"""\n')
-    entry = resolver.resolve("SWIM")
-    assert resolver.describe_choice("SWIM", entry) == "taking 'SWIM' as the protocol mine.py"
+    (tmp_path / "mine.py").write_text(f'"""Mine.\n\nAliases  {PAXOS_VARIANT}\n"""\n')
+    choice = resolver.describe_choice(PAXOS_VARIANT, resolver.resolve(PAXOS_VARIANT))
+    assert choice == f"taking {PAXOS_VARIANT!r} as the protocol mine.py"

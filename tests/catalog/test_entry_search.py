@@ -9,6 +9,7 @@ import pytest
 from playground.catalog import entry_search, scenarios, slides
 from playground.catalog.entries import Entry, describe_file, list_installed
 from playground.cli.run import run
+from tests.not_included import PAXOS_VARIANT
 
 
 @pytest.fixture(scope="module")
@@ -231,6 +232,6 @@ def test_list_prints_the_answer_to_a_question_before_its_protocol(capsys):
     assert capsys.readouterr().out.startswith("consensus/px_small_quorum")
 
 
-@pytest.mark.parametrize("query", ["what is fast paxos", "why banana split"])
+@pytest.mark.parametrize("query", [f"what is {PAXOS_VARIANT.lower()}", "why banana split"])
 def test_a_question_about_something_else_finds_nothing(entries, query):
     assert found(entries, query) == []

@@ -8,6 +8,7 @@ import pytest
 
 from playground.catalog import scenarios
 from tests.cli.running import Cli
+from tests.not_included import PAXOS_VARIANT
 
 
 @pytest.mark.parametrize(
@@ -90,12 +91,12 @@ def test_a_filter_without_matches_suggests_a_name(cli: Cli) -> None:
 
 @pytest.mark.parametrize("command", ["list", "play", "explain", "search", "fuzz", "why", "compare"])
 def test_every_command_says_that_a_protocol_is_not_included(cli: Cli, command: str) -> None:
-    ran = cli(command, "Fast Paxos")
-    assert ran.status == 2 and not ran.out and "Fast Paxos is not included" in ran.err
+    ran = cli(command, PAXOS_VARIANT)
+    assert ran.status == 2 and not ran.out and f"{PAXOS_VARIANT} is not included" in ran.err
 
 
 def test_the_first_word_of_a_name_without_quotes_does_not_stand_for_all_of_it(cli: Cli) -> None:
-    assert "Fast Paxos is not included" in cli("play", "Fast", "Paxos").err
+    assert f"{PAXOS_VARIANT} is not included" in cli("play", *PAXOS_VARIANT.split()).err
     assert "unknown protocol 'Weighted Paxos'" in cli("explain", "Weighted", "Paxos").err
 
 

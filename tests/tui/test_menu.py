@@ -23,6 +23,7 @@ from playground.tui.screens.menu_entries import (
 )
 from playground.tui.screens.menu_list import EntryList
 from playground.tui.screens.menu_preview import first_screen
+from tests.not_included import PAXOS_VARIANT
 from tests.systems import posix_only
 from tests.tui.driver import on_screen, playing, starting
 
@@ -221,8 +222,8 @@ async def test_an_ambiguous_name_filters_the_menu() -> None:
 
 @on_screen
 async def test_the_menu_says_that_a_protocol_is_not_included() -> None:
-    async with starting(Playground(first=lambda: Menu(query="Fast Paxos")), (80, 24)) as d:
-        await d.until(lambda: "Fast Paxos is not included" in d.text())
+    async with starting(Playground(first=lambda: Menu(query=PAXOS_VARIANT)), (80, 24)) as d:
+        await d.until(lambda: f"{PAXOS_VARIANT} is not included" in d.text())
         assert "Faster" not in d.text()
 
 

@@ -33,6 +33,7 @@ from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run
 from playground.web.visitor.opening import FirstScreen, open_link
 from playground.web.visitor.page import Arrival, WebPage
+from tests.not_included import PAXOS_VARIANT
 from tests.parted import COMPARISON, write
 from tests.tui.driver import Driver, on_screen, starting
 from tests.web.material import write_class
@@ -128,7 +129,7 @@ def test_a_link_to_a_file_of_ones_own_names_its_protocol(browser: Browser) -> No
     ("suffix", "why"),
     [
         ("?open=px_dual", "did you mean px_duel"),
-        ("?open=Fast+Paxos", "Fast Paxos is not included"),
+        (f"?open={PAXOS_VARIANT.replace(' ', '+')}", f"{PAXOS_VARIANT} is not included"),
         ("?open=../lecturer/relay.py", "nothing is called"),
         ("?open=../lecturer/week1.toml", "nothing is called"),
         ("?open=" + "é" * 300, "nothing is called"),
