@@ -3,6 +3,7 @@ promises under every fault that its model allows."""
 
 from __future__ import annotations
 
+from contextlib import suppress
 from fractions import Fraction
 from random import Random
 
@@ -43,7 +44,10 @@ def test_the_workload_reaches_every_goal_under_the_fair_and_the_live_schedule(na
     protocol = PROTOCOLS[name]
     verdicts = simulate.run(simulate.Plan(protocol)).verdicts
     awaited = [p for p in protocol.properties if not p.background]
-    assert {verdicts[p.name] for p in awaited if p.kind == "eventually"} == {"reached"}
+    assert {verdicts[p.name] for p in awaited if p.kind == "eventually"} == {"reached"}, (
+        f"{name} has no goal, or misses one without faults; declare one with `@eventually()` "
+        f"that workload() reaches, and check it with `playground simulate {name}`"
+    )
     promised = [p.name for p in awaited if p.name not in MODELS[name].gives_up]
     assert {verdicts[each] for each in promised} <= {"holds", "reached"}
 
@@ -57,6 +61,10 @@ def test_the_workload_reaches_every_goal_under_the_fair_and_the_live_schedule(na
     assert session.state.decisions or not decides  # a detector never decides
 
 
+SIGNED_PARAMETERS = {"behind"}
+"""The parameters that may be negative, such as a clock's offset."""
+
+
 def numeric_parameters(name: str) -> dict[str, type]:
     kinds = {key: type(parameter.default) for key, parameter in PROTOCOLS[name].parameters.items()}
     return {key: kind for key, kind in kinds.items() if kind in (int, Fraction, type(None))}
@@ -66,9 +74,13 @@ def numeric_parameters(name: str) -> dict[str, type]:
 def test_a_negative_size_is_refused_and_a_tiny_one_runs_or_is_refused_at_once(name: str) -> None:
     protocol = PROTOCOLS[name]
     for key, kind in numeric_parameters(name).items():
-        if key != "behind":  # a clock's offset has either sign
-            with pytest.raises(BadInput):
+        if key not in SIGNED_PARAMETERS:
+            with suppress(BadInput):
                 protocol.setup({key: -1})
+                pytest.fail(
+                    f"setup() of {name} accepts {key}=-1; raise a ValueError there that states "
+                    "the allowed range. Only if it may be negative, list it in SIGNED_PARAMETERS"
+                )
         for size in (0, 1) if kind is int else ():
             try:
                 session = Session(protocol, {key: size})
@@ -102,7 +114,10 @@ def assert_writes_precede_sends(session: Session) -> None:
             effects = [e for e in node_step.effects if isinstance(e, Write | Send)]
             for layer in {effect.path for effect in effects}:
                 kinds = [type(effect) for effect in effects if effect.path == layer]
-                assert kinds == sorted(kinds, key=lambda k: k is Send), (step, node_step.event)
+                assert kinds == sorted(kinds, key=lambda k: k is Send), (
+                    f"in step {step}, the handler of {node_step.event} sends before it writes to "
+                    "disk; assign the stable fields first"
+                )
 
 
 @each_protocol
@@ -141,7 +156,10 @@ def test_lost_messages_are_sent_again(name: str) -> None:
         if session.state.flights:
             session.say("drop * *>*")
         session.say("finish")
-        assert goal_verdicts(session) == {"reached"}
+        assert goal_verdicts(session) == {"reached"}, (
+            f"{name} misses a goal after messages are lost; resend them on a timer, or remove "
+            "'lossy' from model(). Only if the user must ask again, list it in WITHOUT_RETRIES"
+        )
 
 
 WITHOUT_MESSAGES = {"detectors/recovery_notice", "detectors/scripted"}
@@ -164,9 +182,15 @@ def test_replaying_every_message_of_a_happy_run_breaks_nothing(name: str) -> Non
         session.history.do(MessageAction("deliver", min(session.state.flights)))
         assert session.state.step < 100 * STEPS, "the replayed messages never die out"
     of_links = {p.name for p in session.properties if "no duplication" in p.needs}
-    assert {b.property for b in session.state.broken[len(before) :]} <= of_links
+    broken = {b.property for b in session.state.broken[len(before) :]} - of_links
+    assert not broken, (
+        f"duplicate messages violate {', '.join(sorted(broken))}; make the handlers ignore "
+        "duplicates, or add 'no duplication' to the property's `needs=` if the model excludes them"
+    )
     again = last_decisions(session).items() - decisions.items()
-    assert not again or name == "coordination/bully"  # which elects the same leader once more
+    assert not again or name == "coordination/bully", (  # which elects the same leader once more
+        "a duplicate message makes a node output a decision again; make its handler ignore it"
+    )
 
 
 def last_decisions(session: Session) -> dict[str, OutputRecord]:

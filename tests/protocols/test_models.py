@@ -159,7 +159,11 @@ TRAITOR = re.compile(r"^(An?|The) (equivocating|Byzantine|lying|malicious)|\b(li
 def test_a_variant_starts_outside_the_model_only_if_it_models_a_traitor(name: str) -> None:
     protocol = load(name)
     for bug in protocol.bugs.values():
-        assert hasattr(bug.role, "__byzantine__") == bool(TRAITOR.search(bug.doc)), bug.name
+        assert hasattr(bug.role, "__byzantine__") == bool(TRAITOR.search(bug.doc)), (
+            f"the docstring and the class of {bug.name} disagree on whether its node is Byzantine; "
+            "if it is, write `@breaks(..., byzantine=True)` and begin with 'A Byzantine'; "
+            "otherwise avoid the words in TRAITOR"
+        )
 
 
 def test_a_byzantine_coordinator_is_not_a_bug() -> None:

@@ -72,7 +72,11 @@ def stalls_without(name: str, pid: Pid) -> bool:
 @pytest.mark.parametrize("name", protocols_where(lambda m: m.crashes))
 def test_the_goals_are_reached_after_the_crash_of_any_one_node(name: str) -> None:
     pids = session(name).world.rules.pids
-    assert {pid for pid in pids if stalls_without(name, pid)} == NEEDED.get(name, set())
+    needed = {pid for pid in pids if stalls_without(name, pid)}
+    assert needed == NEEDED.get(name, set()), (
+        f"the goals of {name} are missed after a crash of any of {sorted(needed)}; tolerate that "
+        "crash, or exclude it in model(). NEEDED lists exactly the nodes that are needed by design"
+    )
 
 
 @pytest.mark.slow

@@ -17,13 +17,20 @@ from tests.readability import (
 )
 
 
+def describe_unreadable(name):
+    return (
+        f"{name} shows raw or cut values, as `python -m tests.readability {name}` prints; format "
+        "them with `label_as` for a message, or in `__pane__` for a node"
+    )
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_no_value_is_raw_or_cut_and_no_declaration_raises(name):
     for session in [*scripted_runs(name), random_run(name, 0)]:
-        assert list(problems(session)) == []
+        assert list(problems(session)) == [], describe_unreadable(name)
         lines = {line for state in states(session)[::-4] for line in visible_lines(session, state)}
-        assert list(notation_problems(lines)) == []
+        assert list(notation_problems(lines)) == [], describe_unreadable(name)
 
 
 @pytest.mark.parametrize("line", ["log {1:(1,A)}", "Vote Block(1)", "log Bloc…", "log …ock"])
@@ -36,7 +43,7 @@ def test_free_play_shows_no_raw_notation(name):
     session = with_workload(load(name))
     session.say("run live 40")
     lines = {line for state in states(session)[::-6] for line in visible_lines(session, state)}
-    assert list(notation_problems(lines)) == []
+    assert list(notation_problems(lines)) == [], describe_unreadable(name)
 
 
 @pytest.mark.parametrize(

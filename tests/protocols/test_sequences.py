@@ -45,7 +45,12 @@ def test_every_pair_of_inputs_is_submitted_once_and_in_turn_or_the_run_says_why(
         run = run_pair(name, pid, first, second)
         requests = [request for request in run.state.requests if request.pid == pid]
         if pid in run.world.programs:
-            assert (name, type(first).__name__) in STALLS
+            kind = type(first).__name__
+            assert (name, kind) in STALLS, (
+                f"{kind} at {pid} gets no answer, so an input after `then` is never submitted; "
+                f"mark the output that answers it with `@answers({kind})`, or {kind} with "
+                "`@no_reply` if it has none. Only if it waits by design, list it in STALLS"
+            )
             missing = [u for u in list_unanswered(run.state) if u.node == pid]
             assert [u.submitted for u in missing] == [True, False]
             continue

@@ -30,7 +30,10 @@ def test_a_property_notices_each_wrong_result_or_the_page_says_why_none_can(name
     model = protocol.model(start(name).nodes)
     promised = {p.name for p in protocol.properties if is_guaranteed(model, p)}
     unnoticed = {field for field, failed in falsify_results(name) if not failed & promised}
-    assert unnoticed - ECHOES - explained == set()
+    assert unnoticed - ECHOES - explained == set(), (
+        "no property notices a wrong value in these fields of a result; add one that checks the "
+        "outputs. Only if none can, say why on the protocol's page, and quote that in EXPLAINED"
+    )
 
 
 REPEATABLE = {

@@ -52,7 +52,10 @@ def test_enter_alone_raises_no_alarm(name):
 @pytest.mark.parametrize("name", catalog.names())
 def test_at_most_a_tenth_of_the_previews_say_nothing(name):
     previews = list_previews(name)
-    assert sum("local state" in each for each in previews) <= len(previews) / 10
+    assert sum("local state" in each for each in previews) <= len(previews) / 10, (
+        f"too many previews of {name} say only 'change its local state'; show the fields that "
+        "those steps change in the role's `__pane__`"
+    )
 
 
 @pytest.mark.parametrize(
