@@ -15,7 +15,7 @@ from contextlib import suppress
 from typing import Any
 
 from docs.generate.arguments import parse_protocols
-from docs.generate.bugs import report_of
+from docs.generate.bugs import SearchError, report_of
 from playground.catalog.catalog import load, names
 from playground.catalog.searched import FILE, RecordedSearch, load_searches
 from playground.notation.value_parser import to_snake_case
@@ -47,7 +47,7 @@ def attempts(protocol: str) -> list[str]:
 
 
 def covered(protocol: str) -> RecordedSearch:
-    """Find bounds within which a search is clean. Raises ValueError on a violation."""
+    """Find bounds within which a search is clean. Raises SearchError on a violation."""
     tried = attempts(protocol)
     for options in tried:
         report = found(protocol, options, WHOLE)
@@ -69,7 +69,10 @@ def again(protocol: str, options: str) -> RecordedSearch | None:
 def found(protocol: str, options: str, limit: str) -> dict[str, Any]:
     report = report_of(f"{protocol} {options}", limit)
     if report["violation"] is not None:
-        raise ValueError(f"{protocol} {options}: {report['violation']['property']} is violated")
+        raise SearchError(
+            f"{report['violation']['property']} is violated; `playground search {protocol} "
+            f"{options}` shows the run"
+        )
     return report
 
 

@@ -10,7 +10,7 @@ import json
 import re
 import shlex
 import sys
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import redirect_stderr, redirect_stdout
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -83,6 +83,10 @@ BEYOND: dict[tuple[str, str, str], str] = {
 """The bugs that no search finds, with the reason and a lesson that shows them."""
 
 
+class SearchError(ValueError):
+    """A search contradicts what a protocol declares, or its options are invalid."""
+
+
 class Row(NamedTuple):
     """A search for a bug; one that does not find it has no steps.
 
@@ -147,21 +151,30 @@ def harmless(command: str) -> bool:
 
 
 def report_of(command: str, limit: str = LIMIT) -> dict[str, Any]:
-    """Return the JSON report of `playground search`. Raises ValueError for bad input."""
+    """Return the JSON report of `playground search`. Raises SearchError for bad input."""
     out, err = io.StringIO(), io.StringIO()
     with redirect_stdout(out), redirect_stderr(err):
         status = run(shlex.split(f"search {command} {limit} --json"))
     if status == 2:
-        raise ValueError(f"{command}: {err.getvalue().strip()}")
+        raise SearchError(f"{command}: {err.getvalue().strip()}")
     report: dict[str, Any] = json.loads(out.getvalue())
     return report
 
 
+def describe_missed(missed: Sequence[Row]) -> str:
+    listed = ", ".join(f"{r.bug} ({r.property})" for r in missed)
+    return (
+        f"{missed[0].protocol}: no search finds {listed}; give options that do in "
+        "`@breaks(..., search=...)`. Only if there are none, list the bug in BEYOND in "
+        "docs/generate/bugs.py"
+    )
+
+
 def section(protocol: str) -> str:
-    """Return the table of a protocol's known bugs. Raises ValueError if a search misses one."""
+    """Return the table of a protocol's known bugs. Raises SearchError if a search misses one."""
     known = list(rows(protocol))
-    if missing := [f"{r.bug} ({r.property})" for r in known if r.steps is None]:
-        raise ValueError(f"{protocol}: no search finds {', '.join(missing)}")
+    if missed := [r for r in known if r.steps is None]:
+        raise SearchError(describe_missed(missed))
     return TABLE.format(protocol) + "".join(f"{row}\n" for row in known)
 
 

@@ -16,9 +16,12 @@ def main(typed: Sequence[str]) -> None:
     if not typed:  # the generators would repeat the searches of all protocols
         sys.exit("no protocol is named; name one, as in `make record ARGS=paxos`")
     protocols = parse_protocols(typed)
-    bounds.main(protocols)
-    bugs.main(protocols)
-    forgeries.main(protocols)
+    try:
+        bounds.main(protocols)
+        bugs.main(protocols)
+        forgeries.main(protocols)
+    except bugs.SearchError as error:
+        sys.exit(str(error))
     syllabus.main()
     reference.main()
     slide_indexes.main()

@@ -24,13 +24,14 @@ from playground.tui.dialogs.help_pages import SYMBOL_HELP
 from playground.tui.keys.actions import COMPARE_ACTIONS, LECTURE_ACTIONS, MENU_ACTIONS, PLAY_ACTIONS
 from playground.tui.keys.keymap import NAVIGATION_KEYS
 from playground.tui.keys.keynames import format_key
+from tests.advice import describe_stale_list
 from tests.helpers import ROOT, session
 
 
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_that_the_program_writes_is_up_to_date(name: str) -> None:
     kept = (HERE / name).read_text(encoding="utf-8").splitlines()
-    assert kept == PAGES[name]().splitlines(), "run make docs"
+    assert kept == PAGES[name]().splitlines(), describe_stale_list(f"docs/{name}")
 
 
 def test_the_vocabulary_page_is_up_to_date() -> None:

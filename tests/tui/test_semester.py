@@ -23,6 +23,7 @@ from playground.tui.session.first_lessons import (
     read_semester,
     record_completed,
 )
+from tests.advice import describe_stale_list
 from tests.tui.driver import Driver, on_screen, playing, starting
 
 
@@ -67,8 +68,10 @@ def test_each_lesson_leads_to_the_next_however_it_was_opened() -> None:
 
 
 def test_the_minutes_and_the_syllabus_are_up_to_date() -> None:
-    assert syllabus.format_course() == read_semester().source, "run make docs"
-    assert syllabus.format_page() == syllabus.PAGE.read_text("utf-8"), "run make docs"
+    assert syllabus.format_course() == read_semester().source, describe_stale_list("semester.toml")
+    assert syllabus.format_page() == syllabus.PAGE.read_text("utf-8"), describe_stale_list(
+        "docs/syllabus.md"
+    )
 
 
 def test_a_course_with_weeks_is_printed_after_its_outline(capfd) -> None:

@@ -7,6 +7,7 @@ import pytest
 from docs.generate import bounds
 from playground.catalog.catalog import load, names
 from playground.catalog.searched import FILE, load_searches
+from tests.advice import describe_stale
 from tests.sweeps import pick_core, slow_unless
 
 QUICK_STATES = 200
@@ -15,7 +16,7 @@ QUICK_STATES = 200
 LONG_PROOF = "detectors/recovery_notice"
 """Its search takes ten seconds, although it has few states."""
 
-REGENERATE = "protocols/searched.toml is out of date; run python -m docs.generate.bounds PROTOCOL"
+REGENERATE = describe_stale("protocols/searched.toml")
 
 
 def test_every_protocol_is_searched() -> None:
@@ -38,7 +39,11 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
     ],
 )
 def test_a_search_is_clean_and_has_the_recorded_states(name: str) -> None:
-    assert bounds.again(name, load_searches()[name].options) == load_searches()[name]
+    assert bounds.again(name, load_searches()[name].options) == load_searches()[name], (
+        f"the search of {name} differs from its record; if the change is intended, run "
+        "`python -m docs.generate.bounds`, which keeps the options, or correct its row in "
+        "protocols/searched.toml"
+    )
 
 
 @pytest.mark.parametrize("name", pick_core(names()))

@@ -6,6 +6,7 @@ import pytest
 
 from docs.generate import bugs
 from playground.catalog.catalog import load, names
+from tests.advice import describe_stale
 from tests.checking.search.known_bugs import PAGE, ROWS, SMALLEST, name_of
 from tests.sweeps import is_core, slow_unless
 
@@ -13,7 +14,7 @@ QUICK_STATES = 300
 QUICK_STEPS = 25
 """The most states of a search that `make check` repeats, and the most steps of its run."""
 
-REGENERATE = "docs/bugs.md is out of date; run python -m docs.generate.bugs PROTOCOL"
+REGENERATE = describe_stale("docs/bugs.md")
 
 
 def is_quick(row: bugs.Row) -> bool:
@@ -25,10 +26,10 @@ def is_quick(row: bugs.Row) -> bool:
 @pytest.mark.parametrize("row", [slow_unless(is_quick(r), r, id=name_of(r)) for r in ROWS])
 def test_a_bug_is_found_as_the_page_says(row: bugs.Row) -> None:
     found = bugs.searched(row.protocol, row.bug, row.property, row.options)
-    assert found.steps is not None
+    assert found.steps is not None, bugs.describe_missed([found])
     if not row.shortest and "--walks" not in row.options:  # more time may find a shorter livelock
         found = found._replace(steps=row.steps)
-    assert found == row
+    assert found == row, describe_stale("docs/bugs.md", row.protocol)
 
 
 def test_the_generator_writes_the_page_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:

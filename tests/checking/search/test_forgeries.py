@@ -6,11 +6,12 @@ import pytest
 
 from docs.generate import forgeries
 from playground.catalog.catalog import names
+from tests.advice import describe_stale
 from tests.sweeps import pick_core, slow_unless
 
 PAGE = forgeries.FILE.read_text(encoding="utf-8")
 
-REGENERATE = "docs/forgeries.md is out of date; run python -m docs.generate.forgeries PROTOCOL"
+REGENERATE = describe_stale("docs/forgeries.md")
 
 CHEAP = {*pick_core(names(), also="bft_vote")} - {
     "available/dynamo",
@@ -23,7 +24,7 @@ CHEAP = {*pick_core(names(), also="bft_vote")} - {
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("protocol", [slow_unless(name in CHEAP, name) for name in names()])
 def test_a_forgery_breaks_what_the_page_says(protocol: str) -> None:
-    assert f"\n{forgeries.row(protocol)}\n" in PAGE, REGENERATE
+    assert f"\n{forgeries.row(protocol)}\n" in PAGE, describe_stale("docs/forgeries.md", protocol)
 
 
 def test_the_generator_writes_the_page_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:

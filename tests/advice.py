@@ -1,0 +1,30 @@
+"""The failure messages that several tests give to the author of a protocol or a lesson."""
+
+
+def describe_stale(file: str, protocol: str = "NAME") -> str:
+    return f"{file} is out of date; run `make record ARGS={protocol}`"
+
+
+def describe_stale_list(file: str) -> str:
+    return f"{describe_stale(file)} after a change to a protocol or its lessons, else `make docs`"
+
+
+def describe_missing_normal_case(protocol: str) -> str:
+    return (
+        f"{protocol} has no normal case, or several; give exactly one of its lessons in "
+        "scenarios/ a title with 'the normal case'"
+    )
+
+
+def describe_missing_rules(protocol: str) -> str:
+    return (
+        f"no rules are stated for {protocol}; add a numbered section `Rules` to the file's "
+        "docstring (docs/protocol_reference.md#rules)"
+    )
+
+
+def describe_violation(protocol: str) -> str:
+    return (
+        f"{protocol} violates a property inside its model; find the run with `playground fuzz "
+        f"{protocol}`, and correct the handlers, model() or the property"
+    )
