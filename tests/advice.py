@@ -23,6 +23,13 @@ def describe_missing_rules(protocol: str) -> str:
     )
 
 
+def describe_bad_label(name: str) -> str:
+    return (
+        f"the property {name} has no label in words; give its decorator a capitalized one, as in "
+        'label="Agreement"'
+    )
+
+
 def describe_violation(protocol: str) -> str:
     return (
         f"{protocol} violates a property inside its model; find the run with `playground fuzz "

@@ -12,6 +12,7 @@ from playground.catalog.entries import KINDS, list_installed, read_topics
 from playground.catalog.introductions import find_introduced
 from playground.catalog.resolver import find_candidates, find_exact_kind
 from playground.catalog.spelling import make_keys
+from tests.advice import describe_missing_normal_case
 
 LISTED = list_installed()
 PROTOCOLS = {entry.short_name: entry for entry in LISTED if entry.kind == "protocol"}
@@ -99,14 +100,16 @@ def test_each_topic_has_one_introduction_and_takes_no_alias_of_a_protocol_or_sce
     topics = Counter(key for each in read_topics().values() for t in each for key in make_keys(t))
     assert [key for key, count in topics.items() if count > 1] == []
     aliases = (a for e in LISTED if e.kind in ("protocol", "scenario") for a in e.aliases)
-    assert [alias for alias in aliases if make_keys(alias) & topics.keys()] == []
+    assert [alias for alias in aliases if make_keys(alias) & topics.keys()] == [], (
+        "these aliases are already topics in scenarios/topics.txt; choose others"
+    )
 
 
 def test_every_protocol_has_a_normal_case() -> None:
     wrong = {}
     for name in PROTOCOLS:
         lessons = find_candidates(name, LISTED, ["scenario"])
-        assert len(lessons) == 1, f"give {name} one lesson with 'the normal case' in its title"
+        assert len(lessons) == 1, describe_missing_normal_case(name)
         [lesson] = lessons
         script = tomllib.loads(lesson.source)
         verbs = {line.split()[0] for step in script["step"] for line in step.get("do", ())}
@@ -114,14 +117,19 @@ def test_every_protocol_has_a_normal_case() -> None:
         faults |= {"violated", "blocked", "livelock"} & {*map(str, script["end"].values())}
         if faults or lesson.has_bug:
             wrong[name] = lesson.name, faults
-    assert wrong == {}
+    assert wrong == {}, (
+        "these normal cases have a fault, a known bug or a failed property; move that to another "
+        "lesson. Only a fault that the protocol exists to handle goes into TOLERATED"
+    )
 
 
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_the_alias_of_a_protocol_plays_its_normal_case(name: str) -> None:
     normal = opened(name, "scenario")
     for alias in {*PROTOCOLS[name].aliases} - {"replicated log"}:  # also the name of a lesson
-        assert opened(alias, "scenario") == normal, alias
+        assert opened(alias, "scenario") == normal, (
+            f"the alias {alias!r} of {name} also names another entry; choose another in `Aliases`"
+        )
 
 
 def test_every_released_name_is_still_exact() -> None:

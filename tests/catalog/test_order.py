@@ -20,19 +20,25 @@ def test_the_order_names_each_script_once_and_only_those_that_exist():
     lines = (scenarios.ROOT / "order.txt").read_text("utf-8").splitlines()
     counts = Counter(line for line in lines if line and not line.startswith("#"))
     assert [name for name, count in counts.items() if count > 1] == []
-    assert set(counts) - {entry.name for entry in INSTALLED} == set()
+    assert set(counts) - {entry.name for entry in INSTALLED} == set(), (
+        "scenarios/order.txt names lessons that do not exist; write each as FAMILY/LESSON"
+    )
 
 
 def test_every_bundled_lesson_and_comparison_has_a_place_in_the_order():
     scripts = {entry.name for entry in INSTALLED if entry.kind in ("scenario", "comparison")}
     lessons = {name for name in scripts if not name.startswith("challenges/")}
     assert len(lessons) > 650
-    assert lessons - read_positions().keys() == set(), "add them to scenarios/order.txt"
+    assert lessons - read_positions().keys() == set(), (
+        "these lessons are not ordered; list each under its protocol in scenarios/order.txt"
+    )
 
 
 def test_a_protocol_that_has_a_normal_case_of_its_own_begins_with_one():
     having = [group for group in GROUPS.values() if any(each.is_normal_case for each in group)]
-    assert [group[0].name for group in having if not group[0].is_normal_case] == []
+    assert [group[0].name for group in having if not group[0].is_normal_case] == [], (
+        "these lessons precede their protocol's normal case; list that first in scenarios/order.txt"
+    )
 
 
 def test_a_problem_comes_directly_before_its_fix():

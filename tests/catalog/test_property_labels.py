@@ -28,6 +28,7 @@ from playground.tui.dialogs.pages import verdict_page
 from playground.views.explain import page
 from playground.views.explain.page_text import render_markdown
 from playground.views.property_rows import property_rows
+from tests.advice import describe_bad_label
 from tests.sweeps import sweep
 
 DOCS = Path(__file__).parents[2] / "docs"
@@ -47,7 +48,7 @@ def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
     rows = [plain_text(i.text) for i in verdict_page(session, property_rows(session, words))]
     assert not CODE_PATTERN.findall("\n".join([text, *rows]))
     for p in protocol.properties:
-        assert f"\n- **{p.label}**" in text
+        assert f"\n- **{p.label}**" in text, describe_bad_label(p.name)
         lead = p.label if distinct_label(p.name, p.label) else p.name  # as in total_order
         assert any(row.partition("open")[2].lstrip().startswith(p.label) for row in rows)
         noun = "goal" if p.kind == "eventually" else "property"
@@ -60,7 +61,9 @@ def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
 def test_every_property_has_a_label_in_words_that_selects_it(name):
     protocol = load(name)
     for p in protocol.properties:
-        assert re.match(r"[A-Z][a-z]|FIFO", p.label) and not CODE_PATTERN.search(p.label), p.name
+        assert re.match(r"[A-Z][a-z]|FIFO", p.label) and not CODE_PATTERN.search(p.label), (
+            describe_bad_label(p.name)
+        )
         assert all(protocol.property(each) is p for each in (p.label, p.name, *p.ids))
         assert all(CODE_PATTERN.fullmatch(each) for each in p.ids if "." in each)
 

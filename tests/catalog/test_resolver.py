@@ -13,6 +13,7 @@ from playground.catalog.entries import KINDS, Entry, describe_file, list_install
 from playground.catalog.resolver import AmbiguousName, find_candidates, find_exact_kind, resolve
 from playground.catalog.spelling import make_keys, squeeze
 from playground.text.errors import BadInput
+from tests.advice import describe_missing_normal_case
 
 LIKE_AN_ALIAS = ("happens_before", "replicated_log")
 """Lessons whose names, in any other spelling, are aliases of protocols."""
@@ -77,8 +78,8 @@ def test_a_name_is_resolved_among_the_accepted_kinds(
 
 def test_every_protocol_has_a_lesson_to_play(listed: list[Entry]) -> None:
     for entry in (entry for entry in listed if entry.kind == "protocol"):
-        assert len(meanings(entry.name, listed, "scenario")) == 1, (
-            f"give {entry.name} one lesson with 'the normal case' in its title"
+        assert len(meanings(entry.name, listed, "scenario")) == 1, describe_missing_normal_case(
+            entry.name
         )
 
 

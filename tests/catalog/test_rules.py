@@ -13,6 +13,7 @@ from playground.catalog.introductions import assign_introductions, find_introduc
 from playground.catalog.resolver import find_candidates
 from playground.catalog.rules import StatedRules, read_rules
 from playground.views.explain.page_text import split_sections
+from tests.advice import describe_missing_normal_case, describe_missing_rules
 
 MAX_RULES = 7
 MAX_WORDS = 120
@@ -75,25 +76,30 @@ def test_bundled_rules_are_few_and_short() -> None:
     stated = {name: rules for name, rules in read_bundled().items() if rules}
     assert stated
     for name, rules in stated.items():
-        assert len(rules.items) <= MAX_RULES, name
-        assert len(" ".join([rules.preamble, *rules.items]).split()) <= MAX_WORDS, name
+        assert len(rules.items) <= MAX_RULES, f"{name} has more than {MAX_RULES} rules; merge some"
+        assert len(" ".join([rules.preamble, *rules.items]).split()) <= MAX_WORDS, (
+            f"the rules of {name} have more than {MAX_WORDS} words; move details to other sections"
+        )
 
 
 def test_no_bundled_section_is_called_rules_without_listing_them() -> None:
     for name, path in protocol_index.files().items():
         doc = cleandoc(protocol_index.parse_docstring(path.read_text("utf-8")))
-        assert "Rules" not in dict(split_sections(doc)), name
+        assert "Rules" not in dict(split_sections(doc)), (
+            f"the rules of {name} are not a list; number them 1., 2., ..."
+        )
 
 
 def test_every_bundled_protocol_has_rules() -> None:
-    assert [name for name, rules in read_bundled().items() if not rules] == []
+    missing = [name for name, rules in read_bundled().items() if not rules]
+    assert not missing, describe_missing_rules(", ".join(missing))
 
 
 def test_the_normal_case_of_a_protocol_with_rules_introduces_it() -> None:
     listed = list_installed()
     for name in (name for name, rules in read_bundled().items() if rules):
         lessons = find_candidates(name.split("/")[1], listed, ["scenario"])
-        assert len(lessons) == 1, f"give {name} one lesson with 'the normal case' in its title"
+        assert len(lessons) == 1, describe_missing_normal_case(name)
         [lesson] = lessons
         assert name in find_introduced(scenarios.find(lesson.name)), lesson.name
 

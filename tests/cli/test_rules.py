@@ -14,6 +14,7 @@ from playground.session.session import Session
 from playground.text.markdown import style_prose
 from playground.text.styled_text import plain_text
 from playground.views.rules import collect_sheets
+from tests.advice import describe_missing_rules
 from tests.cli.running import Cli
 
 FIRST_RULE = "1. The client sends its Request to the server, and sets a timer."
@@ -114,6 +115,7 @@ def test_a_subclass_that_runs_is_named_beside_the_inherited_rules(
 def test_every_known_bug_is_named_beside_the_rules(name: str) -> None:
     protocol = catalog.load(name)
     sheets = collect_sheets(Session(protocol), True)
+    assert sheets, describe_missing_rules(name)
     assert (sheets[0].protocol, sheets[0].departures) == (name, ())
     for bug in protocol.bugs:
         setup = {"bug": bug, **protocol.find_mask({"bug": bug}).needs}

@@ -69,7 +69,9 @@ def test_whatever_is_worth_a_lecture_has_notes() -> None:
 @pytest.mark.parametrize(("kind", "key"), [("step", "ask"), ("part", "text")])
 def test_every_question_and_every_page_has_notes(kind: str, key: str) -> None:
     found = tables(kind).items()
-    assert [name for name, each in found for t in each if key in t and "notes" not in t] == []
+    assert [name for name, each in found for t in each if key in t and "notes" not in t] == [], (
+        f"in these files, a [[{kind}]] with `{key}` has no `notes`; add some for the lecturer"
+    )
 
 
 def test_the_scenarios_that_notes_refer_to_exist() -> None:

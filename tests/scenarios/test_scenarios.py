@@ -28,17 +28,19 @@ def test_a_scenario_meets_its_expectations_follows_the_rules_and_prints_plain_te
     name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     one = lessons.MeasuredPlayback(load_scenario(scenarios.find(name)))
-    assert one.scenario.lesson
+    assert one.scenario.lesson, f"{name} has no conclusion; add `lesson = ...` below its title"
 
     status = PlaybackPrinter(one, None, verbose=True).play(None)
     told = capsys.readouterr().out
     assert status == 0, told[-500:]
     assert re.search(r"\nAll \d+ expectations are met\.\n$", told), (
-        "what expects nothing can't fail"
+        f"{name} expects nothing, so it cannot fail; state its verdicts in an [end] table"
     )
     assert one.warnings() == []
-    assert not SIGNS.search(told)
-    assert [*lessons.find_faults(one.file.path.stem, one.parts)] == []
+    assert not SIGNS.search(told), f"{name} prints a sign that cannot be read aloud; use words"
+    assert [*lessons.find_faults(one.file.path.stem, one.parts)] == [], (
+        f"{name} breaks a rule for a lesson; see docs/teaching.md#rules-for-a-lesson"
+    )
 
 
 @pytest.mark.parametrize("name", [path.stem for path in scenarios.challenges().values()])

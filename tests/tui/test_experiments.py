@@ -56,7 +56,10 @@ async def test_the_moves_lead_to_the_evidence(name):
         for move in demo.moves:
             await make_move(d, move)
         await d.pass_time(1)  # a verdict waits for a pause
-        assert re.search(EVIDENCE[name], d.text()), d.text()
+        assert re.search(EVIDENCE[name], d.text()), (
+            "the last frame lacks the evidence; correct the demo's `moves`, or the pattern in "
+            f"tests/tui/experiments/\n{d.text()}"
+        )
         rehearsal = start_free_play(protocol, {})
         for command in [*workload(rehearsal), *spell_experiment(protocol)]:
             rehearsal.say(command)
@@ -82,7 +85,10 @@ async def test_enter_alone_does_not_answer(name):
     async with playing(name, SIZE) as d:
         for _ in range(40):
             await d.press("enter")
-            assert not re.search(EVIDENCE[name], d.text()), d.text()
+            assert not re.search(EVIDENCE[name], d.text()), (
+                "`enter` alone shows the evidence; choose an experiment that needs a move, or a "
+                f"narrower pattern in tests/tui/experiments/\n{d.text()}"
+            )
 
 
 @pytest.mark.parametrize("name", catalog.names())
@@ -93,9 +99,13 @@ def test_every_protocol_has_a_tested_experiment_with_its_answer(name):
     for field in ("experiment", "answer", "moves", "lesson"):
         assert getattr(demo, field), f"add `demo = Demo({field}=...)` to {name}"
     assert short in EVIDENCE, f"add its evidence to tests/tui/experiments/{family}.toml"
-    assert all(quote_rules(protocol, demo.answer).values()), "a cited rule does not exist"
+    assert all(quote_rules(protocol, demo.answer).values()), (
+        f"the demo's `answer` cites a rule that {name} does not have; correct its number"
+    )
     assert find_lesson(protocol, demo.lesson).parent.name != scenarios.CHALLENGES
-    assert sum(1 if isinstance(move, str) else move for move in demo.moves) <= MAX_KEYS
+    assert sum(1 if isinstance(move, str) else move for move in demo.moves) <= MAX_KEYS, (
+        f"the experiment takes more than {MAX_KEYS} keys; shorten the demo's `moves`"
+    )
 
 
 def list_asks(name):
