@@ -30,8 +30,9 @@ def describe_bad_label(name: str) -> str:
     )
 
 
-def describe_violation(protocol: str) -> str:
+def describe_violation(protocol: str, setup: dict[str, int] | None = None) -> str:
+    settings = "".join(f" --set {key}={value}" for key, value in (setup or {}).items())
     return (
         f"{protocol} violates a property inside its model; find the run with `playground fuzz "
-        f"{protocol}`, and correct the handlers, model() or the property"
+        f"{protocol}{settings}`, and correct the handlers, model() or the property"
     )

@@ -48,7 +48,12 @@ def second_size(protocol):
     if protocol.name in SECOND_SIZES:
         return SECOND_SIZES[protocol.name]
     defaults = {key: parameter.default for key, parameter in protocol.parameters.items()}
-    return next({key: defaults[key] + 1} for key in SIZES if defaults.get(key))
+    sizes = [key for key in SIZES if defaults.get(key)]
+    assert sizes, (
+        f"no parameter of {protocol.name} is known as its size; name it as in SIZES, or give a "
+        "second set-up in SECOND_SIZES"
+    )
+    return {sizes[0]: defaults[sizes[0]] + 1}
 
 
 @pytest.mark.parametrize("name", names())

@@ -10,6 +10,7 @@ from playground.catalog.catalog import names
 from playground.checking.fuzz import campaign
 from playground.checking.fuzz.planning import Scope
 from playground.checking.model_checker.exhaustive.coverage import LineTracer
+from tests.advice import describe_violation
 from tests.helpers import session
 from tests.sweeps import sweep
 
@@ -19,6 +20,7 @@ def test_no_line_that_ran_is_reported(name, monkeypatch):
     """The campaign is repeated with a tracer around all of it, in place of the fuzzer's own."""
     start, scope, budget = session(name), Scope(), campaign.Budget(600, steps=150)
     reached = campaign.fuzz(start, scope, budget).reached
+    assert reached is not None, describe_violation(name)
     ran = set()
 
     def follow(frame, _event, _arg):

@@ -22,6 +22,7 @@ from playground.session.session import Session
 from playground.testing import load
 from playground.tui.forms.search_form import RISING, search_form
 from playground.tui.session.open_session import OpenSession
+from tests.advice import describe_violation
 from tests.checking.portfolio.subjects import OWN_VALUE, counter
 from tests.cli.fault_models import CLUSTER, write
 from tests.sweeps import is_core, slow_unless, sweep
@@ -114,7 +115,7 @@ def test_it_raises_no_alarm_on_a_bundled_protocol(name, request):
         request.getfixturevalue("brief_auto")
     session = Session(load(name))
     options = SearchOptions(asks=parse_inputs(session), auto=True, bounds=Bounds(states=300))
-    assert check_protocol(session, options).result.violation is None
+    assert check_protocol(session, options).result.violation is None, describe_violation(name)
 
 
 def test_what_cannot_be_raised_is_refused(cli, tmp_path):
@@ -254,7 +255,7 @@ def test_it_raises_no_alarm_from_the_screens_first_state(name, brief_auto):
     session, _ = SessionSnapshot.of(opened).restore(catalog.load(name).whole())
     asks = () if session.state.asks else parse_inputs(session)
     options = SearchOptions(auto=True, asks=asks, bounds=Bounds(states=100, depth=20))
-    assert check_protocol(session, options).result.violation is None
+    assert check_protocol(session, options).result.violation is None, describe_violation(name)
 
 
 def test_a_search_that_met_the_depth_proves_no_goal(cli):

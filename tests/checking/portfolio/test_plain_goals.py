@@ -17,6 +17,7 @@ from playground.search import search
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.testing import load
+from tests.advice import describe_violation
 from tests.checking.fuzz.permit import PERMIT
 from tests.cli.fault_models import write
 from tests.sweeps import is_core, pick_core
@@ -237,7 +238,8 @@ def test_the_random_runs_accuse_no_bundled_protocol(name, full_budgets, monkeypa
         monkeypatch.setattr(random_runs, "LOOK_STEPS", 3_000)
     session = Session(load(name))
     runs = take_looks(session, parse_inputs(session))
-    assert (runs.finding, runs.obstacle) == (None, "")
+    assert runs.finding is None, describe_violation(name)
+    assert runs.obstacle == ""
 
 
 def list_accusations(lesson, steps, shares=(0, 0.5, 1)):

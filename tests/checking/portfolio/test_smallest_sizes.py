@@ -11,6 +11,7 @@ from playground.checking.search.options import SearchOptions
 from playground.search import Bounds
 from playground.session.session import Session
 from playground.text.errors import BadInput
+from tests.advice import describe_violation
 
 GROUPS = {"n", "servers", "participants", "acceptors", "members", "voters"}
 CALLERS = {"clients", "proposers", "holders", "readers", "writers", "senders", "receivers"}
@@ -44,4 +45,6 @@ def test_auto_finds_no_bug_at_the_smallest_sizes(name, brief_auto):
     for setup in [alone] if alone == in_pairs else [alone, in_pairs]:
         session = Session(protocol, setup)
         options = SearchOptions(auto=True, asks=parse_inputs(session), bounds=Bounds(states=500))
-        assert check_protocol(session, options).result.violation is None, setup
+        assert check_protocol(session, options).result.violation is None, describe_violation(
+            name, setup
+        )
