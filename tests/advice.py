@@ -1,5 +1,11 @@
 """The failure messages that several tests give to the author of a protocol or a lesson."""
 
+from playground.session.playback.save import script_lines
+from playground.session.session import Session
+from playground.session.verdicts import bugs
+
+VIOLATION_FIX = "correct the handlers, model() or the property"
+
 
 def describe_stale(file: str, protocol: str = "NAME") -> str:
     return f"{file} is out of date; run `make record ARGS={protocol}`"
@@ -34,5 +40,13 @@ def describe_violation(protocol: str, setup: dict[str, int] | None = None) -> st
     settings = "".join(f" --set {key}={value}" for key, value in (setup or {}).items())
     return (
         f"{protocol} violates a property inside its model; find the run with `playground fuzz "
-        f"{protocol}{settings}`, and correct the handlers, model() or the property"
+        f"{protocol}{settings}`, and {VIOLATION_FIX}"
+    )
+
+
+def describe_failing_run(run: Session) -> str:
+    violated = ", ".join(bug.property for bug in bugs(run.state, run.properties))
+    return (
+        f"{run.protocol.name} violates {violated} inside its model; {VIOLATION_FIX}. "
+        f"The run is: {'; '.join(script_lines(run))}"
     )

@@ -19,6 +19,7 @@ from playground.session.state import OutputRecord
 from playground.session.transitions import MessageAction
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
+from tests.advice import describe_failing_run
 from tests.helpers import allowed_faults, with_workload
 from tests.protocols.sweeps import MODELS, PROTOCOLS, protocols_where
 
@@ -101,7 +102,7 @@ def assert_safe_in_a_random_run(session: Session, seed: int) -> None:
         if session.world == before:  # in rounds, ticks would go on when all is over
             break
     assert session.outside() == [], seed
-    assert bugs(session.state, session.properties) == [], seed
+    assert bugs(session.state, session.properties) == [], describe_failing_run(session)
 
 
 def assert_writes_precede_sends(session: Session) -> None:

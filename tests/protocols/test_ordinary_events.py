@@ -17,6 +17,7 @@ from playground.session.state import State
 from playground.session.verdicts import bugs
 from protocols.groups.group_membership import Member
 from protocols.replication import raft
+from tests.advice import describe_failing_run
 from tests.helpers import played, session
 from tests.protocols.sweeps import PROTOCOLS, protocols_where
 
@@ -27,7 +28,7 @@ def run_live(run: Session, enough: Callable[[State], bool] = lambda _: False) ->
     """Run the live schedule until `enough` holds or the nodes no longer change."""
     steady = SteadyStateDetector()
     run.run(LiveSchedule(run.properties, enough=lambda s: enough(s) or steady(s)), MAX_STEPS)
-    assert bugs(run.state, run.properties) == []
+    assert bugs(run.state, run.properties) == [], describe_failing_run(run)
 
 
 def isolate(run: Session, pid: Pid) -> None:
@@ -93,7 +94,10 @@ def test_the_goals_are_reached_after_any_one_node_was_isolated(name: str) -> Non
         if name in LOGS:  # a command that was forwarded to a deposed leader is lost
             run.say(f"ask {run.nodes[-1].pid} Submit command=C")
             run_live(run, run.reached)
-        assert run.reached(run.state) or run.outside(), pid
+        assert run.reached(run.state) or run.outside(), (
+            f"{name} misses a goal after {pid} was isolated; resend what the partition has lost, "
+            "or exclude that fault in model()"
+        )
 
 
 # ---- replicated logs

@@ -110,7 +110,9 @@ def test_a_goal_that_the_page_excludes_is_not_promised(protocol, goal, script):
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: "-".join([run["protocol"], *run["verdicts"]]))
 def test_a_property_fails_in_a_run_that_breaks_it(run):
     verdicts = played(run["protocol"], *run["do"], setup=run.get("setup", {})).verdicts()
-    assert {name: verdicts[name] for name in run["verdicts"]} == run["verdicts"]
+    assert {name: verdicts[name] for name in run["verdicts"]} == run["verdicts"], (
+        "the run ends with other verdicts; correct it in tests/protocols/failing_runs.toml"
+    )
 
 
 GAP = "p1 Committed(2, -)"

@@ -17,7 +17,6 @@ from playground.core.client_programs import start_client
 from playground.core.enabled import next_inputs
 from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Pid
-from playground.session.playback.save import script_lines
 from playground.session.schedule import (
     enabled_timers,
     idle_action,
@@ -28,6 +27,7 @@ from playground.session.session import Session
 from playground.session.transitions import CrashInStep, MessageAction, SessionAction, Verb
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
+from tests.advice import describe_failing_run
 from tests.helpers import session
 
 RUNS, STEPS = 8, 150
@@ -134,4 +134,6 @@ def test_no_storm_breaks_a_property_with_any_option(name: str) -> None:
     assert {} in setups
     for i, setup in enumerate(setups):  # most code is shared, so each set-up takes other seeds
         for run in storms(name, setup, range(RUNS * i, RUNS * (i + 1))):
-            assert bugs(run.state, run.properties) == [], (setup, script_lines(run))
+            assert bugs(run.state, run.properties) == [], (
+                f"with the set-up {setup}, {describe_failing_run(run)}"
+            )

@@ -31,8 +31,8 @@ def test_a_property_notices_each_wrong_result_or_the_page_says_why_none_can(name
     promised = {p.name for p in protocol.properties if is_guaranteed(model, p)}
     unnoticed = {field for field, failed in falsify_results(name) if not failed & promised}
     assert unnoticed - ECHOES - explained == set(), (
-        "no property notices a wrong value in these fields of a result; add one that checks the "
-        "outputs. Only if none can, say why on the protocol's page, and quote that in EXPLAINED"
+        "no property notices a wrong value in these fields of a result; add one with "
+        "`sees=[outputs(...)]`. Only if none can, say why on the page, and quote that in EXPLAINED"
     )
 
 
@@ -108,7 +108,8 @@ def list_excused(name: str) -> set[str]:
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_a_property_notices_each_omitted_doubled_or_altered_output(name: str) -> None:
     assert list_unnoticed(name) - list_excused(name) == set(), (
-        "no property notices these wrong outputs; add one, or list them in UNJUDGED with the reason"
+        "no property notices these wrong outputs; add one with `sees=[outputs(...)]`. Only if none "
+        "should, list the output in REPEATABLE if it may come twice, or else in UNJUDGED"
     )
 
 

@@ -34,7 +34,7 @@ def test_a_scenario_meets_its_expectations_follows_the_rules_and_prints_plain_te
     told = capsys.readouterr().out
     assert status == 0, told[-500:]
     assert re.search(r"\nAll \d+ expectations are met\.\n$", told), (
-        f"{name} expects nothing, so it cannot fail; state its verdicts in an [end] table"
+        f"{name} has fewer than two expectations; state its verdicts in an [end] table"
     )
     assert one.warnings() == []
     assert not SIGNS.search(told), f"{name} prints a sign that cannot be read aloud; use words"

@@ -45,7 +45,10 @@ def test_enter_alone_raises_no_alarm(name):
     session = open_protocol(name)
     list(press_enter(session))
     alarms = [row.name for row in judge_rows(session) if row.has_failed and row.tag != "dim"]
-    assert not alarms, "if the model gives these up, name them in `Demo(waived=...)`"
+    assert not alarms, (
+        f"{', '.join(alarms)} fails in {name} under `enter` alone; correct the handlers or the "
+        "property. Only if the model gives it up, name it in `Demo(waived=...)`"
+    )
     assert not session.state.outside
 
 

@@ -63,6 +63,9 @@ def test_each_claim_about_waiting_holds_in_a_fresh_session(name):
     if name.rpartition("/")[2] in NEVER_STUCK.split():
         assert not checked, "a run blocks a goal now; remove the protocol from NEVER_STUCK"
     else:
-        assert checked, "no run blocks a goal any longer, so no claim was checked"
+        assert checked, (
+            f"no run blocks a goal of {name}, so no claim was checked; give it a goal that faults "
+            "can block. Only if it survives them all, list it in NEVER_STUCK"
+        )
     if name in WAITING:
         assert any(found.waits for found in checked)
