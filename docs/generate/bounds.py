@@ -76,13 +76,16 @@ def found(protocol: str, options: str, limit: str) -> dict[str, Any]:
     return report
 
 
-def text(renewed: Collection[str] = ()) -> str:
-    """Return the file's text, updating only the named protocols if any are given."""
+def text(renewed: Collection[str] = (), *, keeps_options: bool = False) -> str:
+    """Return the file's text, updating only the named protocols if any are given.
+
+    Their options are chosen anew, unless `keeps_options` is set.
+    """
     rows = dict(load_searches())
     for name in names():
-        if name in renewed or name not in rows:
+        if name not in rows or (name in renewed and not keeps_options):
             rows[name] = covered(name)
-        elif not renewed:
+        elif name in renewed or not renewed:
             rows[name] = again(name, rows[name].options) or covered(name)
     return HEAD + "".join(row(name, rows[name]) for name in names())
 
@@ -91,8 +94,8 @@ def row(name: str, found: RecordedSearch) -> str:
     return f'"{name}" = {{ states = {found.states}, options = "{found.options}" }}\n'
 
 
-def main(renewed: Collection[str] = ()) -> None:
-    FILE.write_text(text(renewed), encoding="utf-8")
+def main(renewed: Collection[str] = (), *, keeps_options: bool = False) -> None:
+    FILE.write_text(text(renewed, keeps_options=keeps_options), encoding="utf-8")
 
 
 if __name__ == "__main__":

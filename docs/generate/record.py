@@ -17,7 +17,7 @@ def main(typed: Sequence[str]) -> None:
         sys.exit("no protocol is named; name one, as in `make record ARGS=paxos`")
     protocols = parse_protocols(typed)
     try:
-        bounds.main(protocols)
+        bounds.main(protocols, keeps_options=True)  # an author may have improved them
         bugs.main(protocols)
         forgeries.main(protocols)
     except bugs.SearchError as error:

@@ -28,7 +28,9 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
         file = load(name)
         model = file.model(file.setup())
         fault = "--corrupt" if model.byzantine else "--crashes" if model.crashes else "--timers"
-        assert fault in row.options, name
+        assert fault in row.options, (
+            f"the search of {name} lacks {fault}; run `python -m docs.generate.bounds {name}`"
+        )
 
 
 @pytest.mark.parametrize(
@@ -40,9 +42,7 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
 )
 def test_a_search_is_clean_and_has_the_recorded_states(name: str) -> None:
     assert bounds.again(name, load_searches()[name].options) == load_searches()[name], (
-        f"the search of {name} differs from its record; if the change is intended, run "
-        "`python -m docs.generate.bounds`, which keeps the options, or correct its row in "
-        "protocols/searched.toml"
+        describe_stale("protocols/searched.toml", name)
     )
 
 
@@ -56,3 +56,12 @@ def test_the_search_of_a_core_protocol_begins_without_a_violation(name: str) -> 
 def test_the_generator_writes_the_file_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bounds, "again", lambda name, _: load_searches()[name])
     assert bounds.text() == FILE.read_text(encoding="utf-8"), REGENERATE
+
+
+def test_a_named_search_can_be_repeated_with_its_options(monkeypatch: pytest.MonkeyPatch) -> None:
+    name, repeated = "consensus/paxos", []
+    monkeypatch.setattr(
+        bounds, "again", lambda *search: repeated.append(search) or load_searches()[name]
+    )
+    assert bounds.text([name], keeps_options=True) == FILE.read_text(encoding="utf-8"), REGENERATE
+    assert repeated == [(name, load_searches()[name].options)]
