@@ -157,7 +157,7 @@ def describe_attack(forger: Forger, attack: Attack, columns: int) -> Line:
     if attack.waits:
         caption = caption or next((each.caption for each in trial.record.alarms), "")
     if caption:
-        trial = replace(trial, step=replace(trial.record, broken=()))
+        trial = replace(trial, record=replace(trial.record, broken=()))
     sequel = (
         _describe_violation(caption, attack, columns)
         if caption
