@@ -1,8 +1,9 @@
 """The menu, `list` and the next lesson all follow scenarios/order.txt."""
 
+import re
 from collections import Counter
 
-from playground.catalog import comparisons, entries, scenarios
+from playground.catalog import comparisons, entries, protocol_index, scenarios
 from playground.catalog.course import find_default_course, find_next_part
 from playground.catalog.entry_search import search
 from playground.catalog.order import read_positions
@@ -32,6 +33,14 @@ def test_every_bundled_lesson_and_comparison_has_a_place_in_the_order():
     assert lessons - read_positions().keys() == set(), (
         "these lessons are not ordered; list each under its protocol in scenarios/order.txt"
     )
+
+
+def test_every_bundled_protocol_has_a_place_in_its_family():
+    for name, path in protocol_index.bundled_files().items():
+        family = path.with_name("__init__.py").read_text("utf-8")
+        assert path.stem in re.findall(r"\w+", family), (
+            f"{name} has no place in the menu; name it in the docstring of its family's __init__.py"
+        )
 
 
 def test_a_protocol_that_has_a_normal_case_of_its_own_begins_with_one():
