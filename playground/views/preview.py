@@ -18,7 +18,7 @@ from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.step_record import StepRecord, make_step_record
-from playground.session.transitions import CrashInStep, MessageAction, SessionAction, advance
+from playground.session.transitions import CrashInStep, MessageAction, advance
 from playground.text.delta import change_label
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width, wrap
@@ -173,13 +173,11 @@ def _code_lines(code: Sequence[TraceLine], columns: int) -> Iterator[Line]:
             yield from wrap(line((margin, "dim"), (why, "old")), columns, indent=len(margin))
 
 
-def past_lines(
-    record: StepRecord, before: State, action: SessionAction, columns: int
-) -> list[Line]:
+def past_lines(record: StepRecord, before: State, columns: int) -> list[Line]:
     """Describe a past step: its command, its effects, and the code that it ran."""
     calls: list[TracedCall] = []
-    if not isinstance(action, CrashInStep):  # its code is that of the step that it cuts short
+    if not isinstance(record.action, CrashInStep):  # its code is that of the step it cuts short
         with suppress(CannotStep):  # a nondeterministic handler may fail this time
-            _, calls = trace_handlers(partial(advance, before, action, Monitor((), ())))
+            _, calls = trace_handlers(partial(advance, before, record.action, Monitor((), ())))
     code = (elide_line(cells, columns) for cells in _code_lines(list_calls(calls), columns))
     return [line((record.command, "code")), line(summarize_step(record)), *code]

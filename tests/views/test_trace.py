@@ -98,7 +98,7 @@ def previewed(session, message):
 
 def past(session, step):
     log = StepLog(session)
-    lines = past_lines(log[step].record, log.state(step - 1), session.history.action(step), 80)
+    lines = past_lines(log[step].record, log.state(step - 1), 80)
     return [*map(plain_text, lines[2:])]
 
 

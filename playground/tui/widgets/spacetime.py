@@ -182,8 +182,7 @@ class SpaceTime(CursorLines):
         if self.size_of_row == 1:
             record = self.step_log[self.step].record
             before = self.step_log.state(self.step - 1)
-            action = self._session.history.action(self.step)
-            return f"event {self.step}", past_lines(record, before, action, columns)
+            return f"event {self.step}", past_lines(record, before, columns)
         span = self._span(self.cursor)
         return f"events {span.first} to {span.last}", span_lines(span, self.lanes.pids)
 
