@@ -125,6 +125,7 @@ class StepRecord(Record):
 
     @property
     def note(self) -> str:
+        """The detail, after the mishap if that says why the message had no effect."""
         return f"{self.mishap}: {self.detail}" if self.rejected or self.discarded else self.detail
 
     @property
@@ -298,8 +299,8 @@ def _describe_interruption(before: State, after: State, event: str = "") -> str:
     were = "was" if unsent == 1 else "were"
     undone = [f"{unsent} of its messages {were} never sent"] if unsent > 0 else []
     # An output that did happen is recorded again, with the step of the crash.
-    kept = {pid: record.output for pid, record in after.told.items()}
-    if any(kept.get(pid) != record.output for pid, record in before.told.items()):
+    kept = {pid: last.output for pid, last in after.told.items()}
+    if any(kept.get(pid) != last.output for pid, last in before.told.items()):
         undone.append("an output never happened")
     detail = f": {', and '.join(undone)}" if undone else ""
     return f"{event or f'event {before.step}'} was cut short{detail}"

@@ -1,6 +1,6 @@
 """One sentence that says what a delivery or a timer would do, in the words of the node's card.
 
-The step is tried and discarded. In its record, `unheard` says that no handler took the message.
+The step is tried and discarded.
 """
 
 from __future__ import annotations

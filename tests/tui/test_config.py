@@ -52,6 +52,13 @@ async def test_remapped_keys_appear_in_the_footer_and_the_help() -> None:
 
 
 @on_screen
+async def test_ctrl_c_names_the_key_that_quits() -> None:
+    async with starting(Playground(opened=OpenSession.open(DUEL, 0))) as d:
+        await d.press("ctrl+c")
+        assert "]q[" in d.notices()
+
+
+@on_screen
 async def test_hints_name_the_remapped_keys() -> None:
     config = wish('[keys]\n"script.next" = "N"\n"time.undo" = "E"\n"node.crash" = "J"\n')
     async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
