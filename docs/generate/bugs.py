@@ -162,11 +162,11 @@ def report_of(command: str, limit: str = LIMIT) -> dict[str, Any]:
 
 
 def describe_missed(missed: Sequence[Row]) -> str:
-    listed = ", ".join(f"{r.bug} ({r.property})" for r in missed)
+    tried = (search_arguments(r.protocol, r.bug, r.property, r.options) for r in missed)
     return (
-        f"{missed[0].protocol}: no search finds {listed}; give options that do in "
-        "`@breaks(..., search=...)`. Only if there are none, list the bug in BEYOND in "
-        "docs/generate/bugs.py"
+        "these searches miss their bug; give options that find it in `@breaks(..., search=...)`. "
+        "Only if there are none, list the bug in BEYOND in docs/generate/bugs.py"
+        + "".join(f"\n  playground search {arguments} {LIMIT}" for arguments in tried)
     )
 
 

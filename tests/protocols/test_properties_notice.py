@@ -276,6 +276,16 @@ PLANTED = [
 """Properties that a wrong subclass violates in the protocol's own tests, or `test_counters.py`."""
 
 
+def test_each_planted_property_is_named_in_a_test_of_its_protocol():
+    others = {*Path(__file__).parent.glob("test_*.py")} - {Path(__file__)}
+    tests = [path.read_text("utf-8") for path in others]
+    for protocol, name in PLANTED:
+        assert any(protocol in test and name in test for test in tests), (
+            f"no test plants a mistake that {name} of {protocol} notices; write one with "
+            f"`list_failures` in test_{protocol}.py"
+        )
+
+
 @cache
 def failing_in_scripts() -> dict[str, set[str]]:
     """Return the properties that a scenario or a run above expects to fail, by protocol."""

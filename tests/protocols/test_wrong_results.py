@@ -109,7 +109,8 @@ def list_excused(name: str) -> set[str]:
 def test_a_property_notices_each_omitted_doubled_or_altered_output(name: str) -> None:
     assert list_unnoticed(name) - list_excused(name) == set(), (
         "no property notices these wrong outputs; add one with `sees=[outputs(...)]`. Only if none "
-        "should, list the output in REPEATABLE if it may come twice, or else in UNJUDGED"
+        "should, list the output in REPEATABLE if it may come twice, or else in UNJUDGED, which "
+        "may have the reason already for a similar protocol"
     )
 
 
