@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.protocol import always
+from playground.protocol import always, ever
 from playground.search import SearchError
 from playground.testing import BadInput, Faults, fuzz, load, replay, search, simulate
 from protocols.consensus import paxos
@@ -93,6 +93,26 @@ def test_a_property_may_be_defined_outside_the_protocol(function):
         return not any(r.values for r in system.all(loaded.module.Receiver))
 
     assert CHECKERS[function](loaded, properties=idle) == "idle"
+
+
+@pytest.mark.parametrize("function", CHECKERS)
+def test_a_property_that_reads_another_import_is_refused(function):
+    """It would find no nodes and no events there, and always hold."""
+    relay = import_module("relay")
+    receiver = relay.Receiver
+    values = ever(receiver, "values")
+
+    def list_receivers(system):
+        return system.all(receiver)
+
+    for idle in (
+        always()(lambda system: not any(r.values for r in system.all(relay.Receiver))),
+        always()(lambda system: not any(r.values for r in list_receivers(system))),
+        always(sees=[values])(lambda system: not any(each for _, each in system.seen(values))),
+    ):
+        with pytest.raises(BadInput, match="reads Receiver from another import"):
+            CHECKERS[function](load(FILE), properties=idle)
+        assert CHECKERS[function](relay, properties=idle) == idle.name
 
 
 @pytest.mark.parametrize("protocol", ["module", "loaded"])
