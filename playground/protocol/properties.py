@@ -200,7 +200,7 @@ class Property:
         if isinstance(verdict, Clash):
             return str(verdict)
         requirement = self.doc.split("\n")[0].removesuffix(".")
-        return f'it requires "{requirement}"' if requirement else self.name
+        return f'it requires "{requirement}"' if requirement else "its function returned False"
 
 
 class _MakesLayers(ABC):  # noqa: B024 - a virtual base class
