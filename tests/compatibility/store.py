@@ -17,7 +17,7 @@ from playground.catalog import comparisons, course, courses, scenarios
 from playground.cli.run import run
 from playground.folders import DATA_VARIABLE, data_folder
 from playground.tui.session import answers
-from playground.tui.session.first_lessons import record_completed
+from playground.tui.session.first_lessons import CLAIMED_FILE, record_completed
 from playground.tui.session.open_session import OpenSession
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run, link_to_start
@@ -39,6 +39,13 @@ SESSIONS = {
     ),
     "own_lesson": ("lesson.toml", "1a", ["forge Vote p1>c vote=no", "run fifo 2"]),
 }
+
+SOLUTION = (
+    "deliver Request p1>p2",
+    "deliver Reply p2>p1",
+    "forge Reply p1>p2 time=1",
+    "deliver Reply p1>p2",
+)
 
 SEARCH = "search two_phase_commit --set bug=hasty_answer --set participants=2 --crashes 1"
 
@@ -76,6 +83,17 @@ def store_claim():
     opened.claim_impossible()
     opened.begin_save("claim.toml").finish()
     opened.close()
+    record_completed(scenarios.find("question.toml"), CLAIMED_FILE)
+
+
+def store_solution():
+    """Solve an included challenge, and keep its journal."""
+    opened = OpenSession.open("one_forged_yes", 1)
+    for line in SOLUTION:
+        opened.session.say(line)
+    opened.journal.mark_solved()
+    opened.close()
+    shutil.copyfile(opened.journal.path, "solution.journal")
 
 
 def link_to_parts(name):
@@ -114,6 +132,7 @@ def store_all():
     parts = dict(link for name in LINKED_COURSES for link in link_to_parts(name))
     Path(LINKS).write_text(json.dumps({"runs": runs, "parts": parts}, indent=2) + "\n", "utf-8")
     store_claim()
+    store_solution()
     store_progress()
 
 
