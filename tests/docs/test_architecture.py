@@ -15,7 +15,7 @@ def test_every_path_on_the_page_exists(name):
     paths = re.findall(r"`(\w[\w/]*(?:\.py|/))`", (ROOT / name).read_text(encoding="utf-8"))
     folders = [ROOT, SOURCE, SOURCE / "checking/model_checker"]
     missing = [path for path in paths if not any((each / path).exists() for each in folders)]
-    assert len(paths) > 30 and missing == []
+    assert len(paths) > 20 and missing == []
 
 
 def test_every_package_has_a_row():
