@@ -9,6 +9,7 @@ from playground.core.network import Envelope
 from playground.protocol import Message, Pid, Role
 from playground.protocol.containment import NODE_LOOKUP_HINT
 from playground.protocol.observations import F, InFlight, Observation, Trace
+from playground.protocol.role import describe_other_import, list_other_imports
 
 R = TypeVar("R", bound=Role)
 
@@ -24,7 +25,7 @@ class SystemView:
     __slots__ = ()
 
     def all(self, role: type[R]) -> Sequence[R]:
-        return self._wrap_nodes(role, self.members(role))
+        return self._wrap_nodes(role, self._find_members(role))
 
     def up(self, role: type[R]) -> Sequence[R]:
         return self._list_except(role, self.crashed(role))
@@ -33,8 +34,15 @@ class SystemView:
         return self._list_except(role, self.traitors())
 
     def _list_except(self, role: type[R], pids: Set[Pid]) -> Sequence[R]:
-        nodes = self.members(role)
+        nodes = self._find_members(role)
         return self._wrap_nodes(role, [n for n in nodes if n.pid not in pids] if pids else [*nodes])
+
+    def _find_members(self, role: type[R]) -> list[R]:
+        """Raises TypeError if the nodes are of another import, or a property would always hold."""
+        nodes = self.members(role)
+        if not nodes and any(map(self.members, list_other_imports(role))):
+            raise TypeError(describe_other_import(role))
+        return nodes
 
     def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
         facts: frozenset[tuple[Pid, F]] = self.recorded(observation)

@@ -30,29 +30,20 @@ def read_closure(function: FunctionType) -> dict[str, Any]:
     return values
 
 
-def list_values_used(function: FunctionType) -> list[Any]:
-    """Return the values of the globals and the enclosing variables that a function names."""
-    names = list_names_used(function.__code__)
-    return [*map(function.__globals__.get, names), *read_closure(function).values()]
-
-
-def find_functions(
-    functions: Iterable[object], methods: Sequence[FunctionType] = ()
-) -> set[FunctionType]:
-    """Return these functions, those that they refer to, and those of `methods` that they name."""
+def find_names(functions: Iterable[object], methods: Sequence[FunctionType] = ()) -> set[str]:
+    """Return the global and attribute names in the code of these functions, of the functions that
+    they refer to, and of those among `methods` that they name.
+    """
     pending = list(functions)
-    found = set[FunctionType]()
+    seen = set[object]()
+    names = set[str]()
     while pending:
         function = pending.pop()
-        if isinstance(function, FunctionType) and function not in found:
-            found.add(function)
-            names = set(list_names_used(function.__code__))
-            pending += list_values_used(function)
-            pending += [method for method in methods if method.__name__ in names]
-    return found
-
-
-def find_names(functions: Iterable[object], methods: Sequence[FunctionType] = ()) -> set[str]:
-    """Return the global and attribute names in the code of what `find_functions` finds."""
-    found = find_functions(functions, methods)
-    return {name for function in found for name in list_names_used(function.__code__)}
+        if isinstance(function, FunctionType) and function not in seen:
+            seen.add(function)
+            used = set(list_names_used(function.__code__))
+            names |= used
+            pending += map(function.__globals__.get, used)
+            pending += [method for method in methods if method.__name__ in used]
+            pending += read_closure(function).values()
+    return names

@@ -5,8 +5,7 @@ Each function raises BadInput for an argument that has none of the accepted form
 
 from __future__ import annotations
 
-import inspect
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
@@ -20,7 +19,7 @@ from playground.notation.commands import AskCommand
 from playground.notation.grammar import parse
 from playground.notation.node_names import name_text
 from playground.protocol import Ask, Input, Property
-from playground.protocol.function_parts import find_functions, list_names_used, list_values_used
+from playground.protocol.role import describe_other_import
 from playground.session.resolve import Resolver
 from playground.session.spelling import spell_event
 from playground.text.errors import BadInput
@@ -77,7 +76,7 @@ def _match_property(given: Property, protocol: ProtocolFile) -> Property:
         if replace(own, name=given.name) == given:
             return own
     if not _is_from_copy(given, protocol):
-        _refuse_copied_classes(given, protocol)
+        _check_observed_classes(given, protocol)
         return given
     for own in protocol.properties:
         if (own.name, own.needs, own.excuses) == (given.name, given.needs, given.excuses):
@@ -91,35 +90,20 @@ def _is_from_copy(given: Property, protocol: ProtocolFile) -> bool:
     if given.each and given.each not in protocol.roles:
         return any(role.__name__ == given.each.__name__ for role in protocol.roles)
     its_globals = getattr(given.check, "__globals__", {})
-    if its_globals is vars(protocol.module):
+    if its_globals is vars(protocol.module) or not its_globals.get("__file__"):
         return False
-    return _is_own_file(its_globals.get("__file__"), protocol)
-
-
-def _refuse_copied_classes(given: Property, protocol: ProtocolFile) -> None:
-    """Refuse a test's own property if it reads a class from another import of the protocol."""
-    for used in filter(inspect.isclass, _list_used(given)):
-        file = getattr(inspect.getmodule(used), "__file__", None)
-        own = vars(protocol.module).get(used.__name__, used)
-        if own is not used and _is_own_file(file, protocol):
-            problem = f"{given.name} reads {used.__name__} from another import of {protocol.name}"
-            raise BadInput(f"{problem}; pass that module as the protocol")
-
-
-def _list_used(given: Property) -> Iterator[object]:
-    """Yield what a property observes, and what its code names, also as a module's attribute."""
-    for observation in given.sees:
-        yield from observation.kind if isinstance(observation.kind, tuple) else [observation.kind]
-    for function in find_functions([given.check]):
-        values = list_values_used(function)
-        yield from values
-        for module in filter(inspect.ismodule, values):
-            yield from map(vars(module).get, list_names_used(function.__code__))
-
-
-def _is_own_file(file: str | None, protocol: ProtocolFile) -> bool:
     own_file = getattr(protocol.module, "__file__", None) or ""
-    return file is not None and Path(file).resolve() == Path(own_file).resolve()
+    return Path(its_globals["__file__"]).resolve() == Path(own_file).resolve()
+
+
+def _check_observed_classes(given: Property, protocol: ProtocolFile) -> None:
+    """Refuse an observation of a class from another import, since it would stay empty."""
+    for observation in given.sees:
+        kinds = observation.kind if isinstance(observation.kind, tuple) else (observation.kind,)
+        for kind in kinds:
+            own = vars(protocol.module).get(getattr(kind, "__name__", ""), kind)
+            if own is not kind and getattr(own, "__module__", None) == kind.__module__:
+                raise BadInput(describe_other_import(kind))
 
 
 def read_inputs(given: object, protocol: ProtocolFile | None, world: core.World) -> list[core.Ask]:

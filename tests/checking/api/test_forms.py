@@ -95,24 +95,26 @@ def test_a_property_may_be_defined_outside_the_protocol(function):
     assert CHECKERS[function](loaded, properties=idle) == "idle"
 
 
+def define_idle(way, role):
+    values = ever(role, "values")
+    if way == "seen":
+        return always(sees=[values])(lambda system: not any(v for _, v in system.seen(values)))
+    return always()(lambda system: not any(r.values for r in getattr(system, way)(role)))
+
+
+@pytest.mark.parametrize("way", ["all", "up", "seen"])
 @pytest.mark.parametrize("function", CHECKERS)
-def test_a_property_that_reads_another_import_is_refused(function):
+def test_a_property_that_reads_another_import_is_refused(function, way):
     """It would find no nodes and no events there, and always hold."""
-    relay = import_module("relay")
-    receiver = relay.Receiver
-    values = ever(receiver, "values")
-
-    def list_receivers(system):
-        return system.all(receiver)
-
-    for idle in (
-        always()(lambda system: not any(r.values for r in system.all(relay.Receiver))),
-        always()(lambda system: not any(r.values for r in list_receivers(system))),
-        always(sees=[values])(lambda system: not any(each for _, each in system.seen(values))),
+    imported, loaded = import_module("relay"), load(FILE)
+    for protocol, module, other in (
+        (imported, imported, loaded.module),
+        (loaded, loaded.module, imported),
     ):
-        with pytest.raises(BadInput, match="reads Receiver from another import"):
-            CHECKERS[function](load(FILE), properties=idle)
-        assert CHECKERS[function](relay, properties=idle) == idle.name
+        with pytest.raises((BadInput, SearchError), match="Receiver comes from another import"):
+            CHECKERS[function](protocol, properties=define_idle(way, other.Receiver))
+        idle = define_idle(way, module.Receiver)
+        assert CHECKERS[function](protocol, properties=idle) == idle.name
 
 
 @pytest.mark.parametrize("protocol", ["module", "loaded"])
