@@ -26,6 +26,9 @@ from playground.values import Instant
 
 R = TypeVar("R", bound=Role)
 
+NO_REASON = "its function returned False"
+"""The explanation of a false verdict that has neither a Clash nor a docstring."""
+
 
 class System(Protocol):
     """The read-only view of the system that a property receives."""
@@ -200,7 +203,7 @@ class Property:
         if isinstance(verdict, Clash):
             return str(verdict)
         requirement = self.doc.split("\n")[0].removesuffix(".")
-        return f'it requires "{requirement}"' if requirement else "its function returned False"
+        return f'it requires "{requirement}"' if requirement else NO_REASON
 
 
 class _MakesLayers(ABC):  # noqa: B024 - a virtual base class
