@@ -44,6 +44,26 @@ def test_grading_prints_the_same_without_the_par(cli, arguments):
     assert printed[0] == printed[1] and "3" in printed[0]
 
 
+@pytest.mark.parametrize(
+    ("rules", "verdict"),
+    [
+        ('crashes=0"', "par proven"),
+        ('crashes=0"\ninputs = ["p2 Begin"]', "par found"),  # a student may repeat it
+        ('crashes=1"', "par found"),  # a student may interrupt the script's last event
+    ],
+)
+def test_a_par_is_proven_only_if_the_search_tries_every_move(cli, rules, verdict):
+    task = (
+        'title = "Vote"\nprotocol = "two_phase_commit"\n[[step]]\ndo = ["ask p1 Begin"]\n'
+        f'[challenge]\ngoal = "way p2.state == prepared timers=0 {rules}\n'
+    )
+    write({"task.toml": task})
+    ran = cli("grade", "--challenge", "task.toml")
+    assert ran.status == 0 and verdict in ran.out
+    [row] = cli("grade", "--challenge", "task.toml", "--json").json["results"]
+    assert row["proven"] == (verdict == "par proven")
+
+
 def test_a_time_limit_does_not_change_the_par():
     assert par.compute_par(load_task(TASK.replace("forgeries=1", "forgeries=1 time=0"))) == 3
 

@@ -151,7 +151,11 @@ def test_a_damaged_file_and_an_unsolved_challenge_stand_out_in_the_table_of_a_cl
     (tmp_path / "copy.toml").write_bytes(scenarios.find("one_forged_yes").read_bytes())
     ran = cli("grade", *sorted(tmp_path.glob("*.toml")))
     assert ran.status == 2
-    assert [ran.out.count(f" {word} ") for word in ("unreadable", "solved", "proven")] == [1, 1, 1]
+    assert [ran.out.count(f" {word} ") for word in ("unreadable", "solved", "par found")] == [
+        1,
+        1,
+        1,
+    ]
 
 
 @pytest.mark.parametrize("line", ["nonsense", "deliver m99", "undo 3", "run fifo 100000000"])

@@ -171,7 +171,7 @@ def test_only_the_challenge_option_runs_python(cli):
     for row in rows(cli, "task.toml", "layered.toml", "s.toml").values():
         assert "refusing to run the Python file mine.py" in row["why"]
     assert not Path("ran").exists()
-    assert "par proven" in cli("grade", "--challenge", "task.toml").out
+    assert "par found" in cli("grade", "--challenge", "task.toml").out
     assert Path("ran").exists()
 
 

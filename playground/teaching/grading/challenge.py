@@ -34,6 +34,7 @@ from playground.checking.search.request import (
 from playground.core import Ask, Envelope, World
 from playground.core.assumptions import count_late, may_be_unsent
 from playground.core.enabled import next_inputs
+from playground.core.step import is_at_start
 from playground.notation.commands import Command, RunCommand
 from playground.notation.grammar import parse
 from playground.session.long_run import run_in_slices
@@ -290,8 +291,17 @@ class Task:
 
     @cached_property
     def is_search_exhaustive(self) -> bool:
-        """Whether the search tries every move of a student, so that nobody can beat its par."""
+        """Whether the search tries every kind of move that a student may make."""
         return not list_gaps(self._begun, self.challenge, self.request, self.limits)
+
+    def proves_par(self, result: Result) -> bool:
+        """Check that no student can beat the solution which a search has found."""
+        is_breadth_first = result.violation and result.violation.minimal in ("shortest", "short")
+        # A student's first crash may interrupt the script's last event, or a node's start. The
+        # search never does the first, and tries the second only if it finds no other solution.
+        may_interrupt = self.start.step or is_at_start(self.start.world)
+        may_crash_earlier = self.limits["crashes"] and may_interrupt
+        return bool(self.is_search_exhaustive and is_breadth_first and not may_crash_earlier)
 
     def _find_goal_step(self, session: Session) -> int | None:
         """Return the step at which the run reached the goal, or None: the first whose state meets

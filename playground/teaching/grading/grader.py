@@ -319,6 +319,7 @@ def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> Gr
         why=shorten(outcome.why or outcome.note, MAX_REASON_LENGTH),
         judged_by=challenge.name,
         claim=outcome.claim,
+        proven=outcome.is_proven and not outcome.why,
     )
 
 

@@ -64,6 +64,7 @@ class JobResult(NamedTuple):
 
     claim  if the challenge asks whether its goal is possible, the file's or the search's answer
     note   what else there is to say about a success
+    is_proven  the search for a par or an answer has tried every move of a student
     """
 
     moves: int | None
@@ -71,6 +72,7 @@ class JobResult(NamedTuple):
     why: str
     claim: Answer | Literal["unknown"] = ""
     note: str = ""
+    is_proven: bool = False
 
 
 class TaskFacts(NamedTuple):
@@ -174,20 +176,21 @@ def _check_par(task: Task) -> JobResult:
     par = task.challenge.par
     if grade is None:
         return JobResult(None, par, explain_lack_of_solution(task, result))
-    found = "a shortest solution" if task.is_search_exhaustive else "the search's shortest solution"
+    is_proven = task.proves_par(result)
+    found = "a shortest solution" if is_proven else "the search's shortest solution"
     differs = "" if grade.moves == par else f"{found} takes {format_count(grade.moves, 'move')}"
-    return JobResult(grade.moves, par, grade.wrong or differs)
+    return JobResult(grade.moves, par, grade.wrong or differs, is_proven=is_proven)
 
 
 def _supply_par(task: Task) -> JobResult:
     """Compute the par, the moves of a shortest solution, for a challenge that states none."""
-    from playground.teaching.grading.par import compute_par
+    from playground.teaching.grading.par import search_par
 
     try:
-        par = compute_par(task)
+        result, par = search_par(task)
     except BadInput as error:
         return JobResult(None, None, error.sentence)
-    return JobResult(par, par, "")
+    return JobResult(par, par, "", is_proven=task.proves_par(result))
 
 
 def check_answer(task: Task) -> JobResult:
@@ -206,7 +209,7 @@ def check_answer(task: Task) -> JobResult:
         if task.start.world.rules.given:
             proof = f"{proof}. {NO_OLD_MESSAGES}"
             why = why and f"{why}. {NO_OLD_MESSAGES}"
-        return JobResult(None, par, why, "impossible", proof)
+        return JobResult(None, par, why, "impossible", proof, is_proven=True)
     if grade.wrong:
         why = f"the answer is unknown: the search's run does not count, as {grade.wrong}"
         return JobResult(None, par, why, "unknown")
@@ -214,7 +217,7 @@ def check_answer(task: Task) -> JobResult:
     why = "" if par in (None, grade.moves) else proof
     if stated == "impossible":
         why = f"{proof}; correct the answer to impossible = false"
-    return JobResult(grade.moves, par, why, "possible", proof)
+    return JobResult(grade.moves, par, why, "possible", proof, is_proven=True)
 
 
 @cache

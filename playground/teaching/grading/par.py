@@ -21,6 +21,11 @@ MAX_PROOF_WORK = 1_500_000
 
 def compute_par(task: Task) -> int:
     """Return the moves of the solution that verifying a par finds. Raises BadInput without one."""
+    return search_par(task)[1]
+
+
+def search_par(task: Task) -> tuple[Result, int]:
+    """Return the search behind `compute_par`, and the par."""
     states = task.request.given.get("states", MAX_PAR_STATES)
     try:
         result, grade = task.search(Map({"states": states, "time": None}), MAX_PROOF_WORK)
@@ -35,7 +40,7 @@ def compute_par(task: Task) -> int:
     is_breadth_first = result.violation and result.violation.minimal in ("shortest", "short")
     if task.is_search_exhaustive and not is_breadth_first:
         raise _explain(task, f"a solution may be shorter than the {grade.moves} found; write par")
-    return grade.moves
+    return result, grade.moves
 
 
 def explain_lack_of_solution(task: Task, result: Result) -> str:

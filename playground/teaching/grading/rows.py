@@ -34,7 +34,7 @@ class GradeRow(NamedTuple):
 
     `challenge` is the short name, and `judged_by` the path or installed name, of its challenge.
     `claim` says whether the goal is possible: according to a solution or, for a challenge that asks
-    this, to the search.
+    this, to the search. A challenge that passes is `proven` if no student can beat or refute it.
     """
 
     file: str
@@ -47,6 +47,7 @@ class GradeRow(NamedTuple):
     judged_by: str = ""
     claim: str = ""
     student: Student | None = None
+    proven: bool = False
 
     @property
     def is_skipped(self) -> bool:
@@ -62,7 +63,9 @@ class GradeRow(NamedTuple):
             return self.kind
         if self.kind == "challenge":
             subject = "answer" if self.claim else "par"
-            return f"{subject} proven" if self.solved else f"{subject} not proven"
+            if not self.solved:
+                return f"{subject} not proven"
+            return f"{subject} proven" if self.proven else f"{subject} found"
         return "solved" if self.solved else "not solved"
 
 
