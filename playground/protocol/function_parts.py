@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import dis
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from inspect import getattr_static
 from types import CodeType, FunctionType
 from typing import Any
 
@@ -28,6 +30,24 @@ def read_closure(function: FunctionType) -> dict[str, Any]:
         with suppress(ValueError):  # the variable has no value yet
             values[name] = cell.cell_contents
     return values
+
+
+def list_values_read(function: FunctionType) -> Iterator[Any]:
+    """Yield a function's defaults, and the outer values that it names. Of `ring.Elected`, that is
+    only the attribute.
+    """
+    yield from function.__defaults__ or ()
+    yield from (function.__kwdefaults__ or {}).values()
+    scope = function.__globals__ | read_closure(function)
+    for code in list_codes(function.__code__):
+        value = None
+        for instruction in dis.get_instructions(code):
+            if instruction.opname == "LOAD_ATTR":
+                value = getattr_static(value, instruction.argval, None)
+            elif instruction.opname != "EXTENDED_ARG":
+                yield value
+                is_name = instruction.opname in ("LOAD_GLOBAL", "LOAD_DEREF")
+                value = scope.get(instruction.argval) if is_name else None
 
 
 def find_names(functions: Iterable[object], methods: Sequence[FunctionType] = ()) -> set[str]:

@@ -13,13 +13,13 @@ from typing import Any
 
 from playground import core
 from playground.catalog.catalog import ProtocolFile
+from playground.checking.api.other_import import refuse_other_import
 from playground.checking.api.protocols import refuse_argument
 from playground.core.client_programs import start_client
 from playground.notation.commands import AskCommand
 from playground.notation.grammar import parse
 from playground.notation.node_names import name_text
 from playground.protocol import Ask, Input, Property
-from playground.protocol.role import describe_other_import
 from playground.session.resolve import Resolver
 from playground.session.spelling import spell_event
 from playground.text.errors import BadInput
@@ -76,7 +76,7 @@ def _match_property(given: Property, protocol: ProtocolFile) -> Property:
         if replace(own, name=given.name) == given:
             return own
     if not _is_from_copy(given, protocol):
-        _check_observed_classes(given, protocol)
+        refuse_other_import(given, protocol)
         return given
     for own in protocol.properties:
         if (own.name, own.needs, own.excuses) == (given.name, given.needs, given.excuses):
@@ -94,16 +94,6 @@ def _is_from_copy(given: Property, protocol: ProtocolFile) -> bool:
         return False
     own_file = getattr(protocol.module, "__file__", None) or ""
     return Path(its_globals["__file__"]).resolve() == Path(own_file).resolve()
-
-
-def _check_observed_classes(given: Property, protocol: ProtocolFile) -> None:
-    """Refuse an observation of a class from another import, since it would stay empty."""
-    for observation in given.sees:
-        kinds = observation.kind if isinstance(observation.kind, tuple) else (observation.kind,)
-        for kind in kinds:
-            own = vars(protocol.module).get(getattr(kind, "__name__", ""), kind)
-            if own is not kind and getattr(own, "__module__", None) == kind.__module__:
-                raise BadInput(describe_other_import(kind))
 
 
 def read_inputs(given: object, protocol: ProtocolFile | None, world: core.World) -> list[core.Ask]:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.protocol import always, ever
+from playground.protocol import Decision, always, ever, outputs
 from playground.search import SearchError
 from playground.testing import BadInput, Faults, fuzz, load, replay, search, simulate
 from protocols.consensus import paxos
@@ -115,6 +115,42 @@ def test_a_property_that_reads_another_import_is_refused(function, way):
             CHECKERS[function](protocol, properties=define_idle(way, other.Receiver))
         idle = define_idle(way, module.Receiver)
         assert CHECKERS[function](protocol, properties=idle) == idle.name
+
+
+def define_forbidden(way, relay):
+    """Return a property that forbids the output of the workload, spelt in some way."""
+    decisions = outputs(Decision)
+    bad = [{"s": relay.Sent("bad")}]
+
+    def is_bad(event, kind=relay.Sent):
+        return isinstance(event, kind)
+
+    checks = {
+        "attribute": lambda system: ("s", relay.Sent("bad")) not in system.seen(decisions),
+        "constant": lambda system: all(e != bad[0]["s"] for _, e in system.seen(decisions)),
+        "helper": lambda system: not any(is_bad(e) for _, e in system.seen(decisions)),
+    }
+    return always(sees=[decisions])(checks[way])
+
+
+@pytest.mark.parametrize("way", ["attribute", "constant", "helper"])
+@pytest.mark.parametrize("function", CHECKERS)
+def test_a_property_that_compares_with_an_event_of_another_import_is_refused(function, way):
+    imported, loaded = import_module("relay"), load(FILE)
+    with pytest.raises(BadInput, match="Sent comes from another import"):
+        CHECKERS[function](loaded, properties=define_forbidden(way, imported))
+    assert CHECKERS[function](loaded, properties=define_forbidden(way, loaded.module))
+
+
+def test_a_property_may_read_plain_values_of_another_import():
+    imported, loaded = import_module("relay"), load(FILE)
+
+    @always()
+    def named(system):
+        receivers = system.all(loaded.module.Receiver)
+        return all(imported.Sent.label not in each.values for each in receivers)
+
+    assert search(loaded, named).complete
 
 
 @pytest.mark.parametrize("protocol", ["module", "loaded"])
