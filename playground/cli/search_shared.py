@@ -280,7 +280,8 @@ def print_answer(
     print_sentences([verdict])
     print_mask(session, ctx.params["target"])
     print_sentences(grounds)
-    print(f"Next: {escape_controls(next_command)}")  # unwrapped, so that it can be pasted
+    if next_command:
+        print(f"Next: {escape_controls(next_command)}")  # unwrapped, so that it can be pasted
     if shows_details(ctx):
         print_text()
         print_sentences(each for each in report if each.is_detail)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import typer
 
@@ -74,24 +74,51 @@ def _run_commands(session: Session, commands: tuple[str, ...]) -> None:
 
 
 def _write_next_command(ctx: typer.Context, way: Possibility) -> str:
-    """Return the command that gets a definite answer, or else one that looks further."""
-    from playground.core.crash_bounds import total_crashes
+    """Return the command that gets a definite answer, or else one that looks further. Return ""
+    if no bound would add a run.
+    """
+    from playground.checking.model_checker.caveats import sets_timers
 
-    if way.largest:
+    has_timers = sets_timers(way.plain.result)
+    if way.largest and has_timers:
         bounds = way.largest.bounds
         asks = bounds.asks or ctx.params["ask"] or ()
-        crashes = total_crashes(way.plain.options.crashes)
-        further = {"crashes": crashes + 1} if way.answer == "impossible" else {}
+        further = _add_fault(way) if way.answer == "impossible" else {}
         return shared.write_command(ctx, **dict(bounds.list_options()), **further, ask=asks)
     if longer := shared.write_longer_search(ctx, way.stopped):
         return longer
-    highest = vars(way.plain.options) | dict(way.beyond.highest if way.beyond else {})
+    timers = _read_highest(way)["timers"]
     world = way.plain.session.world
-    has_timer_bound = world.rules.model.timing == "async" and highest["timers"] is not None
+    has_timer_bound = has_timers and world.rules.model.timing == "async" and timers is not None
     # A further crash would bring a recovery, also for a node that the question has crashed.
     if has_timer_bound and (way.answer == "unknown" or world.down):
-        return shared.write_command(ctx, timers=highest["timers"] + 1)
-    return shared.write_command(ctx, crashes=total_crashes(highest["crashes"]) + 1)
+        return shared.write_command(ctx, timers=timers + 1)
+    further = _add_fault(way)
+    return shared.write_command(ctx, **further) if further else ""
+
+
+def _read_highest(way: Possibility) -> dict[str, Any]:
+    return vars(way.plain.options) | dict(way.beyond.highest if way.beyond else {})
+
+
+def _add_fault(way: Possibility) -> dict[str, int]:
+    """Return a higher bound on the fault that the protocol is about, if some node can have it."""
+    from playground.core.crash_bounds import crashable_nodes, total_crashes
+
+    world = way.plain.session.world
+    highest = _read_highest(way)
+    corrupt = highest["corrupt"]
+    traitors = len(corrupt) if isinstance(corrupt, tuple) else total_crashes(corrupt)
+    forgeries = way.plain.options.forgeries
+    is_bounded = forgeries is not None and "forgeries" in way.plain.options.given
+    if is_bounded and (traitors or world.corrupt):
+        return {"forgeries": (forgeries or 0) + 1}
+    candidates = crashable_nodes(world, 1) - world.corrupt
+    if world.rules.model.byzantine:
+        return {"corrupt": traitors + 1} if traitors < len(candidates) else {}
+    crashes = total_crashes(highest["crashes"])
+    may_crash = crashes < len(candidates) or (candidates and world.rules.model.recovery)
+    return {"crashes": crashes + 1} if may_crash else {}
 
 
 def _print_answer(ctx: typer.Context, way: Possibility) -> None:

@@ -127,7 +127,7 @@ def test_the_run_to_a_failing_handler_is_not_saved_as_a_test(cli: Cli, tmp_path:
 def test_kinds_of_messages_that_were_never_forged_are_named(cli: Cli) -> None:
     """A search says nothing about a kind of message that was never forged."""
     search = ("search", "consensus/paxos", "--set", "proposers=1", "--corrupt", "a1")
-    silent = cli(*search, "--timers", "0", "--json").json
+    silent = cli(*search, "--timers", "0", "--forgeries", "0", "--json").json
     assert {"Accept", "Promise"} <= set(silent["never_forged"])
     lies = cli(*search, "--timers", "0", "--forgeries", "1", "--states", "500", "--json").json
     assert set(lies.get("never_forged", ())) < set(silent["never_forged"])

@@ -110,10 +110,12 @@ def _fuzz_within_model(
         name = None
         headline = f"Then {failing.trace[-1]} fails: {failing}."
         run = failing.run
-    aside = OutsideFailure(name, headline, run, excuse.cause, excuse.advice)
+    aside = OutsideFailure(name, headline, run, excuse.cause, excuse.advice, excuse.is_doubtful)
     spent = budget.clock() - began
     rest = _deduct(budget, spent, effort)
     result = _fuzz_within_model(session, start, excuse.narrower, rest, progress)
+    if result.outside and result.outside.is_doubtful:  # it may be a bug, so it matters more
+        aside = result.outside
     return replace(
         result, outside=aside, effort=effort + result.effort, seconds=spent + result.seconds
     )
@@ -125,6 +127,7 @@ class _Excuse(NamedTuple):
     cause: str
     advice: str
     narrower: Scope
+    is_doubtful: bool = False
 
 
 def _find_excuse(start: Session, scope: Scope, end: Session, *raising: Action) -> _Excuse | None:
@@ -134,7 +137,7 @@ def _find_excuse(start: Session, scope: Scope, end: Session, *raising: Action) -
     initiators = None if scope.initiators else find_initiators(start, scope.asks)
     if initiators and initiators.is_exceeded_by([*_list_run(start, end), *raising]):
         narrower = replace(scope, initiators=initiators)
-        return _Excuse("a second initiator", initiators.describe(), narrower)
+        return _Excuse("a second initiator", initiators.describe(), narrower, is_doubtful=True)
     return None
 
 

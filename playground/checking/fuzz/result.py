@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from os import PathLike
@@ -21,6 +21,7 @@ from playground.checking.model_checker.random_runs.tally import Effort
 from playground.checking.model_checker.result import NO_PROPERTIES_WARNING
 from playground.checking.model_checker.unvaried import UnvariedField, describe_unvaried
 from playground.checking.search.change_verdict import ChangeCheck
+from playground.checking.search.first_line import Doubts, decide_first_line
 from playground.checking.search.folding import Counterexample
 from playground.checking.search.lemmas import is_only_lemma
 from playground.checking.search.save_run import check_destination, regression_test, write_run
@@ -28,7 +29,7 @@ from playground.checking.search.saved_scenario import build_scenario
 from playground.checking.search.saved_tests.nearby import Claim
 from playground.checking.search.sentences import Sentence
 from playground.checking.search.syntax import SHELL, Syntax
-from playground.checking.search.verdicts import doubt_inputs
+from playground.checking.search.verdicts import name_ending
 from playground.core import Action
 from playground.notation.property_names import full_titles, title_counterexample
 from playground.protocol.remarks import Remark
@@ -46,8 +47,9 @@ if TYPE_CHECKING:
 class OutsideFailure(NamedTuple):
     """A failure that needs what the file does not ask for. `name` is None for an exception.
 
-    cause   what it needs, such as "a crash"
-    advice  when that is no bug, and how to ask for it
+    cause        what it needs, such as "a crash"
+    advice       when that is no bug, and how to ask for it
+    is_doubtful  the model does not exclude the cause, so the failure may be a bug
     """
 
     name: str | None
@@ -55,9 +57,11 @@ class OutsideFailure(NamedTuple):
     run: Counterexample
     cause: str
     advice: str
+    is_doubtful: bool
 
     def describe(self) -> list[str]:
-        return [f"Outside the model, with {self.cause}: {self.headline}", self.advice]
+        opening = "With" if self.is_doubtful else "Outside the model, with"
+        return [f"{opening} {self.cause}: {self.headline}", self.advice]
 
     def report(self) -> dict[str, Any]:
         run = {"outside": self.run.session.outside(), "trace": list(self.run.trace)}
@@ -159,14 +163,9 @@ class FuzzResult:
             return "violation"
         if self.complaints:
             return "failed"
-        if self.stopped == "cluster":  # the cluster of workers has failed
+        if self.stopped == "cluster" or self._has_given_up:
             return "inconclusive"
-        always_gave_up = any(
-            count and name not in self.checked for name, count in self.gave_up.items()
-        )
-        if always_gave_up or self.is_timed_run_undecided:
-            return "inconclusive"
-        return "unknown" if self._find_doubt() else "bounded"
+        return name_ending(self._judge_runs())
 
     @cached_property
     def change(self) -> ChangeCheck | None:
@@ -191,26 +190,31 @@ class FuzzResult:
         """Return the verdict on runs that gave no counterexample."""
         if self.complaints:
             return Verdict("violated", ("Availability",))
-        if self.verdict == "unknown" and (doubt := self._find_doubt()):
-            return doubt
-        if self.verdict == "bounded":
-            scope = "before the interrupt" if self.stopped == "interrupt" else ""
-            return Verdict("not found", scope=scope)
         if self.stopped == "cluster":
             return Verdict("unknown", detail="the cluster failed before any violation was found")
-        what = "the timed run" if self.is_timed_run_undecided else "a check always"
-        return Verdict("unknown", detail=f"{what} gave up, because {self.obstacle}")
+        if self._has_given_up:
+            what = "the timed run" if self.is_timed_run_undecided else "a check always"
+            return Verdict("unknown", detail=f"{what} gave up, because {self.obstacle}")
+        scope = "before the interrupt" if self.stopped == "interrupt" else ""
+        return decide_first_line(Verdict("not found", scope=scope), self._doubts)
 
-    def _find_doubt(self) -> Verdict | None:
-        """Return the verdict on runs without a failure, if they have left the question open."""
-        if self.undecided:
-            return doubt_goals(self.undecided)
-        if self.change and not self.change.is_exercised:
-            return self.change.verdict
-        if self.untested:
-            goals = join_words(self.untested)
-            return Verdict("unknown", detail=f"no run completed a check of {goals}")
-        return doubt_inputs(self.remarks)
+    @property
+    def _has_given_up(self) -> bool:
+        always_gave_up = any(
+            count and name not in self.checked for name, count in self.gave_up.items()
+        )
+        return always_gave_up or self.is_timed_run_undecided
+
+    @property
+    def _doubts(self) -> Doubts:
+        goals = join_words(self.untested)
+        return Doubts(
+            undecided=self.undecided,
+            remarks=self.remarks,
+            set_aside=self.outside.cause if self.outside and self.outside.is_doubtful else "",
+            change=None if self.change is None or self.change.is_exercised else self.change,
+            untested=goals and f"no run completed a check of {goals}",
+        )
 
     def check(self) -> FuzzResult:
         """Raise AssertionError with the counterexample, or with why the runs are no pass. Warn if
@@ -359,11 +363,6 @@ def format_finding(result: FuzzResult, path: str | PathLike[str]) -> str:
     if not found.is_shown:  # its steps do not end in the violation, but it is still expected
         scenario.end = {found.property.name: "violated"}
     return format_scenario(scenario, path)
-
-
-def doubt_goals(goals: Sequence[str]) -> Verdict:
-    missed = f"a random run missed the {'goals' if goals[1:] else 'goal'} {join_words(goals)}"
-    return Verdict("unknown", scope=f"whether it is a bug that {missed}")
 
 
 def _list_by_runs(runs: Mapping[str, int], titles: Mapping[str, str]) -> str:

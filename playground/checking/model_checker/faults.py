@@ -16,6 +16,14 @@ ALL_CRASH_POINTS = 99
 """The value of `Faults.crash_points` that allows a crash after any effect of a step."""
 
 
+class _Unset(int):
+    """A default that `is` tells from the same number."""
+
+
+UNSET_FORGERIES: int = _Unset(0)
+"""The default of `Faults.forgeries`: none, except that `search` lets traitors lie."""
+
+
 @dataclass(frozen=True)
 class Faults:
     """The number of faults of each kind that may occur in one run. Unlike on the command line,
@@ -45,7 +53,7 @@ class Faults:
     timers: int | None = None
     crash_points: int | None = None
     extra: tuple[Action, ...] = ()
-    forgeries: int | None = 0
+    forgeries: int | None = UNSET_FORGERIES
     forgeable: tuple[Envelope, ...] = ()
     drifts: int = 0
     until: Instant | None = None

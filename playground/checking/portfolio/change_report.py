@@ -29,7 +29,7 @@ def frame_verdict(
         return [*verdict, _describe_lesson(found.lesson, syntax)]
     if broken := found.result.violation:
         return [*verdict, *describe_open_safety(session, broken.property, syntax)]
-    if found.undecided:  # that doubt opens the report
+    if found.change and found.verdict != found.change.verdict:  # a graver doubt opens the report
         return [verdict[0], *_describe_clean(found, syntax), *verdict[1:]]
     return [*_describe_clean(found, syntax), *verdict]
 
@@ -52,7 +52,8 @@ def _describe_safety(safety: PortfolioOutcome, syntax: Syntax) -> Iterator[Sente
 def _describe_clean(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
     change = found.change
     assert change is not None
-    yield from change.describe()
+    yield Sentence(change.verdict.format_sentence(), "warn")
+    yield from change.describe_coverage()
     yield from _describe_related_bugs(found.search.session, syntax)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 
 from playground.checking.audit.audit import Audit, is_audited
 from playground.checking.model_checker.result import (
@@ -17,6 +18,7 @@ from playground.checking.model_checker.result import (
 from playground.checking.portfolio import random_runs
 from playground.checking.portfolio.auto import run_auto
 from playground.checking.portfolio.changed_rules import check_change, choose_options
+from playground.checking.portfolio.lying_traitors import search_with_lies
 from playground.checking.portfolio.outcome import PortfolioOutcome
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.search.exercise import measure_search
@@ -49,7 +51,7 @@ def check_protocol(
     is_clean = found.result.violation is None and not found.is_interrupted
     # The trial begins where the session did, and so needs more than a later search's inputs.
     asks = None if session.state.step else options.asks
-    forgeries = _list_remote_forgeries(session, options)
+    forgeries = _list_remote_forgeries(session, found.search.options)
     upheld = found.checked if is_clean else ()
     failed = found.result.violation.property if found.result.violation else None
     remarks = audit.conclude(upheld, found.dispatches, asks, forgeries, failed)
@@ -87,7 +89,8 @@ def _run_plain(
     # In a large cluster, the runs could take many times as long as the limit that ends a search.
     may_follow_stop = bool(looks) and not is_large(session)
     reserved = _reserve_time(options) if may_follow_stop else 0.0
-    found = find_violation(session, options, progress, watch.elapsed + reserved)
+    search = partial(find_violation, session, progress=progress)
+    found = search_with_lies(session, options, search, watch.elapsed + reserved)
     if may_follow_stop and (rivals := PortfolioOutcome(found).list_rivals(options)):
         looks = random_runs.plan_looks(session, replace(options, properties=rivals))
         later = PortfolioOutcome(found, random_runs.take_looks(session, looks, progress, watch))

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from playground.checking.fuzz.finding import Finding
-from playground.checking.fuzz.result import doubt_goals, format_finding
+from playground.checking.fuzz.result import format_finding
 from playground.checking.model_checker.packed.dispatches import Dispatch
 from playground.checking.model_checker.result import Result, Violation
 from playground.checking.model_checker.severity import Severity, list_rivals, rate_violation
@@ -17,12 +17,13 @@ from playground.checking.portfolio.lessons import LessonStart
 from playground.checking.portfolio.random_runs import RandomRuns
 from playground.checking.search.change_verdict import ChangeCheck
 from playground.checking.search.exercise import ChangeCoverage
+from playground.checking.search.first_line import Doubts, decide_first_line, describe_idle_bug
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.checking.search.save_run import format_counterexample
 from playground.checking.search.sentences import judge_clean_outcome
 from playground.checking.search.syntax import SHELL, Syntax
-from playground.checking.search.verdicts import doubt_inputs, name_ending
+from playground.checking.search.verdicts import name_ending
 from playground.core import Action
 from playground.protocol import Clash
 from playground.text.verdict import Verdict
@@ -99,17 +100,32 @@ class PortfolioOutcome:
         """The goals that a random run has missed, if it is unknown whether that is a bug."""
         return self.random.result.undecided if self.random and self.random.result else ()
 
+    @cached_property
+    def doubts(self) -> Doubts:
+        """What the search and the random runs have left open, if nothing was violated."""
+        runs = self.random or RandomRuns()
+        outside = runs.result.outside if runs.result else None
+        untested = describe_idle_bug(self.search.session, self.result)
+        if runs.obstacle and not runs.cut_by:
+            untested = "a failure has ended the random runs beyond the bounds"
+        return Doubts(
+            undecided=self.undecided,
+            remarks=self.result.remarks,
+            set_aside=outside.cause if outside and outside.is_doubtful else "",
+            change=self.change,
+            untested=untested,
+            workload_goals=runs.result.workload_goals if runs.result else (),
+        )
+
     def judge_runs(self, syntax: Syntax) -> Verdict:
         """Return the verdict if nothing was violated. It says nothing about a change."""
-        if self.undecided:
-            return doubt_goals(self.undecided)
-        return doubt_inputs(self.result.remarks) or judge_clean_outcome(self.search, syntax)
+        claim = judge_clean_outcome(self.search, syntax)
+        return decide_first_line(claim, self.doubts._replace(change=None))
 
     @property
     def verdict(self) -> Verdict:
         """The verdict that opens the report if nothing was violated."""
-        change = self.change
-        return change.verdict if change and not self.undecided else self.judge_runs(SHELL)
+        return decide_first_line(judge_clean_outcome(self.search, SHELL), self.doubts)
 
     @property
     def severity(self) -> Severity:

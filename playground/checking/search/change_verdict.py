@@ -83,8 +83,7 @@ class ChangeCheck:
             return f"{runs} executed {format_count(len(self.unrun), 'changed line')}"
         return f"{runs} had an event that the original handles differently"
 
-    def describe(self) -> Iterator[Sentence]:
-        yield Sentence(self.verdict.format_sentence(), "warn")
+    def describe_coverage(self) -> Iterator[Sentence]:
         yield from mark_details(describe_unrun_lines(self.unrun))
         if self.is_copy:
             yield Sentence("The change has the same code as the original.", "warn")

@@ -6,6 +6,8 @@ Lines alone are not enough. An acceptor that relabels its vote with its promise 
 with one proposal, but the two ballots are then equal. The difference is no target for a *copy*,
 whose source is that of the original, nor for a change that takes effect as the nodes start.
 
+A known bug is measured too. Its only target is the difference, since most repeat correct lines.
+
 A step is measured by taking it again in a world with only its node, with and without the change.
 """
 
@@ -17,7 +19,7 @@ from textwrap import dedent
 from types import CodeType
 from typing import Final, Literal
 
-from playground.catalog.changes import Change, find_unchanged, list_applied, runs_change
+from playground.catalog.changes import Change, find_unchanged, list_applied
 from playground.catalog.idle_members import list_members
 from playground.checking.model_checker.exhaustive.coverage import CodeLine, LineTracer
 from playground.checking.model_checker.packed.behaviour import Behaviour
@@ -25,7 +27,9 @@ from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.result import Result
 from playground.checking.model_checker.timekeeping import is_overdue
 from playground.core import Action, CannotStep, Crash, Deliver, World, perform
-from playground.protocol import Instant, Map
+from playground.core.step import Step
+from playground.protocol import Instant, Map, Role
+from playground.protocol.events import Effect
 from playground.protocol.role import kinds
 from playground.session.session import Session
 from playground.values import replace
@@ -47,10 +51,9 @@ class ChangeCoverage:
 
     def __init__(self, session: Session) -> None:
         self._session = session
-        roles = {type(part) for node in session.nodes for part in kinds(node)}
-        self._originals = {role: find_unchanged(role) for role in roles if list_applied(role)}
+        self._originals = _map_originals(session)
         # `own` are the classes that hold a change's code, as opposed to the roles that it edits.
-        classes = [own for change in session.changes for own in change.own]
+        classes = [own for change in session.changes for own in change.own] or [*self._originals]
         files = {inspect.getfile(own) for own in classes}
         names = {name for own in classes for name in vars(own)} - {"__pane__"}
 
@@ -63,8 +66,8 @@ class ChangeCoverage:
         self._tracer.trace(Session, session.protocol, session.setup, model)
         self._places = self._tracer.unrun
         self.lines = self._tracer.list_all_lines(self._places)
-        self.missing: set[Target] = {*self.lines}
-        self.is_copy = all(map(_is_copy, session.changes))
+        self.missing: set[Target] = {*self.lines} if session.changes else set()
+        self.is_copy = bool(session.changes) and all(map(_is_copy, session.changes))
         acts_at_start = (has_methods and not self.lines) or self._starts_differently()
         if not (self.is_copy or acts_at_start):
             self.missing.add(DIFFERENCE)
@@ -81,7 +84,7 @@ class ChangeCoverage:
         """Strike out the targets that a search has reached, if it is complete up to its depth or
         has only taken the random walks that were asked for.
         """
-        if result.violation or result.stopped not in (None, "depth", "walks"):
+        if result.violation or not (result.cut or result.stopped in (None, "depth", "walks")):
             return
         self.has_searched = True
         last = result.behaviour
@@ -104,7 +107,7 @@ class ChangeCoverage:
         self, behaviour: Behaviour, i: int, body: Body, action: Action, now: Instant | None
     ) -> frozenset[Target]:
         """Return the targets that node `i` reaches if it takes an action in this state."""
-        if not runs_change([body.role]):
+        if not any(type(part) in self._originals for part in kinds(body.role)):
             return frozenset()
         key = body, action, now
         if key not in self._steps:
@@ -124,8 +127,15 @@ class ChangeCoverage:
         if not may_differ:
             return lines
         original = _try_step(self._restore(world), action)
-        is_same = original == (changed and self._restore(changed))
-        return lines if is_same else lines | {DIFFERENCE}
+        return lines if self._is_same(original, changed) else lines | {DIFFERENCE}
+
+    def _is_same(self, original: Step | None, changed: Step | None) -> bool:
+        if original is None or changed is None:
+            return original is changed
+        if original.world != self._restore(changed.world):
+            return False
+        # A known bug may only reorder its effects. A change that does so is exercised by a crash.
+        return bool(self._session.changes) or _list_effects(original) == _list_effects(changed)
 
     def _restore(self, world: World) -> World:
         """Return the world with the original code, and the same fields."""
@@ -138,6 +148,14 @@ def measure_search(session: Session, result: Result) -> ChangeCoverage:
     exercise = ChangeCoverage(session)
     exercise.record(result)
     return exercise
+
+
+def _map_originals(session: Session) -> dict[type[Role], type[Role]]:
+    """Return the role that each class with a change or the known bug replaces."""
+    if session.bug and not session.changes:
+        return {session.bug.role: session.bug.role.__mro__[1]}
+    roles = {type(part) for node in session.nodes for part in kinds(node)}
+    return {role: find_unchanged(role) for role in roles if list_applied(role)}
 
 
 def _is_copy(change: Change) -> bool:
@@ -168,8 +186,12 @@ def _read_method(role: type, name: str) -> str | None:
     return "\n".join([*parameters, *map(ast.unparse, (*definition.args.defaults, *body))])
 
 
-def _try_step(world: World, action: Action) -> World | None:
+def _list_effects(done: Step) -> list[Effect]:
+    return [effect for node_step in done.node_steps for effect in node_step.effects]
+
+
+def _try_step(world: World, action: Action) -> Step | None:
     try:
-        return perform(world, action).world
+        return perform(world, action)
     except CannotStep:
         return None

@@ -251,7 +251,7 @@ class Possibility:
         beyond = self.beyond or Beyond()
         search = self.largest.found if self.largest else beyond.fitted or self.plain
         bounds = sentences.describe_bounds(search)
-        if not search.result.complete:
+        if not (search.result.complete or search.result.cut):
             yield f"some runs {bounds}"
         elif self.largest and self.answer == "unknown":
             yield f"all runs {bounds}, where it is impossible"
@@ -298,7 +298,8 @@ class Possibility:
         if self.beyond and self.beyond.doubt and not self.beyond.stopped:
             yield Sentence(f"{capitalise(self.beyond.doubt)}.")
         elif self.stopped not in (None, "walks"):
-            stop = sentences.describe_stop(self.stopped, self.plain.options.bounds, syntax)
+            work = self.found.result.cut or "it"
+            stop = sentences.describe_stop(self.stopped, self.plain.options.bounds, syntax, work)
             yield Sentence(f"The work was cut short: {stop}.")
         elif self._is_idle and not self.beyond:
             yield Sentence("Nothing can happen within these bounds without an input or a timeout.")

@@ -106,7 +106,7 @@ def report_way(request: SearchRequest, way: Possibility) -> SearchReport:
     """Arrange the answer to `way`, which may come from other searches than the requested one."""
     found = way.found
     session = found.session
-    if not (way.beyond or way.dependence or way.ballots):
+    if not (way.beyond or way.dependence or way.ballots or way.answer == "unknown"):
         return report_path(session, request, found)
     verdict = way.describe(SCREEN)
     reached = found.result.violation

@@ -5,7 +5,6 @@ A *change* is a user's variant of a protocol, which overrides some of its method
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import suppress
 from typing import Literal
 
@@ -18,8 +17,6 @@ from playground.core import Ask
 from playground.core.repairs import Release
 from playground.notation.property_names import distinct_label, name_in_sentence
 from playground.protocol import Clash, Property
-from playground.protocol.accidents.sources import name_place
-from playground.protocol.remarks import Remark
 from playground.session.outlook import Stall, foresee_from
 from playground.session.session import Session
 from playground.text.english import capitalise, format_count, join_words
@@ -129,14 +126,6 @@ def name_ending(verdict: Verdict) -> Ending:
     if verdict.word == "not found":
         return "bounded"
     return "complete" if verdict.word == "complete" else "unknown"
-
-
-def doubt_inputs(remarks: Sequence[Remark]) -> Verdict | None:
-    """Return the verdict on runs that never got to give some input of a sequence, if so."""
-    stuck = next((each for each in remarks if each.kind in ("reply", "never_answered")), None)
-    if stuck is None:
-        return None
-    return Verdict("unknown", detail=f"{stuck.text} ({name_place(stuck.file, stuck.line)})")
 
 
 def answer_path(result: Result) -> Answer:

@@ -64,7 +64,7 @@ def search_form(session: Session, values: Values) -> Form:
     if auto:  # the search raises the other bounds itself
         bounds = Map((option.name, bounds[option.name]) for option in EFFORT)
     limits = [
-        _limit_field(name, format_limit(bounds[name]), values)
+        _limit_field(name, _format_default(name, bounds[name]), values)
         for name in SCREEN_OPTIONS
         if name in bounds
     ]
@@ -82,10 +82,16 @@ def _read_changed_limits(values: Values, defaults: Mapping[str, Any]) -> Map[str
     """Return the limits whose fields differ from their defaults. Raises BadInput."""
     changed = {}
     for name, default in defaults.items():
-        limit = parse_limit(name, values.get(f"limit.{name}", format_limit(default)))
-        if limit != default:
-            changed[name] = limit
+        usual = _format_default(name, default)
+        typed = values.get(f"limit.{name}", usual).strip()
+        if typed != usual:
+            changed[name] = parse_limit(name, typed)
     return Map(changed)
+
+
+def _format_default(name: str, default: int | None) -> str:
+    """Leave the forgeries empty, since even a bound of 0 keeps traitors from lying."""
+    return "" if name == "forgeries" else format_limit(default)
 
 
 def search_preview(session: Session, _: Form, values: Values) -> list[Line]:
@@ -121,7 +127,9 @@ def _target_field(session: Session, kind: str, values: Values) -> FormField:
 
 
 def _limit_field(name: str, usual: str, values: Values) -> FormField:
+    def check(typed: str) -> None:
+        if typed.strip() != usual:
+            parse_limit(name, typed)
+
     value = values.get(f"limit.{name}", usual)
-    return text_field(
-        f"limit.{name}", name, value, SCREEN_OPTIONS[name].hint, partial(parse_limit, name)
-    )
+    return text_field(f"limit.{name}", name, value, SCREEN_OPTIONS[name].hint, check)

@@ -3,6 +3,7 @@
 import pytest
 
 from playground.testing import fuzz
+from tests.checking.fuzz.subjects import WAVE, WAVE_PARTS
 
 STORE = '''"""Store: a client that has one request open at a time."""
 from playground.protocol import *
@@ -48,30 +49,6 @@ PARTS = {
     "role": "Client",
     "workload": '[("c", Write("A"))]',
 }
-
-WAVE = '''"""Wave: a node that starts it greets the other."""
-from playground.protocol import *
-from playground.protocol.offers import offer
-
-class Start(Input): {field}
-
-class Node(Role):
-    starts: int = 0
-
-    @upon(Start)
-    def begin(self{parameter}):
-        self.starts += 1
-        {check}
-
-def setup(): return [Node("p1"), Node("p2")]
-def model(nodes): return Model()
-def workload(nodes): return [("p1", Start({value}))]
-
-@always()
-def one_root(system): return not all(each.starts for each in system.all(Node))
-{more}
-'''
-WAVE_PARTS = {"field": "pass", "parameter": "", "value": "", "check": "", "more": ""}
 
 
 def write(folder, source):

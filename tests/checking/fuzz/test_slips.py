@@ -6,46 +6,7 @@ import pytest
 
 from playground.testing import fuzz, load, search
 from playground.text.errors import BadInput
-
-ADDER = '''"""Adder: a server adds up what a client sends."""
-from playground.protocol import *
-
-class Call(Input): amount: int
-class Add(Message): amount: int
-class Ack(Message): pass
-
-class Client(Role):
-    pending: int = 0
-    acks: int = 0
-
-    @upon(Call)
-    def call(self, amount):
-        self.pending += 1
-        self.send(Add(amount), to="s")
-
-    @upon(Ack)
-    def finish(self, src):
-        self.pending -= 1
-        self.acks += 1
-
-class Server(Role):
-    totals: tuple[int, ...] = (0,)
-
-    @upon(Add)
-    def add(self, src, amount):
-        if len(self.totals) <= {capacity}:
-            self.totals += (self.totals[-1] + amount,)
-            self.send(Ack(), to=src)
-
-def setup(): return [Client("c"), Server("s")]
-def model(nodes): return Model(links={links})
-def workload(nodes): return [("c", Call(1)), ("c", Call(2))]
-
-@eventually({lasting})
-def done(system):
-    c, s = system.all(Client)[0], system.all(Server)[0]
-    return {goal}
-'''
+from tests.checking.fuzz.subjects import ADDER
 
 LOCK = '''"""Lock: a token visits each node, and stays until its user releases it."""
 from playground.protocol import *

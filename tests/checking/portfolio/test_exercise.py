@@ -225,7 +225,8 @@ def test_the_report_the_json_and_the_library_agree_on_unknown() -> None:
     with pytest.warns(UserWarning, match=UNKNOWN):
         result.check()
     restart = Faults(timers=0, crashes=1, recoveries=1)
-    assert search("mine.py", faults=restart, setup=setup).headline.startswith("Complete")
+    exercised = search("mine.py", faults=restart, setup=setup).check()
+    assert exercised.headline == "No violation found with the change Mine."
 
 
 def test_random_runs_that_leave_out_a_line_of_the_change_are_unknown() -> None:

@@ -8,45 +8,7 @@ from playground.checking.api.protocols import load
 from playground.core import enabled_actions
 from playground.core.step import step
 from playground.session.session import Session
-
-ORDERS = '''
-"""Orders: a captain gives one order to two sailors."""
-from playground.protocol import Input, Message, Model, Role, always, eventually, upon
-
-class Go(Input): pass
-class Order(Message): word: str
-
-class Captain(Role):
-    @upon(Go)
-    def go(self):
-        self.send(Order("row"), to=["s1", "s2"])
-
-class Sailor(Role):
-    got: str = ""
-
-    @upon(Order)
-    def hear(self, src, word):
-        self.got = word
-
-def setup():
-    return [Captain("c"), Sailor("s1"), Sailor("s2")]
-
-def model(nodes):
-    return Model(byzantine=1, among=Captain, auth="AUTH")
-
-def workload(nodes):
-    return [("c", Go())]
-
-@always()
-def rows(system):
-    """Every order is to row."""
-    return all(each.got in ("", "row") for each in system.all(Sailor))
-
-@eventually(lasting=False)
-def together(system):
-    """Both sailors have an order, or neither."""
-    return len({bool(each.got) for each in system.all(Sailor)}) == 1
-'''
+from tests.checking.portfolio.subjects import ORDERS
 
 WRONG = '''
 from orders import Captain, Go, Order

@@ -104,6 +104,7 @@ def test_an_exception_beyond_the_bounds_qualifies_the_verdict(cli, tmp_path):
     source = COUNTER.replace("BUG", "False").replace("pings += 1", "pings += 1 // (1 - self.pings)")
     ran = cli("search", write(tmp_path, source))
     assert ran.status == 0 and re.search("did not finish: .*ZeroDivisionError", ran.out)
+    assert ran.out.startswith("Unknown: a failure has ended the random runs")
     assert cli("search", write(tmp_path, source), "--auto").status == 2
 
 

@@ -1,9 +1,9 @@
 """Answers whether a condition can follow a session's state.
 
-A typed bound asks for one search. Without any, the *plain search* with the default bounds is only
-the beginning. If it finds no path, a short series with rising bounds follows, then random runs with
-every fault and request of the model, and then a search for each bound that is still unraised.
-Each has a fixed amount of work, which only a typed time limit cuts.
+A typed bound asks for one search, in which traitors lie. Without any, the *plain search* with the
+default bounds is only the beginning. If it finds no path, a short series with rising bounds
+follows, then random runs with every fault and request of the model, and then a search for each
+bound that is still unraised. Each has a fixed amount of work, which only a typed time limit cuts.
 
 "Impossible" is then earned if all of this holds, and otherwise the answer is unknown:
 
@@ -27,6 +27,7 @@ from typing import Any
 
 from playground.checking.model_checker.result import Progress, is_final
 from playground.checking.portfolio.ladders import HORIZONS, TIMEOUTS
+from playground.checking.portfolio.lying_traitors import are_lies_due, search_with_lies
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import Turn
 from playground.checking.portfolio.used_bounds import count_by_role
@@ -85,13 +86,13 @@ def find_way(
     may_rise = not options.walks and options.given.isdisjoint(RUN_BOUNDS)
     if may_rise:
         way = _rise(question, options)
-    elif is_bare:
-        way = Possibility(parsed.words, _search_bare(question, options))
     else:
-        way = Possibility(parsed.words, find_path(session, parsed.goal(), options, progress))
+        way = Possibility(parsed.words, _search_within_typed(question, options, is_bare))
     may_fit = may_rise or is_bare
+    # A smaller search would have silent traitors, and so answer another question.
+    may_narrow = may_rise or (is_bare and not (options.walks or are_lies_due(session, options)))
     try:
-        if may_fit and way.answer == "unknown" and way.stopped != "interrupt" and not options.walks:
+        if may_narrow and way.answer == "unknown" and way.stopped != "interrupt":
             way = _narrow(question, way, is_bare)
         known = _list_known_inputs(question) if may_fit else options.asks
         parsed.check_answer(way.answer == "possible", known)
@@ -115,6 +116,18 @@ def _refuse_misspelt(question: WayQuestion) -> None:
     """Raise BadInput for a misspelt word, before a further input makes it come true."""
     words = (doubt for doubt in question.parsed.doubts if doubt.word)
     refuse_doubts(words, _list_known_inputs(question), is_met=False)
+
+
+def _search_within_typed(
+    question: WayQuestion, timed: SearchOptions, is_bare: bool
+) -> SearchOutcome:
+    def search(options: SearchOptions) -> SearchOutcome:
+        is_first = options.forgeries == timed.forgeries  # later ones keep its inputs
+        if is_bare and is_first:
+            return _search_bare(question, options)
+        return find_path(question.session, question.parsed.goal(), options, question.progress)
+
+    return search_with_lies(question.session, timed, search)
 
 
 def _search_bare(question: WayQuestion, timed: SearchOptions) -> SearchOutcome:
