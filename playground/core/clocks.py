@@ -83,6 +83,8 @@ class Time(Record):
         clock = self.clocks[pid]
         reading = self.now if strobe else clock.shows(self.now) + (offset or 0)
         changed = Clock(self.now, reading, clock.rate if rate is None else rate)
+        if changed.rate == 1:  # so that clocks with the same error are equal, whenever they got it
+            changed = Clock(reading=reading - self.now)
         return replace(self, clocks=self.clocks | {pid: changed})
 
 

@@ -109,7 +109,7 @@ def test_a_search_for_another_property_keeps_to_it(cli):
 
 def test_clocks_that_may_err_were_held_fixed(cli):
     ran = cli("search", "truetime", "--states", "20")
-    assert "clocks do not jump or change their rates" in ran.out
+    assert "no clock jumps" in ran.out and "clocks change only by jumps after start()" in ran.out
 
 
 def test_a_failure_owns_up_to_inputs_beyond_the_workload(cli, full_budgets):

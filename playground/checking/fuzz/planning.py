@@ -263,7 +263,8 @@ def list_fault_kinds(limits: Limits) -> list[str]:
         "crashes": crashes,
         "recoveries": crashes and model.recovery,
         "oracle reports": limits.oracle_users,
-        "clock drift": model.drift,
+        "clock drift": model.drift and model.clock_error is None,
+        "clock jumps": model.clock_error,
         "Byzantine nodes": limits.byzantine,
     }
     return [kind for kind, allowed in kinds.items() if allowed]

@@ -38,7 +38,7 @@ class Faults:
                   unlimited)
     reports       how many reports a perfect failure detector may give (None: unlimited)
     drifts        in timed models, how often a clock may switch to the fastest or slowest allowed
-                  rate
+                  rate or, if the model has `clock_error`, jump towards an end of that error
     until         in timed models, the limit on real time (None: unlimited)
     grain         in timed models, an additional step size; by default time jumps to the next
                   deadline

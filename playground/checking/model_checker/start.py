@@ -42,7 +42,7 @@ def validate_bounds(start: World, faults: Faults, bounds: Bounds, copies: bool) 
         raise SearchError("no node handles Accuse, Clear or Appoint; leave out the reports")
     if faults.reports != 0 and model.capacity:
         raise SearchError("reports do not support links with a capacity; leave them out")
-    if faults.drifts and not model.drift:
+    if faults.drifts and not (model.drift or model.clock_error):
         raise SearchError("no clock may drift in this model; allow it, or leave out the drifts")
 
 

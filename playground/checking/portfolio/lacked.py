@@ -89,7 +89,7 @@ def _compare_faults(
         if bounds[name] is not None and used.get(name, 0) > bounds[name]:
             yield _name_excess(used[name], bounds[name], *nouns)
     if used["drifts"] > options.drifts:
-        yield "clock drift"
+        yield "clock drift" if start.rules.model.clock_error is None else "a clock error"
     if Heal() in run:
         yield "the end of the partition"
     if options.horizon is not None and used.get("horizon", 0) > options.horizon:

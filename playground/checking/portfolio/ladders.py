@@ -38,7 +38,7 @@ FAULT_NOUNS = {
     "crashes": "crashes",
     "drops": "losses",
     "duplicates": "duplicates",
-    "drifts": "clock drift",
+    "drifts": "clock errors",
     "corrupt": "traitors",
     "forgeries": "forgeries",
 }
@@ -90,7 +90,7 @@ def _list_time_ladders(world: World) -> Iterator[Ladder]:
         yield Ladder("timers", TIMEOUTS, start=1)
         return
     yield Ladder("horizon", HORIZONS, start=HORIZONS.index(TIME_HORIZON))
-    if model.drift:
+    if model.drift or model.clock_error:
         yield Ladder("drifts", COUNTS)
 
 

@@ -382,10 +382,25 @@ class Adversary:
         return duration
 
     def drift(self, side: Sequence[Pid]) -> None:
-        """Make a node's clock as fast or as slow as the model allows."""
-        if self.run.now is not None and (drift := self.run.model.drift):
-            rate = 1 + self.random.choice((-drift, drift))
+        """Make a node's clock as fast or as slow as the model allows, or as far ahead or behind."""
+        model = self.run.model
+        if model.clock_error is not None:
+            error = self.random.choice((-model.clock_error, model.clock_error))
+            self._shift_clock(self.random.choice(side), error)
+        elif self.run.now is not None and model.drift:
+            rate = 1 + self.random.choice((-model.drift, model.drift))
             self.attempt(SetClock(self.random.choice(side), rate))
+
+    def _shift_clock(self, pid: Pid, error: Instant) -> None:
+        """Give a clock this error, and fire the timers that it passes on the way."""
+        run = self.run
+        assert run.now is not None
+        for _ in range(MAX_REPETITIONS):
+            if jump := run.body(pid).jump_towards(run.now + error, run.now):
+                self.attempt(jump)
+            has_arrived = run.body(pid).local_time(run.now) == run.now + error
+            if has_arrived or not any(map(self.handle_event, run.timers(pid))):
+                return
 
     # ---- nodes
 

@@ -62,6 +62,9 @@ RESUMED_QUOTAS = (0, 3, MAX_INPUTS, MAX_INPUTS)
 TWINS_SHARE = 0.5
 """The share of runs without a liveness check in which traitors run as twins."""
 
+OFFSETS_SHARE = 0.3
+"""With `clock_error`, the share of runs that begin with the model's own offsets, and no jumps."""
+
 UNANIMOUS_SHARE = 0.2
 """With rounds, the share of runs in which all nodes get the same input, which tests validity."""
 
@@ -94,7 +97,7 @@ ONLY_OTHERS_RATE = 0.6
 
 
 def begin_run(adversary: Adversary, checks_liveness: bool) -> None:
-    """Choose the traitors, clock rates and inputs of a new run."""
+    """Choose the traitors, clocks and inputs of a new run."""
     run = adversary.run
     random = adversary.random
     limits = adversary.limits
@@ -104,9 +107,11 @@ def begin_run(adversary: Adversary, checks_liveness: bool) -> None:
     else:
         for corruption in pick_corruptions(limits, random):
             adversary.attempt(corruption)
+    keeps_offsets = run.model.clock_error is not None and random.random() < OFFSETS_SHARE
     for pid in run.pids:
         adversary.choose(pid)
-        adversary.drift([pid])
+        if not keeps_offsets:
+            adversary.drift([pid])
     inputs = limits.plan.inputs
     adversary.requests = inputs.repeats if checks_liveness else inputs.select(random)
     adversary.quota = random.choice(FRESH_QUOTAS)

@@ -77,6 +77,7 @@ class Strategy:
         self.run = adversary.run
         self.random = adversary.random
         choice = self.random.choice
+        model = self.run.model
         adversary.rates = Rates.draw(self.random)
         self.side: Sequence[Pid] = self.run.pids
         self.note: Callable[[Adversary], None] | None = None
@@ -98,7 +99,7 @@ class Strategy:
             adversary.deliver_delayed: choice((0, 0.5, 1)),
             adversary.release: choice((0, 0, 0.5)),
             adversary.report_oracle: choice((0.3, 1, 3)) if adversary.limits.oracle_users else 0,
-            adversary.drift: choice((0, 0.5)) if self.run.model.drift else 0,
+            adversary.drift: choice((0, 0.5)) if model.drift or model.clock_error else 0,
         }
         self._moves = list(weights)
         self._weights = list(weights.values())

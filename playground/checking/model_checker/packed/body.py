@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from fractions import Fraction
 from functools import lru_cache
 from sys import getsizeof
 from typing import NamedTuple
 
-from playground.core import World
+from playground.core import SetClock, World
 from playground.core.clocks import Clock
 from playground.core.world import ClientProgram
-from playground.protocol import Choice, Instant, Pid, Role, Timer
+from playground.protocol import Choice, Instant, Model, Pid, Role, Timer
 
 TimerDeadline = tuple[Timer, Instant]
 """A timer and its due time on the node's local clock."""
@@ -59,6 +60,28 @@ class Body(NamedTuple):
     def due_time(self, timer: Timer) -> Instant:
         """Return the local time at which a timer is due."""
         return next(when for t, when in self.due if t == timer)
+
+    def list_clock_changes(self, model: Model, now: Instant) -> list[SetClock]:
+        """Return the changes that make the clock as slow or as fast as the model allows.
+
+        With `clock_error` these are jumps to the ends of the error, even if the model has `drift`
+        too, because any rate other than 1 exceeds the error in the end.
+        """
+        error = model.clock_error
+        if error is None:
+            return [SetClock(self.role.pid, 1 + drift) for drift in (-model.drift, model.drift)]
+        return [jump for end in (-error, error) if (jump := self.jump_towards(now + end, now))]
+
+    def jump_towards(self, target: Instant, now: Instant) -> SetClock | None:
+        """Return a jump of the clock to the reading `target`, or None if it cannot get closer.
+
+        It stops at the next timer, which would otherwise fire late even by the node's own clock.
+        """
+        assert self.clock is not None
+        reading = self.clock.shows(now)
+        offset = min([target, *(max(due, reading) for _, due in self.due)]) - reading
+        rate = None if self.clock.rate == 1 else Fraction(1)  # a user has let it drift
+        return SetClock(self.role.pid, rate, offset) if offset else None
 
     def estimate_bytes(self) -> int:
         """Estimate the memory of this state, although its fields' values may be shared."""

@@ -54,7 +54,6 @@ from playground.core import (
     Forge,
     NotEnabled,
     Recover,
-    SetClock,
     Tick,
 )
 from playground.core.capacity import describe_overflow
@@ -102,8 +101,6 @@ class MoveGenerator(BitLayout):
         self.time_steps = TimeSteps(self) if self.timed else None
         # Setting a crash point in advance takes a state for each, so their number must be bounded.
         self._presets_crash_points = exact and faults.crash_points != ALL_CRASH_POINTS
-        drift = self.start.rules.model.drift
-        self._rates = (1 - drift, 1 + drift) if faults.drifts else ()  # the slowest and fastest
         budget_names = budget_of(self.start, faults.crashes)
         # For each node, the field that counts its remaining crashes; None if it may not crash.
         self._crash_budgets = [self.budgets.get(budget_names.get(pid, "")) for pid in self.pids]
@@ -201,10 +198,10 @@ class MoveGenerator(BitLayout):
         return sorted((timer for timer, when in body.due if when <= local), key=repr)
 
     def _drift_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[PackedMove]:
-        if self._rates and body.clock is not None and self._has_budget(bits, "drifts"):
-            for rate in self._rates:
-                if rate != body.clock.rate:
-                    action = SetClock(self.pids[i], rate)
+        now = self.time(bits) if self.faults.drifts else None
+        if now is not None and body.clock is not None and self._has_budget(bits, "drifts"):
+            for action in body.list_clock_changes(self.start.rules.model, now):
+                if action.rate != body.clock.rate:
                     yield self._local_move(i, bits, number, action, self._budget_delta("drifts"))
 
     def _reaction(self, i: int, bits: int, number: int, *actions: Action) -> PackedReaction:

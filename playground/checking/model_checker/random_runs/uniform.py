@@ -24,7 +24,6 @@ from playground.core import (
     Fire,
     Forge,
     Recover,
-    SetClock,
     Tick,
 )
 from playground.core.crash_bounds import binding_groups, budget_of, crash_budgets, has_room
@@ -144,8 +143,8 @@ class UniformStrategy:
             if not skips_deadline and (until is None or run.now + by <= until):
                 yield Elapse(by), NO_BUDGET
         for pid in run.pids if self._left["drifts"] else ():
-            for rate in (1 - run.model.drift, 1 + run.model.drift):
-                yield SetClock(pid, rate), "drifts"
+            for change in run.body(pid).list_clock_changes(run.model, run.now):
+                yield change, "drifts"
 
     def _try_taking(self, action: Action, budget: str) -> bool:
         """Take an action, or return False if it would spend its budget without any effect."""
