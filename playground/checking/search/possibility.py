@@ -42,7 +42,7 @@ BOUND_NOUNS = {
     "asks": ("input", "inputs"),
     "timers": ("timeout", "timeouts"),
     "horizon": ("time unit", "time units"),
-    "drifts": ("clock rate change", "clock rate changes"),
+    "drifts": ("clock change", "clock changes"),
     "crashes": ("crash", "crashes"),
     "reports": ("detector report", "detector reports"),
     "drops": ("loss", "losses"),

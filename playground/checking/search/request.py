@@ -138,7 +138,7 @@ def default_limits(session: Session, request: SearchRequest) -> Limits:
         found |= {"recoveries": piece.recoveries, "drops": piece.drops, "timers": piece.timers}
     # With clocks, the horizon (a limit on time) takes the place of the bound on timeouts.
     del found["horizon" if world.time is None else "timers"]
-    if not model.drift:
+    if not (model.drift or model.clock_error):
         del found["drifts"]
     if not has_detector(world):
         del found["reports"]
