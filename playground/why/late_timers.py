@@ -1,0 +1,61 @@
+"""Finds the late timers that a failure needs. Without a bound on delays, they are no faults."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core import Elapse, Fire
+from playground.core.faults import time_of
+from playground.core.monitor import Monitor
+from playground.protocol import Instant
+from playground.session.long_run import Slices
+from playground.session.state import State
+from playground.session.transitions import SessionAction, Transition, advance
+from playground.why.change import ReplayChange
+from playground.why.replay import Replayer
+from playground.why.subsets import shrink
+
+
+class Timeout(NamedTuple):
+    """A timer, and the real time at which it is due."""
+
+    due: Instant
+    fire: Fire
+
+
+def find_late_timers(replayer: Replayer) -> Slices[dict[Timeout, int]]:
+    """Return a minimal set of timeouts that must be late, each with the step that makes it so."""
+    moves = replayer.run.moves
+    if replayer.run.first.world.rules.model.delay is not None:  # a late timer is then a fault
+        return {}
+    waits = {index: move for index, move in enumerate(moves) if isinstance(move.action, Elapse)}
+    steps: dict[Timeout, int] = {}
+    for move in waits.values():
+        for timeout in _list_due(move.before, time_of(move.after.world).now):
+            steps.setdefault(timeout, move.step)
+    late = list(steps)
+
+    def suffices(indices: list[int]) -> Slices[bool]:
+        excused = {late[index] for index in indices}
+
+        def wait(state: State, action: SessionAction, monitor: Monitor) -> Transition:
+            """Let time pass, and fire all other timers at their deadlines."""
+            assert isinstance(action, Elapse)
+            end = time_of(state.world).now + action.by
+            while first := next((t for t in _list_due(state, end) if t not in excused), None):
+                replayer.spend()
+                left = first.due - time_of(state.world).now
+                state = advance(state, Elapse(left) if left > 0 else first.fire, monitor).state
+            return advance(state, Elapse(end - time_of(state.world).now), monitor)
+
+        return (yield from replayer.replay(ReplayChange(steppers=dict.fromkeys(waits, wait)))).fails
+
+    return {late[index]: steps[late[index]] for index in (yield from shrink(len(late), suffices))}
+
+
+def _list_due(state: State, end: Instant) -> list[Timeout]:
+    """Return the timeouts that are due before the real time `end`, the earliest first."""
+    time = time_of(state.world)
+    timers = ((time.when(timer), Fire(*timer)) for timer in time.due)
+    due = (Timeout(when, fire) for when, fire in timers if when is not None and when < end)
+    return sorted(due, key=lambda timeout: (timeout.due, repr(timeout.fire)))
