@@ -8,6 +8,7 @@ auto           shares the time of `--auto` between the three methods below
 rising_bounds  a series of searches with rising bounds, which are listed in `ladders`
 known_bounds   searches with the bounds of the protocol's other known bugs
 random_runs    the fuzzer's part
+lying_traitors  repeats a search with forgeries, unless the user has bounded them
 changed_rules  what differs if a change is selected; `change_report` words its verdict
 reaching_bounds  searches with the faults and inputs that reach a change
 lessons        searches for a change from the middle of a related bug's lesson

@@ -78,6 +78,12 @@ def test_the_next_command_adds_a_traitor_where_there_are_no_timers(cli):
     assert read_next(ran).endswith("--corrupt 1")
 
 
+def test_too_few_generals_are_safe_only_without_traitors(cli):
+    ran = cli("search", "om", "--set", "n=3", "--crashes", "0")
+    assert ran.out.startswith("Complete: no violation with one Command input and no traitors.")
+    assert read_next(ran).endswith("--corrupt 1")
+
+
 @pytest.mark.parametrize("line", ["search agreement", "way agreement violated"])
 @pytest.mark.parametrize(("bound", "is_found"), [("", True), ("forgeries=0", False)])
 def test_traitors_lie_on_the_screen(line, bound, is_found):
