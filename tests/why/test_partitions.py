@@ -95,9 +95,10 @@ def test_nobody_waits_for_a_leader_that_has_been_replaced():
 )
 def test_a_goal_is_shown_as_open_until_something_is_requested(name, faults):
     session = played(name, *faults)
-    assert "blocked" in session.verdicts().values()
+    assert session.verdicts() == {row.name: row.word for row in judge_rows(session)}
     assert not any(row.has_failed for row in judge_rows(session))
-    assert explain(session).lines[0].endswith("not reached yet; nothing has been requested.")
+    assert any(row.why == "nothing has been requested" for row in judge_rows(session))
+    assert explain(session) is None
 
 
 def test_a_goal_that_needs_no_request_is_blocked_without_one():

@@ -44,6 +44,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
 from playground.session.verbs import StepVerb
+from playground.session.verdicts import run_to_end
 from playground.teaching.grading.budgets import (
     LIMIT_NOUNS,
     check_budgets,
@@ -55,6 +56,7 @@ from playground.teaching.grading.decidable import list_gaps, require_complete, r
 from playground.teaching.grading.goal_text import describe_goal, describe_missing
 from playground.teaching.grading.own_inputs import InputRule
 from playground.text.errors import BadInput, locate_errors
+from playground.text.verdict import STUCK
 from playground.values import Map, replace
 
 BUDGETED_ASSUMPTIONS = {
@@ -333,7 +335,8 @@ class Task:
             return False
         liveness = {p.name for p in session.properties if p.kind == "eventually"}
         names = liveness & self._goal_properties(session)
-        return any(session.verdicts()[name] in ("blocked", "livelock") for name in names)
+        # Unlike `verdicts`, this accepts a stored solution that has faults but no request.
+        return any(run_to_end(session.judge()).statuses[name] in STUCK for name in names)
 
     def _goal_properties(self, session: Session) -> set[str]:
         """Return the names of the properties in the goal, or else of all safety properties."""
