@@ -33,7 +33,7 @@ from playground.session.spelling import spell_event
 from playground.session.state import BrokenProperty, State, cost
 from playground.session.statistics import spread, spread_tables
 from playground.session.transitions import SessionAction
-from playground.session.verdicts import Blame, Status, blame
+from playground.session.verdicts import Blame, Status
 from playground.session.waiting import Unanswered, list_unanswered
 from playground.text.errors import BadInput, describe_unknown
 
@@ -290,7 +290,7 @@ def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInR
     session.history.go(broken.step)
     trace = script_lines(session)
     session.history.go(state.step)
-    return BrokenInRun(seed, p.name, broken.why, blame(state, p, broken), outside, trace)
+    return BrokenInRun(seed, p.name, broken.why, session.find_blame(broken), outside, trace)
 
 
 def _counts(cost: Mapping[str, Any]) -> dict[str, int]:

@@ -40,6 +40,8 @@ async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path)
             assert d.play.gestures.execute(line) is None
         await d.pilot.pause()
         assert "Agreement is violated" in d.text()
+        d.play.verdicts.finish()
+        await d.pilot.pause()
         assert "Not a bug: the model excludes forged Accept" in d.text()
         await d.command("save broken")
         final = d.session.state

@@ -6,6 +6,7 @@ import pytest
 
 from playground.text.elision import fit_change, strip_ballot
 from playground.text.styled_text import plain_text
+from playground.tui.session import idle_verdicts
 from playground.views.hues import Hues
 from playground.views.picture_export import picture_lines
 from tests.helpers import played
@@ -47,9 +48,10 @@ async def test_an_abridged_ring_keeps_the_token():
 
 @pytest.mark.parametrize(("size", "end"), [((80, 24), "late Beat …"), ((100, 30), "a late …")])
 @on_screen
-async def test_an_excuse_is_shortened_by_whole_words(size, end):
+async def test_a_list_of_breaches_is_shortened_by_whole_words(size, end, monkeypatch):
+    monkeypatch.setattr(idle_verdicts, "IDLE_SECONDS", 3600)  # the replay would shorten the list
     async with playing("pb_false_suspicion", size, until=3) as d:
-        assert re.search(rf"Not a bug.*{end}\s+2 more", d.pane("verdicts"))
+        assert re.search(rf"The run left the model.*{end}\s+2 more", d.pane("verdicts"))
 
 
 @on_screen

@@ -10,7 +10,7 @@ from playground.checking.search import request as search_request
 from playground.checking.search.request import VERBS
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.session.verdicts import quick_verdicts
+from playground.session.verdicts import quick_verdicts, run_to_end
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms
@@ -23,6 +23,7 @@ from playground.views.property_rows import property_rows
 from playground.views.queue_rows import Flag, queue_row
 from playground.views.step_log import StepLog
 from playground.views.step_summary import summarize_step
+from playground.why import settle_blames
 from tests.helpers import find_run_until, played
 
 
@@ -118,6 +119,7 @@ def test_a_violation_outside_the_model_is_not_a_bug() -> None:
         "ask p1 Propose value=A", "run fifo 15", "forge Accept p2>a1,a2 n=(9,p2) value=X",
         "deliver Accept p2>*",
     )  # fmt: skip
+    run_to_end(settle_blames(session))
     words = quick_verdicts(session.state, session.properties)
     agreement = next(r for r in property_rows(session, words) if r.name == "agreement")
     assert agreement.word == "violated" and not agreement.blame.bug

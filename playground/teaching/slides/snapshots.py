@@ -24,7 +24,7 @@ from playground.protocol import Pid
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.step_record import StepRecord
-from playground.session.verdicts import quick_verdicts
+from playground.session.verdicts import quick_verdicts, run_to_end
 from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.slides.diagram.events import RunStep
 from playground.teaching.slides.diagram.pages import Diagram, order_lanes
@@ -36,6 +36,7 @@ from playground.views.hues import Hues
 from playground.views.node_view import node_view
 from playground.views.progress import judge_rows
 from playground.views.property_rows import PropertyRow, property_rows
+from playground.why.blaming import settle_blames
 
 ScriptStep = ScenarioStep | ComparisonStep
 
@@ -244,6 +245,7 @@ class Recorder:
         session = self.session
         hints = [*expected.values(), *(row.word for row in self._verdicts)]
         seeks_stuck = may_be_stuck or any(word in hints for word in STUCK)
+        run_to_end(settle_blames(session))
         quick = property_rows(session, quick_verdicts(session.state, session.properties))
         for row in judge_rows(session) if seeks_stuck else quick:
             reached_at = session.state.goals.get(row.name, 0)

@@ -2,7 +2,8 @@
 
 A state's quick verdicts are shown at once. Its *outlook*, which says whether its open goals and
 requests are stuck, takes trial runs. These start after a short idle time and run in slices, between
-which keys are handled. Only one computation is alive at a time.
+which keys are handled. So do the replays that tell whether a violation outside the model is a bug.
+Only one computation is alive at a time.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 from time import perf_counter
+from typing import TYPE_CHECKING
 
 from textual.screen import Screen
 
@@ -19,12 +21,18 @@ from playground.session.playback.waivers import list_expected_failures
 from playground.session.state import State
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
+from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
 from playground.views.open_question import hide_goals
 from playground.views.progress import defer_to_script, find_forgotten, list_notes, list_rows
 from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
+
+if TYPE_CHECKING:
+    from playground import why
+else:
+    why = lazy_import("playground.why")
 
 IDLE_SECONDS = 0.15
 """The idle time in seconds before slow verdicts are computed."""
@@ -113,8 +121,16 @@ class IdleVerdicts:
         self.cancel()
         if not keeps_outlook:
             self._outlook = Outlook()
-        if self._needs_outlook(state):
-            self._start(IDLE_SECONDS, self._session.foresee(), only_in=state)
+        if self._needs_outlook(state) or self._needs_replay(state):
+            self._start(IDLE_SECONDS, self._judge(), only_in=state)
+
+    def _judge(self) -> Computation[Outlook]:
+        if self._needs_replay(self._state):  # else the module need not be loaded yet
+            yield from (None for _ in why.settle_blames(self._session))
+        return (yield from self._session.foresee())
+
+    def _needs_replay(self, state: State) -> bool:
+        return state is self._session.state and any(map(self._session.needs_replay, state.broken))
 
     def _follow_moving(self, state: State, is_faulty: bool, keeps_outlook: bool) -> None:
         """Compute one outlook for all steps of a live run until a fault, a request or a goal
@@ -140,7 +156,7 @@ class IdleVerdicts:
         """Compute the verdicts on the current state at once."""
         self.cancel()
         self._state = self._session.state
-        self._take(run_to_end(self._session.foresee()))
+        self._take(run_to_end(self._judge()))
 
     def _take(self, outlook: Outlook) -> None:
         self._outlook = outlook

@@ -33,13 +33,13 @@ def name_assumptions(assumptions: Iterable[Assumption]) -> str:
 
 
 def describe_excuse(found: Explanation) -> Point:
-    """Say why a violation is no bug, or return an empty point if it is one.
+    """Say why a violation is no bug, or return an empty point if it may be one.
 
     The property needs assumptions that the run has broken (`blame.left`), or that the model does
     not make (`blame.missing`).
     """
     blame = found.blame
-    if blame is None or blame.bug:
+    if blame is None or blame.bug or blame.lacks_replay:
         return Point(())
     if blame.names_breach:
         breaches = (each.breach for each in found.run.last.outside)
