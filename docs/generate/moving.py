@@ -19,6 +19,7 @@ from rich.style import Style
 from docs.generate.pictures import DUEL, FONT, IMAGES, opened
 from playground.tui.app import Playground
 from playground.tui.dialogs.forge_sheet import ForgeSheet
+from playground.tui.screens.play import Play
 from playground.tui.widgets.stage import Stage
 from playground.views.stage.motion import Motion
 
@@ -50,7 +51,7 @@ MOMENTS = (
     Moment("enter", 1.5, "a3 received Accept"),
     Moment("f", 4, "Violates Agreement"),
     Moment("enter", 2, "☠ Decide"),
-    Moment("enter", 5, "Agreement is violated"),
+    Moment("enter", 5, "Not a bug"),
 )
 
 MOTION_FRAMES, MOTION_SECONDS = 6, 0.1
@@ -78,6 +79,8 @@ async def frames() -> list[Frame]:
             for moment in MOMENTS:
                 old, before = stage.drawing, stage.selection.state
                 await pilot.press(*moment.key.split())
+                if isinstance(app.screen, Play):  # else the verdicts would depend on the idle time
+                    app.screen.verdicts.finish()
                 await pilot.pause()
                 while isinstance(app.screen, ForgeSheet) and not app.screen.attacks.is_complete:
                     await pilot.pause()

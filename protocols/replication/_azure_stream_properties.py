@@ -147,7 +147,7 @@ def answered(system: System) -> Verdict:
     return all(count <= 0 for count in pending.values())
 
 
-@eventually(lasting=False, label="Replicas catch up")
+@eventually(lasting=False, label="Running replicas learn of seals")
 def caught_up(system: System) -> Verdict:
     """Every running replica of a sealed extent is sealed, unless all nodes that have its blocks are
     down.

@@ -285,7 +285,7 @@ def update_propagation(system: System) -> Verdict:
     return True
 
 
-@eventually(lasting=False, label="Updates acknowledged")
+@eventually(lasting=False, label="Running servers get their acks")
 def acknowledged(system: System) -> Verdict:
     """Every running server knows that all its updates have reached the tail."""
     return all(server.acked == len(server.history) for server in system.up(Server))

@@ -24,7 +24,7 @@ LATE_VOTES = [2, "fire p2 Impatience", "hold Vote *>p1", "run live 12", "release
         ("ofcons_registers", ["crash p1"], r'(?s)safe so far.*"Value decided" not'),
         ("ofcons_registers", ["drop * p1>*"], r"\n +p1 +(0|-) "),
         ("azure_stream", [1, "drop Replicate en1>en2", 10], r"sm received Length .*sent Seal"),
-        ("synod_ofcons", ["crash p1"], r'(?s)safe so far.*"All decided"'),
+        ("synod_ofcons", ["crash p1"], r'(?s)safe so far.*"Running processes decide"'),
         ("hotstuff", ["crash r1", 14], r"votes.3/3 NewV"),
         ("hotstuff_chained", ["crash r2", 15], r"has 3 of 3 NewViews(?s:.*)3/3 ✓ NewViews"),
         ("hotstuff_chained", ["crash r2", 27], r"proposed B3 and has a QC for B1"),

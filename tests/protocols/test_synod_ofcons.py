@@ -466,3 +466,9 @@ def test_a_proposal_that_ends_without_returning_is_noticed() -> None:
     overtaken = "ask p2 Propose value=B; deliver Read p2>p3; crash p2; drop Read p2>p1"
     script = f"{overtaken}; ask p1 Propose value=A; run fifo 20"
     assert list_failures("synod_ofcons", SilentAbort, script) == {"returns"}
+
+
+def test_no_proposal_is_said_to_return_when_the_only_proposer_has_crashed() -> None:
+    session = played("synod_ofcons", "ask p1 Propose value=v1", "run fifo 6", "crash p1")
+    reached = [p.label for p in session.properties if p.name in session.state.goals]
+    assert "Running proposers return" in reached
