@@ -27,7 +27,6 @@ These terms are used throughout. The module on the right has the details.
 
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.answer import Answer, answer_why
-from playground.why.blaming import settle_blames
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
 from playground.why.survival.report import explain_survival
@@ -42,5 +41,4 @@ __all__ = [
     "explain",
     "explain_in_slices",
     "explain_survival",
-    "settle_blames",
 ]

@@ -46,7 +46,9 @@ async def test_an_abridged_ring_keeps_the_token():
         assert "p1 [token] ─▶ p2" in d.pane("picture")
 
 
-@pytest.mark.parametrize(("size", "end"), [((80, 24), "late Beat timer …"), ((100, 30), "a late …")])
+@pytest.mark.parametrize(
+    ("size", "end"), [((80, 24), "late Beat timer …"), ((100, 30), "a late …")]
+)
 @on_screen
 async def test_a_list_of_breaches_is_shortened_by_whole_words(size, end, monkeypatch):
     monkeypatch.setattr(idle_verdicts, "IDLE_SECONDS", 3600)  # the replay would shorten the list

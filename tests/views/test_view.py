@@ -23,7 +23,7 @@ from playground.views.property_rows import property_rows
 from playground.views.queue_rows import Flag, queue_row
 from playground.views.step_log import StepLog
 from playground.views.step_summary import summarize_step
-from playground.why import settle_blames
+from playground.why.analysis import settle_blames
 from tests.helpers import find_run_until, played
 
 

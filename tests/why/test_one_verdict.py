@@ -9,7 +9,8 @@ from playground.cli.play_text import _describe_verdicts
 from playground.session.verdicts import run_to_end
 from playground.teaching.grading.challenge import Task
 from playground.views.progress import judge_rows
-from playground.why import answer_why, blaming, explain, replay, settle_blames
+from playground.why import analysis, answer_why, explain, replay
+from playground.why.analysis import BUG_IN_REPLAY, settle_blames
 from playground.why.summary.assumptions import describe_excuse
 from tests.helpers import playback, played
 from tests.why.explanations import play, read
@@ -30,8 +31,8 @@ def read_bar(session):
 @pytest.mark.parametrize(
     ("lines", "verdict"),
     [
-        ((*HARMLESS, *PREPARED, "deliver Accept p1>a1"), blaming.BUG_IN_REPLAY),
-        ((*HARMLESS, *PREPARED, "fire p1 Retry", "deliver Accept p1>a1"), blaming.BUG_IN_REPLAY),
+        ((*HARMLESS, *PREPARED, "deliver Accept p1>a1"), BUG_IN_REPLAY),
+        ((*HARMLESS, *PREPARED, "fire p1 Retry", "deliver Accept p1>a1"), BUG_IN_REPLAY),
         (HARMFUL, EXCUSED),
     ],
 )
@@ -40,7 +41,8 @@ def test_only_a_replay_excuses_a_violation(lines, verdict):
     assert read_bar(session) == LEFT
     assert verdict in next(_describe_verdicts(session))[0]
     assert read_bar(session) == verdict
-    assert explain(played("paxos", *lines, setup=BUGGY)).blame.clause() == verdict
+    for each in (session, played("paxos", *lines, setup=BUGGY)):
+        assert explain(each).blame.clause() == verdict
 
 
 def test_a_verdict_outlasts_later_events_but_not_its_branch():
@@ -54,10 +56,9 @@ def test_a_verdict_outlasts_later_events_but_not_its_branch():
 
 
 def test_a_replay_that_is_too_long_excuses_nothing(monkeypatch):
-    monkeypatch.setattr(blaming, "LOOKAHEAD_WORK", 0)
+    monkeypatch.setattr(analysis, "LOOKAHEAD_WORK", 0)
     session = played("paxos", *PREPARED, *HARMFUL)
     assert LEFT in next(_describe_verdicts(session))[0]
-    assert not any(map(session.needs_replay, session.state.broken))
     assert explain(session).blame.clause() == EXCUSED
     monkeypatch.setattr(replay, "MAX_REPLAYED_STEPS", 0)
     found = explain(session)
@@ -69,7 +70,7 @@ def test_why_names_the_blocked_goals_beside_a_violation():
     blocked = {row.name for row in judge_rows(session) if row.word == "blocked"}
     found = run_to_end(answer_why(session)).failure
     assert found.verdict == "violated" and "chosen" in blocked
-    assert blocked <= {*found.also_failed}
+    assert blocked <= {*found.others}
 
 
 def test_why_calls_no_open_goal_failed():

@@ -36,7 +36,7 @@ from playground.views.hues import Hues
 from playground.views.node_view import node_view
 from playground.views.progress import judge_rows
 from playground.views.property_rows import PropertyRow, property_rows
-from playground.why.blaming import settle_blames
+from playground.why.analysis import settle_blames
 
 ScriptStep = ScenarioStep | ComparisonStep
 

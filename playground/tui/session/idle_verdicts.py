@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 from time import perf_counter
-from typing import TYPE_CHECKING
 
 from textual.screen import Screen
 
@@ -21,18 +20,12 @@ from playground.session.playback.waivers import list_expected_failures
 from playground.session.state import State
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
-from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
 from playground.views.open_question import hide_goals
 from playground.views.progress import defer_to_script, find_forgotten, list_notes, list_rows
 from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
-
-if TYPE_CHECKING:
-    from playground import why
-else:
-    why = lazy_import("playground.why")
 
 IDLE_SECONDS = 0.15
 """The idle time in seconds before slow verdicts are computed."""
@@ -121,16 +114,18 @@ class IdleVerdicts:
         self.cancel()
         if not keeps_outlook:
             self._outlook = Outlook()
-        if self._needs_outlook(state) or self._needs_replay(state):
+        if self._needs_outlook(state):
             self._start(IDLE_SECONDS, self._judge(), only_in=state)
 
     def _judge(self) -> Computation[Outlook]:
-        if self._needs_replay(self._state):  # else the module need not be loaded yet
-            yield from (None for _ in why.settle_blames(self._session))
+        if self._lacks_replay():
+            from playground.why.analysis import settle_blames  # the first frame does without it
+
+            yield from (None for _ in settle_blames(self._session))
         return (yield from self._session.foresee())
 
-    def _needs_replay(self, state: State) -> bool:
-        return state is self._session.state and any(map(self._session.needs_replay, state.broken))
+    def _lacks_replay(self) -> bool:
+        return any(self._session.find_blame(each).lacks_replay for each in self._state.broken)
 
     def _follow_moving(self, state: State, is_faulty: bool, keeps_outlook: bool) -> None:
         """Compute one outlook for all steps of a live run until a fault, a request or a goal
@@ -146,11 +141,11 @@ class IdleVerdicts:
             self._start(IDLE_SECONDS, work, only_in=None)
 
     def _needs_outlook(self, state: State) -> bool:
-        """Check whether this is the session's state, and a goal or a request may be stuck."""
+        """Check whether this is the session's state, and a verdict on it may yet change."""
         if state is not self._session.state:
             return False
         has_open_goal = "open" in quick_verdicts(state, self._session.properties).values()
-        return has_open_goal or has_pending_request(state)
+        return has_open_goal or has_pending_request(state) or self._lacks_replay()
 
     def finish(self) -> None:
         """Compute the verdicts on the current state at once."""
