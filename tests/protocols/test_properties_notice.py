@@ -54,7 +54,12 @@ SHORT_RUNS = [
     ("cbcast", "validity", "blocked", LOST),
     ("bully", "elected", "blocked", f"{ELECTED}; forge Coordinator p1>p3; finish"),
     ("ring_lcr", "highest_wins", "violated", "forge Election p3>p1 number=1; finish"),
-    ("ring_lcr", "elected", "blocked", "forge Leader p3>p1 pid=p2; forge Leader p1>p2 pid=p1"),
+    (
+        "ring_lcr",
+        "elected",
+        "blocked",
+        "ask p1 Elect; forge Leader p3>p1 pid=p2; forge Leader p1>p2 pid=p1",
+    ),
 ]
 
 FAILURES = ("violated", "blocked", "livelock")
