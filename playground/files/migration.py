@@ -23,11 +23,20 @@ FORMER_BREACHES = {
 """The phrases that runs were saved with under `outside`, and today's, in lower case."""
 
 FORMER_LABELS = {
+    "alldecided": "Running processes decide",
     "causalconsistency": "Weak Causal Consistency",
     "consistentcut": "Valid global state",
+    "everyproposalreturns": "Running proposers return",
+    "lookupsanswered": "Running nodes finish lookups",
+    "memberscatchup": "Running members catch up",
     "obstructionfreetermination": "Value decided",
-    "termination": "All decided",
+    "reconfigurationcompletes": "One settled configuration",
+    "replicascatchup": "caught_up",  # its name, since Kafka's and Azure's labels now differ
+    "synchronization": "Running clients finish readings",
+    "termination": "Running processes decide",
+    "updatesacknowledged": "Running servers get their acks",
     "viewconvergence": "Latest view installed",
+    "writtenmessagesarrive": "Written messages reach running nodes",
 }
 """The labels that properties had, normalized, and today's."""
 
