@@ -29,7 +29,7 @@ from playground.core import Action, CannotStep
 from playground.notation.property_names import full_titles
 from playground.protocol import Property
 from playground.session.session import Session
-from playground.session.verdicts import Blame, blame
+from playground.session.verdicts import Blame
 from playground.text.english import join_words
 from playground.text.verdict import Verdict
 
@@ -236,5 +236,5 @@ def _confirm_violation(
             f"{name} was violated in a run but not in its replay; is it deterministic?"
         )
     violated = session.protocol.property(name)
-    cause = blame(session.state, violated, broken)
+    cause = verdicts.settle_blame(session, broken)
     return Finding("safety", violated, broken.why, cause, steps.start - 1, minimal, session)

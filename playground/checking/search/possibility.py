@@ -27,14 +27,13 @@ from playground.checking.search.outcome import SearchOutcome
 from playground.checking.search.saved_scenario import build_scenario
 from playground.checking.search.sentences import Sentence, Tone
 from playground.checking.search.syntax import Syntax
-from playground.checking.search.verdicts import Answer, answer_path, judge_path
+from playground.checking.search.verdicts import Answer, answer_path, judge_path, settle_blame
 from playground.core import Ask
 from playground.core.crash_bounds import total_crashes
 from playground.notation.property_names import name_in_sentence
 from playground.protocol import Map
 from playground.protocol.detector import Oracle
 from playground.protocol.given import Alternative
-from playground.session.blame import blame
 from playground.session.given import report_given
 from playground.text.english import capitalise, format_count, format_total, join_words
 
@@ -290,7 +289,7 @@ class Possibility:
             yield Sentence(f"The run is outside the model: {join_words(breaches)}.", "warn")
         for broken in end.state.broken:
             violated = end.protocol.property(broken.property)
-            cause = blame(end.state, violated, broken).sentence()
+            cause = settle_blame(end, broken).sentence()
             name = name_in_sentence(violated, short=True)
             yield Sentence(f"The run violates the {name}: {broken.why}. {cause}", "warn")
 

@@ -61,6 +61,8 @@ def regression_test(run: Counterexample, claim: Claim, why: str, path: Path, com
     p = claim.property
     if claim.bug and p.kind == "eventually":
         claim = claim._replace(bug=is_owed(session, p))
+    elif claim.bug and session.state.outside:  # the test also follows faults that the bug can spare
+        claim = claim._replace(bug=claim.is_refuted_by(session))
     # A fixed protocol may need more steps to reach a goal than this run took.
     sequel = ["finish"] if claim.reached else []
     lines = _list_test_lines(run, sequel, only_exact=False)

@@ -17,11 +17,14 @@ from playground.core import Ask
 from playground.core.repairs import Release
 from playground.notation.property_names import distinct_label, name_in_sentence
 from playground.protocol import Clash, Property
+from playground.session.blame import Blame
 from playground.session.outlook import Stall, foresee_from
 from playground.session.session import Session
+from playground.session.state import BrokenProperty
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.verdict import STUCK, Verdict
 from playground.views.progress import list_rows
+from playground.why.analysis import settle_blames
 
 Answer = Literal["possible", "impossible", "unknown"]
 
@@ -78,6 +81,16 @@ def name_cause(
     # After "blocked until c recovers", "it is unreachable" would read as a contradiction.
     is_explained = played.word == "blocked" and played.scope
     return Verdict(played.word, scope=played.scope, detail="" if is_explained else shown.detail)
+
+
+def settle_blame(end: Session, broken: BrokenProperty) -> Blame:
+    """Return the blame that `why` gives a violation, which may not need all faults of its run."""
+    first = end.history.at(0)
+    has_lost_past = first.has_faults and first.outside  # as the screen's searches have
+    if not has_lost_past:
+        with suppress(Stopped):
+            run_until_deadline(settle_blames(end))
+    return end.find_blame(broken)
 
 
 def add_clash(verdict: Verdict, answer: object) -> Verdict:

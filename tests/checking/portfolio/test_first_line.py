@@ -1,5 +1,7 @@
 """No report opens with "Complete" above a failure, or above a question that it has not tested."""
 
+import runpy
+
 import pytest
 
 from playground.testing import Faults, fuzz, search
@@ -57,3 +59,15 @@ def test_a_goal_that_further_requests_break_keeps_a_search_from_being_complete(c
     assert (
         first == "No violation found with the workload: further requests make the goal done fail."
     )
+
+
+def test_a_search_calls_a_bug_what_why_does(cli, tmp_path):
+    """Its run has a silent traitor, which the model excludes and the violation does not need."""
+    command = ("search", "paxos", "--set", "bug=decide_on_accept", "--corrupt", "p2")
+    ran = cli(*command, "--save", tmp_path / "run.toml")
+    assert "BUG: it also fails without" in ran.out and "Not a bug" not in ran.out
+    assert "BUG: it also fails without" in cli("why", tmp_path / "run.toml").out
+    cli(*command, "--save", tmp_path / "test_run.py")
+    saved = runpy.run_path(str(tmp_path / "test_run.py"))
+    with pytest.raises(AssertionError, match="BUG"):
+        saved["test_only_chosen_survives_this_run"]()

@@ -6,11 +6,10 @@ from contextlib import suppress
 
 from playground.checking.search.saved_tests.follow import Follower, Miss
 from playground.checking.search.saved_tests.lines import list_lines
-from playground.checking.search.verdicts import add_clash, format_failure, name_cause
+from playground.checking.search.verdicts import add_clash, format_failure, name_cause, settle_blame
 from playground.core import CannotStep
 from playground.protocol import Property
 from playground.session.session import Session
-from playground.session.verdicts import blame
 from playground.text.english import add_full_stop, format_count
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
@@ -33,7 +32,7 @@ def describe_failure(failing: Follower, p: Property, saved: Follower) -> str:
     else:
         session.history.go(broken.step)
         verdict = Verdict("violated", detail=broken.why)
-        cause = blame(session.state, p, broken)
+        cause = settle_blame(session, broken)
         head = [format_failure(verdict, p, name_first=True), cause.sentence()]
     shows_all = broken is not None and broken.step <= MAX_UNFOLDED_STEPS
     lines = list_lines(session, () if shows_all else failing.folds)
