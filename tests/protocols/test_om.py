@@ -386,3 +386,9 @@ def test_an_ignored_command_or_a_late_decision_is_noticed(wrong: Any, name: str)
 )
 def test_an_order_names_its_route(path, route):
     assert describe(Order(path, "ATTACK")).endswith(f"ATTACK{route}")
+
+
+@pytest.mark.parametrize(("n", "m", "tolerated"), [(4, 1, 1), (4, 2, 0), (5, 2, 1), (7, 3, 1)])
+def test_extra_rounds_cost_tolerance_if_there_are_too_few_generals(n, m, tolerated):
+    world = Session(load("synchronous/om"), {"n": n, "m": m}).world
+    assert tolerated_traitors(world) == tolerated
