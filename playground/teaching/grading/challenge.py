@@ -44,7 +44,6 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
 from playground.session.verbs import StepVerb
-from playground.session.verdicts import run_to_end
 from playground.teaching.grading.budgets import (
     LIMIT_NOUNS,
     check_budgets,
@@ -335,8 +334,7 @@ class Task:
             return False
         liveness = {p.name for p in session.properties if p.kind == "eventually"}
         names = liveness & self._goal_properties(session)
-        # Unlike `verdicts`, this accepts a stored solution that has faults but no request.
-        return any(run_to_end(session.judge()).statuses[name] in STUCK for name in names)
+        return any(session.stored_verdicts()[name] in STUCK for name in names)
 
     def _goal_properties(self, session: Session) -> set[str]:
         """Return the names of the properties in the goal, or else of all safety properties."""

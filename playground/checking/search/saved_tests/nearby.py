@@ -11,7 +11,7 @@ failure is a bug, or needs no more than the saved run did.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import count
 from random import Random
@@ -26,7 +26,7 @@ from playground.checking.search.saved_tests.script import Script
 from playground.core import CannotStep
 from playground.protocol import Message, Property, Timer
 from playground.session.session import Session
-from playground.session.verdicts import FAILURES, FairRun, Status, blame, run_to_end
+from playground.session.verdicts import FAILURES, FairRun, blame
 from playground.text.errors import BadInput
 
 NEARBY_WORK = 12_000
@@ -66,7 +66,7 @@ class Claim(NamedTuple):
         """Check whether a session that has played the saved run shows the failure."""
         p = self.property
         if p.kind == "eventually":
-            status = _read_statuses(session)[p.name]
+            status = session.stored_verdicts()[p.name]
             is_missed = status != "reached" if self.reached else status in FAILURES
             is_excusable = self.bug and status != "violated"
             return is_missed and (not is_excusable or is_owed(session, p))
@@ -112,7 +112,7 @@ class NearbySearch:
         more work, so they get a search of their own.
         """
         claims = [Claim(p) for p in self._saved.properties]
-        statuses = _read_statuses(self._saved)
+        statuses = self._saved.stored_verdicts()
         invariants = (claim for claim in claims if claim.property.kind != "eventually")
         safety = [claim for claim in invariants if not claim.is_refuted_by(self._saved)]
         unstuck = (claim for claim in claims if statuses[claim.property.name] not in FAILURES)
@@ -164,7 +164,7 @@ class NearbySearch:
         if goal.name in ahead.state.goals or session.world.cuts:
             return False
         self._work += GOAL_WORK
-        is_stuck = _read_statuses(session)[goal.name] in FAILURES
+        is_stuck = session.stored_verdicts()[goal.name] in FAILURES
         return is_stuck and _judge(session, goal).is_bug
 
 
@@ -173,11 +173,6 @@ def is_owed(session: Session, goal: Property) -> bool:
     if is_program(session.protocol.name):  # its workload has already made the final requests
         return True
     return not _judge(session, goal).is_excused
-
-
-def _read_statuses(session: Session) -> Mapping[str, Status]:
-    """Unlike `verdicts`, count a goal as stuck before the first request, as saved tests expect."""
-    return run_to_end(session.judge()).statuses
 
 
 def _judge(session: Session, goal: Property) -> Ruling:
