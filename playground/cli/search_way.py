@@ -116,6 +116,8 @@ def _add_fault(way: Possibility) -> dict[str, int]:
     candidates = crashable_nodes(world, 1) - world.corrupt
     if world.rules.model.byzantine:
         return {"corrupt": traitors + 1} if traitors < len(candidates) else {}
+    if world.rules.model.drift or world.rules.model.clock_error:
+        return {"drifts": highest["drifts"] + 1}
     crashes = total_crashes(highest["crashes"])
     may_crash = crashes < len(candidates) or (candidates and world.rules.model.recovery)
     return {"crashes": crashes + 1} if may_crash else {}

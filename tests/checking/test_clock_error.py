@@ -6,6 +6,7 @@ from playground.core import SetClock, begin
 from playground.protocol import Instant
 from playground.testing import Faults, check_run, fuzz, load, replay, search
 from tests.checking import slots
+from tests.cli.conftest import cli as cli
 
 SLOTS = load("slots.py", __file__)
 SETUPS = [{}, {"drifts": True}, {"ahead": 1}, {"ahead": -1, "drifts": True}]
@@ -50,3 +51,8 @@ def test_clocks_with_the_same_error_are_equal_whenever_they_got_it():
     time = begin(nodes, slots.model(nodes)).time
     early = time.adjust("p1", None, Instant(1), strobe=False).advance(Instant(2))
     assert early == time.advance(Instant(2)).adjust("p1", None, Instant(1), strobe=False)
+
+
+def test_an_impossible_condition_is_followed_by_a_search_with_a_jump(cli):
+    ran = cli("search", slots.__file__, "--way", "no_collision violated", "--horizon", "20")
+    assert ran.out.startswith("Impossible") and "--drifts 1\n" in ran.out

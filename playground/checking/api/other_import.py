@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
 from functools import partial
-from types import FunctionType, MethodType
+from types import FunctionType, MethodType, ModuleType
 
 from playground.catalog.catalog import ProtocolFile
 from playground.protocol import Property, Role
@@ -46,6 +46,8 @@ def _list_parts(value: object) -> Iterable[object]:
     match value:
         case FunctionType() if not str(value.__module__).startswith("playground."):
             return list_values_read(value)
+        case ModuleType():  # it is passed on as a whole
+            return [each for each in vars(value).values() if isinstance(each, type)]
         case MethodType():
             return [value.__func__]
         case Property():

@@ -75,17 +75,21 @@ def _choose_bound(session: Session, options: SearchOptions) -> int | None:
 
 
 def _combine(silent: SearchOutcome, lying: SearchOutcome, explored: int) -> SearchOutcome:
-    """Return the outcome that says most, with how far the other search has come."""
+    """Return the search with forgeries if it has ended, and else the silent one, which has usually
+    come further. `explored` are the states of the former.
+    """
     result = lying.result
     if result.violation or result.stopped in (None, "walks", "cluster"):
         return lying
-    if not silent.result.complete:
-        caveat = f"silent traitors in only {format_total(silent.result.states, 'state')}"
-        return replace(lying, result=replace(result, untried=(caveat, *result.untried)))
-    work = f"the search with forgeries after {format_total(explored, 'state')}"
+    size = format_total(explored, "state")
+    if silent.result.complete:
+        both = mark_cut(silent.result, f"the search with forgeries after {size}", result.stopped)
+    else:
+        untried = (f"a second search, with forgeries, in only {size}", *silent.result.untried)
+        both = replace(silent.result, stopped=result.stopped, untried=untried)
     return replace(
         silent,
-        result=mark_cut(silent.result, work, result.stopped),
+        result=both,
         unforged=lying.unforged,
         forged=collect_forged(result),
         effective=collect_effective(result),

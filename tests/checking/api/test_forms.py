@@ -125,7 +125,11 @@ def define_forbidden(way, relay):
     def is_bad(event, kind=relay.Sent):
         return isinstance(event, kind)
 
+    def lacks(system, module):
+        return ("s", module.Sent("bad")) not in system.seen(decisions)
+
     checks = {
+        "module": lambda system: lacks(system, relay),
         "attribute": lambda system: ("s", relay.Sent("bad")) not in system.seen(decisions),
         "constant": lambda system: all(e != bad[0]["s"] for _, e in system.seen(decisions)),
         "helper": lambda system: not any(is_bad(e) for _, e in system.seen(decisions)),
@@ -133,11 +137,11 @@ def define_forbidden(way, relay):
     return always(sees=[decisions])(checks[way])
 
 
-@pytest.mark.parametrize("way", ["attribute", "constant", "helper"])
+@pytest.mark.parametrize("way", ["attribute", "constant", "helper", "module"])
 @pytest.mark.parametrize("function", CHECKERS)
 def test_a_property_that_compares_with_an_event_of_another_import_is_refused(function, way):
     imported, loaded = import_module("relay"), load(FILE)
-    with pytest.raises(BadInput, match="Sent comes from another import"):
+    with pytest.raises(BadInput, match="comes from another import of relay"):
         CHECKERS[function](loaded, properties=define_forbidden(way, imported))
     assert CHECKERS[function](loaded, properties=define_forbidden(way, loaded.module))
 

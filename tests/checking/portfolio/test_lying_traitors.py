@@ -59,8 +59,8 @@ def test_a_search_that_finishes_only_with_silent_traitors_is_not_complete(cli):
 
 def test_both_searches_say_how_far_they_came_if_neither_is_finished(cli):
     untried = cli("search", "om", "--corrupt", "1", "--depth", "3", "--json").json["untried"]
-    assert untried[0].startswith("silent traitors in only")
-    assert "forgeries from a fixed list" in untried
+    assert untried[0].startswith("a second search, with forgeries, in only")
+    assert "no forgeries" in untried
 
 
 def test_forgeries_are_counted_on_fifo_links(cli, orders):
