@@ -172,7 +172,7 @@ def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path
         found.session.say(line)
     assert blamed(found.session) == []
     [row] = property_rows(found.session, found.session.verdicts())
-    assert row.blame.clause() == "the run left the model with a drop on a reliable link"
+    assert row.blame.clause() == "not a bug: the model excludes a drop on a reliable link"
 
 
 def test_a_broken_assumption_comes_before_one_that_the_model_lacks() -> None:

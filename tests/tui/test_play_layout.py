@@ -203,6 +203,8 @@ async def test_the_end_of_a_round_shows_on_the_cards_and_a_forged_value_has_a_co
         assert "l1 round 2" in d.text()
     async with playing("om1_n3", until=5) as d:
         assert d.play.hues.paint((("RETREAT", ""),)) == (("RETREAT", "hue2"),)
+        d.play.verdicts.finish()
+        await d.pilot.pause()
         assert "excludes 1 traitor (it allows none here)" in d.text()
 
 
