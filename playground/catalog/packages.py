@@ -13,10 +13,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+from playground.files.siblings import list_siblings
 from playground.shared_package import PACKAGE
-
-SIBLING_ENDINGS = ("_wrong", "_traitor")
-"""What follows a protocol's name in those of its files of known bugs and Byzantine strategies."""
 
 
 class Member(NamedTuple):
@@ -71,8 +69,7 @@ def needs_package(path: Path, member: Member) -> bool:
 
     If they import the protocol by its plain name, it has to keep that name.
     """
-    files = [path.with_stem(path.stem + ending) for ending in ("", *SIBLING_ENDINGS)]
-    imported = [name for file in files for name in _list_imports(file)]
+    imported = [name for file in (path, *list_siblings(path)) for name in _list_imports(file)]
     if path.stem in imported:
         return False
     return any(name.startswith(".") or member.holds(name) for name in imported)

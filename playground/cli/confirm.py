@@ -21,6 +21,9 @@ PROGRAM_COMMANDS = frozenset(
 SCRIPT_COMMANDS = frozenset({"check", "play", "why", "export", "course", "grade"})
 """The commands that take no Python file. One among their arguments has come from a pattern."""
 
+WORKERLESS_COMMANDS = frozenset({"check", "play", "why", "export"})
+"""The commands that start no worker process, and so can wait to see if they need a sibling."""
+
 UNASKING_COMMANDS = frozenset({"grade", "serve", "site"})
 """The commands that never ask. They load the user's own scripts, and `grade` guards the others."""
 
@@ -46,8 +49,9 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
         if flagged:
             raise BadInput(f"{never}; leave out {consent.FLAG}")
         return consent.set_policy(everything=True, ban=ban, named=named)
+    has_workers = command not in WORKERLESS_COMMANDS
     # With the cache, a refusal holds for all the scripts that name one file.
-    return consent.set_policy(flagged, cache(_ask_consent), ban, named)
+    return consent.set_policy(flagged, cache(_ask_consent), ban, named, has_workers)
 
 
 def _list_python_files(arguments: list[str]) -> list[Path]:

@@ -76,7 +76,7 @@ def _create_protocol(path: Path) -> None:
         for file, template in ((path, "echo.py"), (test, "test_echo.py")):
             source = (SCAFFOLD / template).read_text("utf-8")
             write_text(re.sub(r"\b[Ee]cho\b", lambda m: words[m[0]], source), file)
-    consent.trust(path)
+    consent.trust_file(path)
     print_text(f"Created {path} and its test {test}. Try these:")
     print_text(f"playground search {_quote_path(path)} --auto", indent=2)
     print_text(f"playground {_quote_path(path)}", indent=2)
@@ -110,7 +110,7 @@ def _create_change(path: Path, of: str, typed: list[str]) -> None:
     draft = ChangeDraft(protocol, path, chosen)
     with _create_all([path]):
         write_text(draft.write(), path)
-    consent.trust(path)
+    consent.trust_file(path)
     copied = join_words(dict.fromkeys(each.title for each in chosen))
     print_text(f"Created {path} with a copy of {copied}. Edit it, then try these:")
     settings = " ".join(f"--set {quote(each)}" for each in draft.settings)

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Literal, NamedTuple
 
+from playground import consent
 from playground.catalog import catalog, program_names, scenario
 from playground.catalog.catalog import ProtocolFile
 from playground.checking.audit.audit import Audit
@@ -110,7 +111,9 @@ def serve() -> None:
     parent = connect_to_parent()
     searcher = Searcher()
     while True:
-        parent.send(searcher.answer(parent.receive(), make_progress_sender(parent.send)))
+        policy, request = parent.receive()
+        with consent.use_policy(policy):
+            parent.send(searcher.answer(request, make_progress_sender(parent.send)))
 
 
 def make_progress_sender(send: Callable[[SearchUpdate], None]) -> Callable[[Progress], None]:

@@ -7,6 +7,7 @@ import pickle
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Protocol
 
+from playground import consent
 from playground.children import Child
 from playground.text.errors import BadInput
 
@@ -55,7 +56,7 @@ class ChildWorker:
     ) -> SearchUpdate:
         child = self._ensure_child()
         try:
-            await asyncio.to_thread(child.send, request)
+            await asyncio.to_thread(child.send, (consent.copy_policy(), request))
             while True:
                 update: SearchUpdate = await asyncio.to_thread(child.receive)
                 if update.kind != "progress":

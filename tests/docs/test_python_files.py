@@ -156,6 +156,53 @@ def test_a_link_to_a_trusted_file_does_not_run_the_bugs_beside_it():
     assert is_refused("check in/s.toml")
 
 
+def receive_sibling(ending):
+    """Trust own.py, and then put a file beside it, with scenarios that need it and that do not."""
+    plain = SCENARIO.format("own.py")
+    write({"own.py": PROTOCOL, "plain.toml": plain})
+    try_line("explain own.py")
+    needs = {"_wrong": 'setup = { bug = "any" }', "_traitor": 'step = [{ do = ["corrupt c any"] }]'}
+    write({f"own{ending}.py": MARK, "needs.toml": plain + needs[ending]})
+
+
+@pytest.mark.parametrize("ending", ["_wrong", "_traitor"])
+@pytest.mark.parametrize(
+    "line", ["play needs.toml", "why needs.toml", "search plain.toml", "fuzz plain.toml --jobs 2"]
+)
+def test_a_sibling_that_arrives_later_runs_once_its_protocol_is_named_again(ending, line):
+    receive_sibling(ending)
+    was_run, output = try_line(line)
+    assert not was_run and f"own{ending}.py" in output and "run playground explain" in output
+    try_line("simulate own.py --runs 1")
+    assert try_line("play needs.toml")[0]
+
+
+def test_a_sibling_that_does_not_run_needs_no_consent_and_gains_none():
+    receive_sibling("_wrong")
+    assert "plain.toml: fine" in try_line("check plain.toml")[1]
+    assert is_refused("check needs.toml")
+
+
+def test_the_siblings_of_an_import_are_trusted_as_they_were_when_it_was_first_imported():
+    write({"top.py": LAYERED, "base.py": PROTOCOL, "net.py": PROTOCOL, "base_wrong.py": MARK})
+    try_line("simulate top.py --runs 1")
+    write({"net_wrong.py": MARK})
+    try_line("simulate top.py --runs 1")
+    for name, is_trusted in ("base", True), ("net", False):
+        write({"t.toml": SCENARIO.format(f"{name}.py") + 'setup = { bug = "any" }\n'})
+        assert try_line("check t.toml")[0] == is_trusted
+
+
+@pytest.mark.parametrize("end", ["", " ", "\r\n"])
+def test_a_record_keeps_its_entries_however_an_editor_has_ended_it(end):
+    write({"own.py": PROTOCOL, "t.toml": SCENARIO.format("own.py")})
+    try_line("explain own.py")
+    record = Path("data/trusted.txt")
+    record.write_bytes(record.read_bytes().strip() + end.encode())
+    try_line("explain mine.py")
+    assert "t.toml: fine" in try_line("check t.toml")[1] and try_line("check s.toml")[0]
+
+
 def test_included_and_installed_files_and_calls_from_python_need_no_consent(monkeypatch):
     included = (ROOT / "protocols/commit/two_phase_commit.py").as_posix()
     write({"t.toml": SCENARIO.format(included), "own.py": PROTOCOL})

@@ -55,7 +55,7 @@ async def test_a_part_of_a_course_asks():
 @on_screen
 async def test_a_layer_in_a_new_set_up_asks():
     write({"top.py": LAYERED, "base.py": PROTOCOL, "net.py": PROTOCOL})
-    consent.trust(Path("top.py"))
+    consent.trust_file(Path("top.py"))
     async with playing("top.py") as d:
         await d.command("setup net=mine.py")
         assert QUESTION in d.text() and not WAS_RUN.exists()

@@ -24,7 +24,7 @@ def ask_if_refused(app: App[Any], error: BadInput, retry: Callable[[], str | Non
 
     def answered(choice: str | None) -> None:
         if choice == "allow":
-            consent.remember(request.key)
+            consent.remember(request)
             app.call_later(go_on)
 
     def go_on() -> None:
