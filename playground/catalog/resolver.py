@@ -24,6 +24,7 @@ introduces it. An entry's `parts` are the names of what it plays.
 
 from __future__ import annotations
 
+import os
 import re
 from collections import Counter
 from collections.abc import Callable, Collection, Sequence
@@ -80,6 +81,7 @@ def resolve(name: str, kinds: Collection[str] = KINDS) -> Entry | None:
     An exact name of another kind is left for the caller to refuse, except that a protocol
     leads to its normal case or its course. Raises AmbiguousName, or BadInput with a suggestion.
     """
+    check_path(name, kinds)
     exact_kind = find_exact_kind(name)
     if not _needs_help(name, exact_kind, kinds):
         return None
@@ -120,7 +122,21 @@ def _refuse_local_file(name: str, kinds: Collection[str]) -> None:
     for suffix in dict.fromkeys(SUFFIXES[kind] for kind in kinds):
         if is_file(name + suffix):  # a bundled namesake must not replace the user's file
             wanted = _describe_kinds(kinds)
-            raise BadInput(f"unknown {wanted} {name!r}; did you mean ./{name}{suffix}?")
+            meant = name if is_path(name) else f"./{name}"
+            raise BadInput(f"unknown {wanted} {name!r}; did you mean {meant}{suffix}?")
+
+
+def check_path(name: str, kinds: Collection[str]) -> None:
+    """Raise BadInput for a path that lacks the suffix of anything that can be opened."""
+    if is_file_name(name) or not is_path(name):
+        return
+    wanted = _describe_kinds(kinds)
+    if is_folder(name):
+        raise BadInput(f"{name} is a folder; name the file of a {wanted}")
+    _refuse_local_file(name, kinds)
+    if is_file(name):
+        raise BadInput(describe_unlisted(wanted, name, (), SUFFIXES[next(iter(kinds))]))
+    raise BadInput(f"there is no file or folder {name}")
 
 
 def _describe_kinds(kinds: Collection[str]) -> str:
@@ -134,6 +150,8 @@ def _describe_miss(name: str, listed: Sequence[Entry], kinds: Collection[str]) -
         other = others[0]
         remedy = f"playground {quote(other.name)} opens it"
         return f"{name!r} is the {other.kind} {other.name}, not a {wanted}; {remedy}"
+    if name and is_folder(f"{name}/"):
+        return f"unknown {wanted} {name!r}; the folder of that name is written {name}/"
     if lacking := not_included.find_mention(name[:MAX_NAME_LENGTH]):
         return lacking.describe()
     if suggestion := suggest(name, [entry for entry in listed if entry.kind in kinds]):
@@ -142,6 +160,21 @@ def _describe_miss(name: str, listed: Sequence[Entry], kinds: Collection[str]) -
 
 
 def is_path(name: str) -> bool:
+    """Check whether a word of a command line is a path, and so never a name."""
+    typed = name.replace(os.sep, "/")
+    if is_file_name(name) or typed in (".", ".."):
+        return True
+    if typed.startswith(("./", "../", "/")) or typed.endswith("/"):
+        return True
+    return "/" in typed and os.path.lexists(name)
+
+
+def is_folder(name: str) -> bool:
+    return is_path(name) and os.path.isdir(name)  # noqa: PTH112 - never raises
+
+
+def is_file_name(name: str) -> bool:
+    """Check whether a name has the form of a user's protocol, script or program."""
     return program_names.is_program(name) or name.lower().endswith((".py", ".toml"))
 
 
@@ -196,7 +229,7 @@ def _reserve_installed_name(name: str, listed: Sequence[Entry]) -> Sequence[Entr
     """Leave out the files if an installed entry of any kind has this name or alias. A file must not
     take it over, since opening the file may run code.
     """
-    installed = [entry for entry in listed if not is_path(entry.name)]
+    installed = [entry for entry in listed if not is_file_name(entry.name)]
     has_files = len(installed) < len(listed)
     return installed if has_files and _try_matchers(name, installed, NAME_MATCHERS) else listed
 
@@ -303,7 +336,7 @@ def _select_by_spelling(
 
 
 def _match_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
-    installed = [entry for entry in listed if not is_path(entry.name)]
+    installed = [entry for entry in listed if not is_file_name(entry.name)]
     found = _select_by_spelling(name, installed, lambda entry: (entry.name, entry.short_name))
     # The same letters are better than the same words, which ignore plurals and fillers.
     literal = [entry for entry in found if squeeze(name).endswith(squeeze(entry.short_name))]

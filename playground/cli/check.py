@@ -7,10 +7,16 @@ from typing import Annotated, Any, NamedTuple
 
 from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.catalog.masks import Mask
-from playground.catalog.resolver import AmbiguousName, describe_candidates, find_exact_kind
+from playground.catalog.resolver import (
+    AmbiguousName,
+    describe_candidates,
+    find_exact_kind,
+    is_folder,
+)
 from playground.catalog.stored_names import name_script
 from playground.cli import names
 from playground.cli.compare import open_comparison
+from playground.cli.folders import expand_folders
 from playground.cli.guesses import find_protocol
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument
@@ -34,7 +40,7 @@ from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput, locate_errors
 
 Files = Annotated[
-    list[str], argument("FILE...", "Names or files (.toml).", names.complete_scenario)
+    list[str], argument("FILE...", "Names, files (.toml) or folders.", names.complete_scenario)
 ]
 
 
@@ -47,18 +53,19 @@ def command(file: Files, as_json: JSON = False) -> int:
     a warning. Exits with 0 if all files are valid, and with 2 otherwise. To test that a script runs
     to its end, use `play`.
     """
+    files = expand_folders(file)
     printed = set[str]()
     results: list[_Checked] = []
     try:
         with ProgressBar("checking files") as bar:
             checker = _Checker(bar)
-            for name in file:
-                bar.update("checking files", len(results), len(file))
+            for name in files:
+                bar.update("checking files", len(results), len(files))
                 results.append(checker.check(name))
                 if not as_json:
                     _print_result(results[-1], printed)
     except KeyboardInterrupt:
-        sentence = f"Interrupted after {len(results)} of {format_count(len(file), 'file')}."
+        sentence = f"Interrupted after {len(results)} of {format_count(len(files), 'file')}."
         raise PartialResult(sentence, _report(results)) from None
     if as_json:
         print_json(_report(results))
@@ -103,7 +110,7 @@ class _Checker:
     def check(self, name: str) -> _Checked:
         try:
             # Resolving a protocol's name would replace it by its lesson. It is to be refused.
-            if not find_exact_kind(name):
+            if not (find_exact_kind(name) or is_folder(name)):
                 kinds = ("scenario", "comparison", "course")
                 name = find_protocol(name) or resolve_name(name, kinds)
             if courses.exists(name):

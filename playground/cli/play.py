@@ -7,10 +7,11 @@ import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
-from playground.catalog import comparisons, courses, protocol_index, scenarios
+from playground.catalog import comparisons, courses, protocol_index, resolver, scenarios
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.compare import comparison_json, open_comparison, print_comparison
+from playground.cli.folders import expand_folders
 from playground.cli.interrupts import PartialResult, report_exception, report_interrupt
 from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, option
 from playground.cli.out import (
@@ -33,7 +34,9 @@ if TYPE_CHECKING:
 Scenarios = Annotated[
     list[str],
     argument(
-        "SCENARIO...", "Scenarios or comparisons: names or files (.toml).", names.complete_script
+        "SCENARIO...",
+        "Scenarios or comparisons: names, files (.toml) or folders.",
+        names.complete_script,
     ),
 ]
 Speed = Annotated[
@@ -54,16 +57,17 @@ def command(
 
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
-    _check_seed(scenario, seed)
-    if len(scenario) == 1:
+    scripts = expand_folders(scenario)
+    _check_seed(scripts, seed)
+    if len(scenario) == 1 and scripts == scenario:  # a folder's report has one form at any size
         if as_json:
             return _print_one_as_json(scenario[0], until, seed)
         status, _ = _print_script(scenario[0], speed, until, seed, verbose)
         return status
-    _check_names(scenario)
+    _check_names(scripts)
     if as_json:
-        return _print_several_as_json(scenario, until, seed)
-    return _print_several(scenario, speed, until, seed, verbose)
+        return _print_several_as_json(scripts, until, seed)
+    return _print_several(scripts, speed, until, seed, verbose)
 
 
 def _check_seed(names: list[str], seed: int | None) -> None:
@@ -197,6 +201,8 @@ def open_playback(name: str, seed: int | None = None) -> Playback:
     from playground.catalog.scenario import load
     from playground.session.playback.playback import Playback
 
+    if resolver.is_folder(name):  # `expand_folders` has left it
+        raise BadInput(f"the folder {name} has no scenario or comparison directly in it")
     if comparisons.exists(name):
         raise BadInput(f"{name} is a comparison; try playground compare {quote(name)}")
     if courses.exists(name):

@@ -9,7 +9,7 @@ from contextlib import redirect_stdout
 from itertools import takewhile
 from typing import Any
 
-from playground.catalog import comparisons, not_included, resolver
+from playground.catalog import comparisons, not_included, resolver, scenarios
 from playground.catalog.entries import KINDS
 from playground.cli.out import print_error, print_notice, print_text
 from playground.cli.table import COMMANDS, DECK_FORMATS
@@ -40,7 +40,9 @@ def resolve_arguments(command: str, argument: str, values: dict[str, Any]) -> No
         values[argument] = resolve_name(given, (*kinds, "course"))
     elif isinstance(given, list | tuple):
         resolve = _resolve_one_of_several if len(given) > 1 else resolve_name
-        values[argument] = [resolve(name, kinds) for name in given]
+        values[argument] = [
+            name if resolver.is_folder(name) else resolve(name, kinds) for name in given
+        ]
     elif given:
         values[argument] = resolve_name(given, kinds)
 
@@ -50,7 +52,8 @@ def _resolve_one_of_several(name: str, kinds: Collection[str]) -> str:
     try:
         return resolve_name(name, kinds)
     except BadInput:
-        if os.path.lexists(name):
+        has_namesake = scenarios.exists(name) or comparisons.exists(name)  # it would be played
+        if os.path.lexists(name) and not has_namesake:
             return name
         raise
 

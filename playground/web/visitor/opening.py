@@ -194,7 +194,7 @@ def _resolve_inexact_name(name: str, host: VisitorHost) -> str:
     """Look for a name among aliases and titles.  Raises AmbiguousName, or BadInput with a hint."""
     listed = entries.list_installed()
     listed += [entries.describe_file(file, family) for file, family in host.files().items()]
-    found = [] if resolver.is_path(name) else resolver.find_candidates(name, listed)
+    found = [] if resolver.is_file_name(name) else resolver.find_candidates(name, listed)
     if len(found) > 1:
         raise resolver.AmbiguousName(name, found)
     if found:
