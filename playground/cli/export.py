@@ -17,7 +17,8 @@ from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.compare import open_comparison
-from playground.cli.export_names import advise_on_format, describe_misleading_name
+from playground.cli.export_challenge import format_challenge
+from playground.cli.export_names import FOLDER_FORMATS, advise_on_format, describe_misleading_name
 from playground.cli.options import UntilOption, argument, complete_among, option
 from playground.cli.out import (
     EXIT_FAILED,
@@ -153,7 +154,14 @@ def as_jepsen(wanted: ExportSubject) -> str:
     return as_jepsen(wanted.playback.session)
 
 
-FORMATS: dict[str, Callable[[ExportSubject], str]] = {
+def as_challenge(wanted: ExportSubject) -> str:
+    """Return the students' copy of a challenge."""
+    if wanted.until is not None:
+        raise BadInput("a challenge is handed out whole; leave out --until")
+    return format_challenge(open_playback(wanted.name).file, wanted.output)
+
+
+RUN_FORMATS: dict[str, Callable[[ExportSubject], str]] = {
     "svg": as_svg,
     "text": as_text,
     "mermaid": as_mermaid,
@@ -164,6 +172,8 @@ FORMATS: dict[str, Callable[[ExportSubject], str]] = {
     "shiviz": as_shiviz,
     "jepsen": as_jepsen,
 }
+
+FORMATS = {**RUN_FORMATS, "challenge": as_challenge}
 """The formats that are a single text."""
 
 SIGNATURES = {
@@ -171,13 +181,14 @@ SIGNATURES = {
     "mermaid": Signature("%% playground export"),
     "tla": Signature(r"\* playground export"),
     "jepsen": Signature("; playground export"),
+    "challenge": Signature("# playground export"),
 }
 """The signatures of those that have comments."""
 
 FORMAT_NAMES = (*FORMATS, *DECK_FORMATS)
 
 
-def export_deck(wanted: ExportSubject, to: str, force: bool) -> int:
+def export_deck(wanted: ExportSubject, to: str, force: bool, notes: bool) -> int:
     """Write the pages in one of DECK_FORMATS, and return the exit status. Raises BadInput."""
     output = wanted.output
     if output is None and to == "pptx":
@@ -192,12 +203,24 @@ def export_deck(wanted: ExportSubject, to: str, force: bool) -> int:
     with ProgressBar("playing") as bar:
         deck = _make_deck(wanted, bar)
         bar.update(f"writing {format_total(len(deck.pages), 'slide')}")
-        write(deck.pages, output, force)
+        pages = deck.pages if notes else [page.omit_speaker_notes() for page in deck.pages]
+        write(pages, output, force)
+    if not notes and to in FOLDER_FORMATS:
+        _remove_earlier_notes(output)
+    if not notes and any(page.speaker_notes for page in deck.pages):
+        print_text("Speaker notes are left out; --notes adds them.")
     for warning in deck.warnings:
         print_warning(str(warning))
     for sentence in deck.unmet:
         print_error(sentence, EXIT_FAILED)
     return EXIT_FAILED if deck.unmet else EXIT_OK
+
+
+def _remove_earlier_notes(folder: Path) -> None:
+    from playground.teaching.slides.earlier_notes import remove_unedited_notes
+
+    for path in remove_unedited_notes(folder):
+        print_warning(f"{path} is your own work and holds notes; move it before you publish")
 
 
 def _write_slides(pages: Sequence[Page], folder: Path, force: bool) -> None:
@@ -206,15 +229,14 @@ def _write_slides(pages: Sequence[Page], folder: Path, force: bool) -> None:
     write_slides(pages, folder, force)
     print_text(f"Wrote {format_total(len(pages), 'slide')}; open {folder / INDEX_NAME}")
     if any(page.speaker_notes for page in pages):
-        print_text(f"Your notes are in {folder / NOTES_NAME}; leave it out when you publish.")
+        print_text(f"The speaker notes are in {folder / NOTES_NAME}")
 
 
 def _write_markdown(pages: Sequence[Page], folder: Path, force: bool) -> None:
     from playground.teaching.slides.markdown import HANDOUT_NAME, SLIDES_NAME, write_markdown
 
     write_markdown(pages, folder, force)
-    slides = folder / SLIDES_NAME
-    print_text(f"Wrote {slides} with your notes, and {folder / HANDOUT_NAME} without them")
+    print_text(f"Wrote {folder / SLIDES_NAME} and {folder / HANDOUT_NAME}")
 
 
 def _write_pptx(pages: Sequence[Page], path: Path, force: bool) -> None:
@@ -286,11 +308,17 @@ def command(
     week: Annotated[
         int | None, option("--week N", "Export only week N of a course, or section N of an index.")
     ] = None,
+    notes: Annotated[
+        bool, typer.Option("--notes", help="Add the speaker notes to slides, markdown or pptx.")
+    ] = False,
     force: Annotated[
         bool, typer.Option("--force", help="Let -o replace a file that may hold your work.")
     ] = False,
 ) -> int:
-    """Export a run as slides (SVG, Markdown or PPTX), a diagram, a recording, or a trace."""
+    """Export a run as slides (SVG, Markdown or PPTX), a diagram, a recording, or a trace.
+
+    With --to challenge, write the copy of a challenge that you hand out to students.
+    """
     if to not in FORMAT_NAMES:
         advice = advise_on_format(to) or suggest_choice(to, FORMAT_NAMES)
         raise BadInput(f"unknown format {to!r}; {advice}")
@@ -298,9 +326,13 @@ def command(
         raise BadInput(f"--week selects a week of a course; export that as {_DECK_CHOICE}")
     if week is not None and until is not None:
         raise BadInput("--week is for a course, and --until for one script; leave out one of them")
+    if notes and to not in DECK_FORMATS:
+        raise BadInput(f"the format {to} never has notes; --notes is for {_DECK_CHOICE}")
     wanted = ExportSubject(scenario, until, output, week)
-    export = export_deck if to in DECK_FORMATS else export_text
-    status = export(wanted, to, force)
+    if to in DECK_FORMATS:
+        status = export_deck(wanted, to, force, notes)
+    else:
+        status = export_text(wanted, to, force)
     if output is not None:
         print_warning(describe_misleading_name(output, to))
     return status

@@ -26,8 +26,11 @@ class Signature(NamedTuple):
         checksum = compute_checksum(content.encode(errors="backslashreplace"))
         return f"{content}{self.opening} {checksum}{self.closing}\n"
 
+    def strip(self, text: str) -> str:
+        return text.rpartition(self.opening)[0]
+
     def is_intact(self, text: str) -> bool:
-        return text == self.sign(text.rpartition(self.opening)[0])
+        return text == self.sign(self.strip(text))
 
 
 def compute_checksum(data: bytes) -> str:

@@ -80,7 +80,7 @@ def refused(ran: Ran) -> str:
         ("export px_happy --to jsn", "did you mean json?"),
         (
             "export px_happy --to xyz",
-            "choose from svg, text, mermaid, cast, json, itf, tla, shiviz, jepsen, slides",
+            "choose from svg, text, mermaid, cast, json, itf, tla, shiviz, jepsen, challenge",
         ),
         ("export px_happy", "missing option '--to'"),
         ("new protcol x", "did you mean protocol?"),

@@ -30,7 +30,6 @@ def test_a_second_export_leaves_no_stale_slides_and_keeps_other_files(
     (folder / "kept.svg").write_bytes((folder / "slide-008.svg").read_bytes())
     assert export(cli, "rf_figure8", folder, "--until", "1a").status == 0
     found = read_folder(folder)
-    found.pop("speaker-notes.txt", None)
     assert [*found] == ["index.html", "kept.svg", "slide-001.svg", "slide-002.svg", "slide-099.svg"]
     assert found["index.html"].count("<svg") == 2
 
@@ -62,13 +61,13 @@ def test_notes_are_only_in_a_file_of_their_own_which_goes_with_them(
     steps = [{"say": "One."}, {"say": "Two.", "notes": "Private."}]
     script = {"title": "T", "protocol": "paxos", "step": steps}
     out = tmp_path / "out"
-    ran = export(cli, write_file(tmp_path / "x.toml", script), out)
+    ran = export(cli, write_file(tmp_path / "x.toml", script), out, "--notes")
     files = read_folder(out)
     assert [name for name, text in files.items() if "Private" in text] == ["speaker-notes.txt"]
     [slide] = [name for name in files if name.endswith(".svg") and "Two." in files[name]]
     assert f"Slide {int(slide[6:9])}: T · step 2 of 2\n  Private.\n" in files["speaker-notes.txt"]
     assert "speaker-notes.txt" in ran.out
-    assert "notes.txt" not in export(cli, tmp_path / "x.toml", out, "--until", "1").out
+    assert "notes.txt" not in export(cli, tmp_path / "x.toml", out, "--until", "1", "--notes").out
     assert "speaker-notes.txt" not in read_folder(out)
 
 
@@ -118,7 +117,6 @@ def test_users_text_stays_text(cli: Cli, tmp_path: Path) -> None:
     assert export(cli, tmp_path / "course.toml", tmp_path / "out").status == 0
     files = read_folder(tmp_path / "out")
     index = files.pop("index.html")
-    files.pop("speaker-notes.txt", None)
     assert index.count("</script>") == 1 and "<b>" not in index and "\x1b" not in index
     assert len(files) == index.count("<section>") > 10
     texts = ["".join(ElementTree.fromstring(svg).itertext()) for svg in files.values()]

@@ -7,7 +7,7 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.cli import search_shared
-from playground.cli.export import FORMATS, SIGNATURES
+from playground.cli.export import RUN_FORMATS, SIGNATURES
 from playground.files.writing import write_text
 from playground.session.playback.save import file_of
 from playground.testing import search
@@ -69,7 +69,7 @@ def test_the_library_replaces_only_an_unedited_run():
         result.save("bug.toml")
 
 
-@pytest.mark.parametrize("kind", FORMATS)
+@pytest.mark.parametrize("kind", RUN_FORMATS)
 def test_an_export_replaces_only_an_identical_or_signed_file(cli, kind):
     out = Path("out")
     export = ["export", scenario(WRITE), "--to", kind, "-o", "out"]
@@ -87,7 +87,7 @@ def test_an_export_replaces_only_an_identical_or_signed_file(cli, kind):
 def test_signed_exports_stay_valid(cli):
     name = scenario(WRITE)
     Path(name).write_text(Path(name).read_text().replace('"t"', '"Café ✓"'), "utf-8")
-    for kind in SIGNATURES:
+    for kind in SIGNATURES.keys() & RUN_FORMATS.keys():
         assert cli("export", name, "--to", kind, "-o", kind).status == 0
         assert Path(kind).read_text("utf-8").splitlines()[-1].startswith(SIGNATURES[kind].opening)
     ElementTree.parse("svg")
@@ -128,7 +128,7 @@ def test_writing_keeps_links_and_permissions():
     assert file.stat().st_mode & 0o777 == 0o600
 
 
-@pytest.mark.parametrize("kind", FORMATS)
+@pytest.mark.parametrize("kind", RUN_FORMATS)
 def test_exports_have_no_control_characters(cli, kind):
     step = f"""step=[{{say="{CONTROLS}", do=['ask w1 Write value="{CONTROLS}"', "finish"]}}]\n"""
     lanes = "".join(f'[[lane]]\nname="{n}{CONTROLS}"\nprotocol="abd_atomic"\n' for n in "12")

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.cli.export import FORMATS
+from playground.cli.export import RUN_FORMATS
 from playground.cli.table import COMMANDS
 from tests.cli.running import Cli
 
@@ -39,7 +39,7 @@ WITHOUT_JSON = [
     "new scenario other --of mine.py",
     "new change other --of mine.py",
     "export run.toml --to slides -o slides",
-    *(f"export run.toml --to {name}" for name in FORMATS),
+    *(f"export run.toml --to {name}" for name in RUN_FORMATS),
 ]
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.resolver import is_path
-from playground.cli.export import FORMATS
+from playground.cli.export import RUN_FORMATS
 from playground.text.styled_text import width
 from tests.cli.running import Cli, environment
 
@@ -38,7 +38,7 @@ def test_what_a_script_does_after_going_back_is_narrated(cli: Cli, script: Path)
     assert "Step 4 of 4.\n  Back to the start.\n   1 r1 " in out
 
 
-@pytest.mark.parametrize("to", FORMATS)
+@pytest.mark.parametrize("to", RUN_FORMATS)
 def test_a_script_that_goes_back_is_exported(to: str, cli: Cli, script: Path) -> None:
     ran = cli("export", script, "--to", to)
     assert ran.status == 0 and "read" in ran.out.lower()

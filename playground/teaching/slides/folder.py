@@ -1,7 +1,4 @@
-"""Writes slides into a folder: SVG files, one page that shows them all, and the speaker notes.
-
-The notes are a file of their own, because lecturers publish the others.
-"""
+"""Writes slides into a folder: SVG files, one page that shows them all, and any speaker notes."""
 
 from __future__ import annotations
 

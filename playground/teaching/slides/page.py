@@ -81,3 +81,6 @@ class Page(NamedTuple):
         if omitted := "; ".join(self.figure.remarks):
             notes.append(line(f"About the figure: {omitted}."))
         return notes
+
+    def omit_speaker_notes(self) -> Page:
+        return self._replace(notes=(), figure=self.figure._replace(remarks=()))

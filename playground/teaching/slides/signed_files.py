@@ -15,7 +15,7 @@ from playground.files.signing import Signature, check_replaceable, compute_check
 from playground.files.writing import has_content, write_folder
 from playground.text.errors import BadInput
 
-_SIGNATURE = Signature("<!-- playground slides", " -->")
+SIGNATURE = Signature("<!-- playground slides", " -->")
 _REMEDY = "choose another folder, or pass --force"
 _MARKDOWN_SUFFIXES = (".md", ".markdown", ".qmd", ".rmd")
 _IMAGE_NAME = re.compile(r"image-[0-9a-f]{16}\.\w+")
@@ -50,7 +50,7 @@ def is_changed_by(path: Path, content: str | bytes) -> bool:
         return False
     if isinstance(content, bytes):
         return path.read_bytes() != content
-    return try_read_text(path) != _SIGNATURE.sign(content)
+    return try_read_text(path) != SIGNATURE.sign(content)
 
 
 def write_signed(
@@ -99,13 +99,13 @@ def _list_names(folder: Path) -> list[str]:
 def _encode(content: str | bytes) -> bytes:
     if isinstance(content, bytes):
         return content
-    return _SIGNATURE.sign(content).encode(errors="backslashreplace")
+    return SIGNATURE.sign(content).encode(errors="backslashreplace")
 
 
 def _is_signed(path: Path) -> bool:
     if not has_content(path):
         return False
-    return bool(_IMAGE_NAME.fullmatch(path.name)) or _SIGNATURE.opening in try_read_text(path)
+    return bool(_IMAGE_NAME.fullmatch(path.name)) or SIGNATURE.opening in try_read_text(path)
 
 
 def _check_replaceable(path: Path, force: bool) -> None:
@@ -114,6 +114,6 @@ def _check_replaceable(path: Path, force: bool) -> None:
     if force or not has_content(path):
         return
     if not _IMAGE_NAME.fullmatch(path.name):
-        check_replaceable(path, _SIGNATURE, remedy=_REMEDY)
+        check_replaceable(path, SIGNATURE, remedy=_REMEDY)
     elif path.name != name_image(path.read_bytes(), path.suffix):
         raise BadInput(f"{path} was edited after the playground wrote it; {_REMEDY}")
