@@ -90,8 +90,8 @@ def command(
     if skipped:
         others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
-    chosen = [each.name for each in grader.find_chosen(challenges)]
-    return _print_report(rows, chosen, warnings, as_json, as_csv)
+    first_versions = grader.match_versions(grader.find_chosen(challenges))
+    return _print_report(rows, first_versions, warnings, as_json, as_csv)
 
 
 def _check_options(as_json: bool, as_csv: bool) -> None:
@@ -108,7 +108,7 @@ def _is_one_unreadable_file(rows: list[GradeRow], submissions: Sequence[Submissi
 
 def _print_report(
     all_rows: list[GradeRow],
-    challenges: list[str],
+    first_versions: dict[str, str],
     warnings: list[str],
     as_json: bool,
     as_csv: bool,
@@ -117,7 +117,7 @@ def _print_report(
     from playground.teaching.grading import rows as row_formats
     from playground.teaching.grading.gradebook import choose_rows
 
-    rows, omissions = choose_rows(all_rows, challenges)
+    rows, omissions = choose_rows(all_rows, first_versions)
     warnings = [*omissions, *warnings]
     if as_csv:
         sys.stdout.buffer.write(row_formats.as_csv(rows))

@@ -251,3 +251,12 @@ def check_no_run_is_missed(protocol: str, bounds: str, seed: int) -> None:
 )
 def test_the_search_finds_each_state_that_a_student_can_reach(protocol, bounds, seed):
     check_no_run_is_missed(protocol, f"{bounds} time=any", seed)
+
+
+def test_a_claim_counts_if_it_is_right_for_any_version(cli: Cli):
+    write_challenge("p3", "true")
+    Path("old").mkdir()
+    Path("old/task.toml").write_text(Path("task.toml").read_text().replace("Can p3", "Can p2"))
+    write_challenge("p2", "false")
+    row = grade(cli, "--challenge", "old/task.toml", write_run([], CLAIM))
+    assert (row["judged_by"], row["solved"]) == ("old/task.toml", True)

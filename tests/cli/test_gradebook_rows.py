@@ -169,12 +169,12 @@ def test_files_rank_by_verdict_and_then_by_moves():
     ]
     for place, best in enumerate(ranking):
         rows = ranking[place:]
-        assert choose_rows(rows)[0] == choose_rows(rows[::-1])[0] == [best]
+        assert choose_rows(rows, {})[0] == choose_rows(rows[::-1], {})[0] == [best]
 
 
 def test_an_interrupt_gives_no_zero_for_an_attachment():
     waiting = make_row("s.toml", kind="ungraded", judged_by="")
-    assert choose_rows([make_row("report.pdf", kind="unreadable"), waiting])[0] == [waiting]
+    assert choose_rows([make_row("report.pdf", kind="unreadable"), waiting], {})[0] == [waiting]
 
 
 def test_the_warning_names_the_challenge_that_a_student_lacks(cli):
@@ -186,3 +186,33 @@ def test_the_warning_names_the_challenge_that_a_student_lacks(cli):
     ran = grade_class(cli, counted, empty, "--challenge", "other.toml")
     assert ran.json["warnings"][0].endswith(", but none for the challenge other.toml")
     assert "none for" not in grade_class(cli, counted, empty).err
+
+
+OLD_TASK = TASK.replace("search mutual_exclusion crashes=0", "way p2 down crashes=1")
+OLD_GOOD = solution(*BEGIN, "crash p2").replace("challenges/one_forged_yes", "task.toml")
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "solved"),
+    [
+        (GOOD, OLD_GOOD, True),
+        (UNFINISHED, OLD_GOOD, True),
+        (GOOD, UNFINISHED, True),
+        (UNFINISHED, UNFINISHED, False),
+    ],
+    ids=["both", "old", "new", "neither"],
+)
+def test_versions_of_a_challenge_share_one_row(cli, first, second, solved):
+    write({"old/task.toml": OLD_TASK})
+    write({"in/A_1_assignsubmission_file/a.toml": first})
+    write({"in/A_1_assignsubmission_file/b.toml": second})
+    ran = cli("grade", "--json", "--challenge", "task.toml", "--challenge", "old/task.toml", "in")
+    [row] = ran.json["results"]
+    assert (row["challenge"], row["solved"]) == ("task", solved)
+    assert "none for the challenge" not in ran.err
+
+
+def test_namesakes_with_different_titles_are_two_challenges(cli):
+    write({"week2/task.toml": OLD_TASK.replace('"', '"Week 2: ', 1)})
+    counted = {"a_1_501_s.toml": GOOD, "a_1_502_s.toml": OLD_GOOD}
+    assert grade_class(cli, counted, {}, "--challenge", "week2/task.toml").status == 0

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 from playground.teaching.grading.rows import GradeRow
@@ -25,21 +25,24 @@ _COPY_NUMBER_PATTERN = re.compile(r"(?:-\d+|_\d| ?\(\d+\))$")
 
 
 def choose_rows(
-    rows: Sequence[GradeRow], challenges: Sequence[str] = ()
+    rows: Sequence[GradeRow], first_versions: Mapping[str, str]
 ) -> tuple[list[GradeRow], list[str]]:
     """Return the rows that count, in their order, and a warning for each of the others. It names
-    those of the `challenges` for which the student has no row. A student with several rows for one
-    challenge gets a warning too.
+    the challenges for which the student has no row. A student with several rows for one challenge
+    gets a warning too. `first_versions` maps each chosen challenge to the one that it counts as.
     """
     by_student: dict[Student, list[GradeRow]] = defaultdict(list)
-    for row in rows:
+    merged = [
+        row._replace(judged_by=first_versions.get(row.judged_by, row.judged_by)) for row in rows
+    ]
+    for row in merged:
         if row.student:
             by_student[row.student].append(row)
-    warnings: dict[GradeRow, str] = {}
+    warnings: dict[str, str] = {}
     for own_rows in by_student.values():
-        warnings |= _find_omissions(own_rows, challenges)
-    chosen = [row for row in rows if row not in warnings]
-    return chosen, [*_explain_repeats(chosen), *warnings.values()]
+        warnings |= _find_omissions(own_rows, [*dict.fromkeys(first_versions.values())])
+    repeats = _explain_repeats([row for row in merged if row.file not in warnings])
+    return [row for row in rows if row.file not in warnings], [*repeats, *warnings.values()]
 
 
 def _explain_repeats(rows: Sequence[GradeRow]) -> Iterator[str]:
@@ -68,10 +71,10 @@ def _name_answers(rows: Sequence[GradeRow]) -> dict[GradeRow, tuple[str, str]]:
     return names
 
 
-def _find_omissions(rows: Sequence[GradeRow], challenges: Sequence[str]) -> dict[GradeRow, str]:
-    """Return those of one student's rows that do not count, each with its warning."""
+def _find_omissions(rows: Sequence[GradeRow], challenges: Sequence[str]) -> dict[str, str]:
+    """Return those of one student's files that do not count, each with its warning."""
     # The sort is stable, so the last of equals counts: platforms number uploads in ascending order.
-    ranked = sorted(rows, key=_rank)
+    ranked = sorted(rows, key=rank)
     answers = _name_answers(rows)
     best_attempts = {answers[row]: row for row in ranked if row in answers}
     omissions = {}
@@ -82,7 +85,7 @@ def _find_omissions(rows: Sequence[GradeRow], challenges: Sequence[str]) -> dict
     covered = {row.judged_by for row in rows if row not in omissions}
     lacking = [name for name in challenges if name not in covered]
     remark = f", but none for the challenge {join_words(lacking, 'or')}" if lacking else ""
-    return {row: warning + remark for row, warning in omissions.items()}
+    return {row.file: warning + remark for row, warning in omissions.items()}
 
 
 def _always_has_row(row: GradeRow) -> bool:
@@ -101,7 +104,7 @@ def _is_answer(row: GradeRow) -> bool:
     return _is_attempt(row) or bool(row.judged_by and is_toml(file) and find_ending(file))
 
 
-def _rank(row: GradeRow) -> tuple[bool, bool, bool, bool, int, bool]:
+def rank(row: GradeRow) -> tuple[bool, bool, bool, bool, int, bool]:
     """Return a key by which a better file is greater. An ungraded one may yet be right."""
     return (
         row.solved,

@@ -11,7 +11,8 @@ This process reads the text of given challenges itself, to compare those that ha
 The *par* is the least number of moves that solves a challenge. A submission names its challenge in
 the key `solves`. A challenge is *chosen* if the teacher names it with `--challenge`, *installed* if
 it is in the catalog, and *given* if it is a file among the submissions. The first two are trusted.
-A submission's *candidates* are the challenges that it may be meant for.
+A submission's *candidates* are the challenges that it may be meant for. Chosen challenges with the
+same file name and title are *versions* of one challenge.
 """
 
 from __future__ import annotations
@@ -29,6 +30,7 @@ from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.skimming import find_text
 from playground.files.encodings import try_read_text
 from playground.teaching.grading import jobs
+from playground.teaching.grading.gradebook import rank
 from playground.teaching.grading.jobs import ChallengeRef, GradedParts
 from playground.teaching.grading.rows import GradeRow
 from playground.teaching.grading.submissions import Submission
@@ -91,6 +93,15 @@ def find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
     return list(found.values())
 
 
+def match_versions(chosen: Sequence[ChallengeRef]) -> dict[str, str]:
+    """Map the name of each challenge to that of its first version."""
+    first: dict[tuple[str, str], str] = {}
+    return {
+        each.name: first.setdefault((each.path.name, scenarios.read_title(each.path)), each.name)
+        for each in chosen
+    }
+
+
 def _refuse_other_kinds(name: str) -> None:
     """Raise BadInput if a challenge's name is that of a course or a comparison."""
     if scenarios.exists(name) and not scenarios.is_path(name):
@@ -120,6 +131,7 @@ def warnings(rows: Sequence[GradeRow]) -> list[str]:
 class _Grader:
     def __init__(self, worker: Worker, limits: JobLimits, chosen: Sequence[ChallengeRef]) -> None:
         self._chosen = chosen
+        self._first_versions = match_versions(chosen)
         self._worker = worker
         self._limits = limits
         self._installed = scenarios.installed_files()
@@ -192,30 +204,35 @@ class _Grader:
                 return GradeRow(file, why=why)
             candidates = self._list_candidates(file, contents.solves)
         except BadInput as error:
-            return _error_row(file, self._chosen[0] if len(self._chosen) == 1 else None, error)
+            return _error_row(file, self._chosen[0] if self._are_one(self._chosen) else None, error)
         row = self._grade_run(file, contents, candidates)
         if row.solved or not contents.claims_impossible:  # a valid run refutes its own claim
             return row
         try:
-            return self._grade_claim(file, self._find_subject_of_claim(contents, candidates))
+            versions = self._find_subject_of_claim(contents, candidates)
+            return max((self._grade_claim(file, each) for each in versions), key=rank)
         except BadInput as error:
             return _error_row(file, None, error)._replace(claim="impossible")
 
+    def _are_one(self, challenges: Sequence[ChallengeRef]) -> bool:
+        """Check whether these are versions of exactly one challenge."""
+        return len({self._first_versions.get(each.name) for each in challenges}) == 1
+
     def _find_subject_of_claim(
         self, contents: GradedParts, candidates: Sequence[ChallengeRef]
-    ) -> ChallengeRef:
-        """Return the challenge that a claim is about. Raises BadInput.
+    ) -> Sequence[ChallengeRef]:
+        """Return the versions of the challenge that a claim is about. Raises BadInput.
 
         Unlike a run, a claim would fit every impossible challenge, so it can't be tried on each.
         """
         named = [each for each in candidates if _is_named(each, contents.solves)]
         # A single candidate will do, unless the file says that it solves something else.
-        if len(candidates) == 1 and (named or not contents.solves):
-            return candidates[0]
+        if self._are_one(candidates) and (named or not contents.solves):
+            return candidates
         title = contents.title.removesuffix(CONTINUED_SUFFIX)
         titled = [each for each in candidates if self._prepare(each).title == title]
-        if len(titled) == 1:
-            return titled[0]
+        if self._are_one(titled):
+            return titled
         names = ", ".join(each.name for each in candidates)
         raise BadInput(
             f"it claims impossible, but not clearly about {names}; "
@@ -245,7 +262,8 @@ class _Grader:
         reasons = "; ".join(f"{row.judged_by}: {row.why}" for row in rows)
         why = shorten(f"it solves none of the challenges ({reasons})", MAX_REASON_LENGTH)
         unreadable = any(row.kind == "unreadable" for row in rows)
-        return GradeRow(file, why=why, kind="unreadable" if unreadable else "solution")
+        row = rows[0] if self._are_one(candidates) else GradeRow(file)
+        return row._replace(why=why, kind="unreadable" if unreadable else "solution")
 
     def _replay(self, file: str, contents: GradedParts, challenge: ChallengeRef) -> GradeRow:
         try:
