@@ -81,7 +81,7 @@ def command(
     limits = JobLimits(time, steps, memory * 1e6)
     warnings: list[str] = []
     rows = grader.grade(submissions, challenges, limits, warnings.append)
-    if not as_csv and _is_one_unreadable_file(rows, submissions):
+    if not (as_csv or warnings) and _is_one_unreadable_file(rows, submissions):
         print_error(rows[0].why)
         if not as_json:
             return EXIT_BAD_INPUT

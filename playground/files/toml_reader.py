@@ -48,7 +48,11 @@ commands count for them, and those that may be a new line's or column's word onl
 
 def read[S: msgspec.Struct](source: str, path: Path, kind: type[S]) -> S:
     """Parse TOML into a record of type `kind`. Raises BadInput, with a location in `path`."""
-    table = parse_table(source, path)
+    return convert(parse_table(source, path), source, path, kind)
+
+
+def convert[S: msgspec.Struct](table: dict[str, Any], source: str, path: Path, kind: type[S]) -> S:
+    """Convert the table of `source` to a record. Raises BadInput, with a location in `path`."""
     try:
         return msgspec.convert(table, kind)
     except msgspec.ValidationError as error:

@@ -262,3 +262,33 @@ def test_each_solution_is_graded_against_its_own_of_several_challenges(cli):
 def test_the_par_of_every_given_challenge_is_verified(cli):
     found = rows(cli, "--challenge", "task.toml", "--challenge", "one_forged_yes")
     assert [(row["kind"], row["solved"]) for row in found.values()] == [("challenge", True)] * 2
+
+
+@pytest.mark.parametrize(
+    ("text", "keys"),
+    [
+        (f'Name = "Ann"\nid = 7701\ndate = 2027-01-09\n{GOOD}', "'Name', 'id' and 'date'"),
+        (f'{GOOD}[student]\ntitle = "Ms"\n', "'student'"),
+        (f'[student]\nname = "Ann"\n{GOOD}', "'student'"),
+    ],
+    ids=["keys", "last table", "first table"],
+)
+def test_keys_that_students_add_are_ignored_and_named_once(cli, text, keys):
+    write({"in/a.toml": text, "in/b.toml": text})
+    ran = cli("grade", "--json", "--challenge", "task.toml", "in")
+    [warning] = ran.json["warnings"]
+    assert ran.status == 0 and "a.toml and 1 other file" in warning and warning.endswith(keys)
+
+
+@pytest.mark.parametrize(("key", "slip"), [("solves", "solve"), ("title", "titel")])
+def test_a_misspelt_key_is_named_in_an_unreadable_file(cli, key, slip):
+    write({"a.toml": GOOD.replace(key, slip)})
+    ran = cli("grade", "a.toml")
+    assert ran.status == 2 and f"ignored 1 unknown key, {slip!r}" in ran.err
+
+
+def test_an_unknown_key_is_an_error_in_a_challenge_and_for_other_commands(cli):
+    write({"odd.toml": f"student = 1\n{TASK}", "a.toml": f"student = 1\n{GOOD}"})
+    for command in ("grade --challenge odd.toml a.toml", "grade odd.toml", "play a.toml"):
+        ran = cli(*command.split())
+        assert ran.status == 2 and "unknown key 'student'" in ran.err

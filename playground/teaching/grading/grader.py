@@ -18,7 +18,7 @@ same file name and title are *versions* of one challenge.
 from __future__ import annotations
 
 import os
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from functools import partial
@@ -55,7 +55,8 @@ def grade(
 
     Without submissions, verify each challenge's par or answer. After Ctrl-C, the remaining rows
     are "ungraded", as are claims that no search has decided. Raises BadInput only for a mistake
-    in a named challenge. `warn` gets the reason for each par that can't be computed.
+    in a named challenge. `warn` gets the reason for each par that can't be computed, and the
+    unknown keys of the submissions.
     """
     chosen = find_chosen(names)
     files = [each.file for each in submissions] or [each.name for each in chosen]
@@ -70,6 +71,9 @@ def grade(
             rows[row.file] = row
         for name, why in grader.unknown_pars.items():
             warn(f"{name}: {why}")
+        for remark, (first, *others) in grader.remarks.items():
+            more = f" and {format_count(len(others), 'other file')}" if others else ""
+            warn(f"{first}{more}: {remark}")
     for each in submissions:
         if rows[each.file].kind != "challenge":
             rows[each.file] = rows[each.file]._replace(student=each.student)
@@ -139,6 +143,8 @@ class _Grader:
         self._proofs: dict[ChallengeRef, GradeRow] = {}
         self.unknown_pars: dict[str, str] = {}
         """Why solutions have no par, by the name of their challenge."""
+        self.remarks: dict[str, list[str]] = defaultdict(list)
+        """The files for each remark on unknown keys. A whole class may have added the same key."""
 
     def grade_each(self, submissions: Sequence[Submission]) -> Iterator[GradeRow]:
         """Yield a row for each submission, in any order.
@@ -199,6 +205,8 @@ class _Grader:
         file = submission.file
         try:
             contents = self._read(submission)
+            if contents.remark:
+                self.remarks[shorten(contents.remark, MAX_REASON_LENGTH)].append(file)
             if not self._chosen and contents.is_challenge:
                 why = "this is a challenge, not a solution; name your own with --challenge"
                 return GradeRow(file, why=why)

@@ -11,13 +11,15 @@ then makes a *claim*: a run claims "possible", and `impossible = true` the oppos
 from __future__ import annotations
 
 import stat
+from collections.abc import Collection
 from contextlib import AbstractContextManager, nullcontext
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
+from playground.files.encodings import read_text
 from playground.shell import quote
-from playground.text.english import format_count
+from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.values import Map
 
@@ -42,13 +44,14 @@ SIGNATURES = {
 
 
 class GradedParts(NamedTuple):
-    """The only parts of a submission that grading uses."""
+    """The only parts of a submission that grading uses, and a remark on its unknown keys."""
 
     lines: list[str]
     solves: str
     is_challenge: bool
     title: str = ""
     claims_impossible: bool = False
+    remark: str = ""
 
 
 class ChallengeRef(NamedTuple):
@@ -85,18 +88,37 @@ class TaskFacts(NamedTuple):
 
 def read(path: Path, follow_links: bool) -> GradedParts:
     """Parse a file without loading its protocol. Raises BadInput."""
-    from playground.catalog.scenario import load
+    from playground.catalog.scenario import Scenario, ScenarioFile
+    from playground.files.toml_reader import convert, parse_table
 
     try:
         _check_file(path, follow_links)
     except OSError as error:
         raise BadInput(f"{path} can't be read: {error.strerror}") from None
-    file = load(path)
-    _refuse_misplaced_claim(file)
-    scenario = file.scenario
+    source = read_text(path)
+    table = parse_table(source, path)
+    remark = _remove_unknown_keys(table, Scenario.__struct_fields__)
+    try:
+        scenario = convert(table, source, path, Scenario)
+    except BadInput as error:  # a missing key may only be misspelt
+        raise BadInput("; ".join(filter(None, (error.sentence, remark))), error.place) from None
+    _refuse_misplaced_claim(ScenarioFile(path, source, scenario))
     lines = [line for step in scenario.step for line in step.do]
     is_challenge = scenario.challenge is not None
-    return GradedParts(lines, scenario.solves, is_challenge, scenario.title, scenario.impossible)
+    return GradedParts(
+        lines, scenario.solves, is_challenge, scenario.title, scenario.impossible, remark
+    )
+
+
+def _remove_unknown_keys(table: dict[str, Any], known: Collection[str]) -> str:
+    """Remove what a student has added, such as a name, and return a remark that lists it."""
+    added = {key: table.pop(key) for key in [*table] if key not in known}
+    for inner in added.values():
+        # A table such as [student] at the top of a file takes in the file's own keys below it.
+        if isinstance(inner, dict) and "protocol" in inner and "protocol" not in table:
+            table |= {key: value for key, value in inner.items() if key in known}
+    keys = join_words(map(repr, added))
+    return f"ignored {format_count(len(added), 'unknown key')}, {keys}" if added else ""
 
 
 def _refuse_misplaced_claim(file: ScenarioFile) -> None:
