@@ -99,10 +99,19 @@ async def test_the_copy_of_a_lane_leaves_the_place_in_the_comparison(home):
 @on_screen
 async def test_a_later_run_takes_over(home):
     await lecture(write_course(home), "space", "space")
-    os.utime(lecture_place.position_file(), (1, 1))
+    os.utime(lecture_place.position_file(), (2**32, 2**32))  # the clock has gone back since
     async with playing("raft") as d:
         await d.press("enter")
     assert lecture_place.find_resumable() is None
+
+
+@on_screen
+async def test_an_earlier_run_does_not_take_over_after_the_clock_has_gone_back(home):
+    async with playing("raft") as d:
+        await d.press("enter")
+    await lecture(write_course(home))
+    os.utime(lecture_place.position_file(), (1, 1))
+    assert lecture_place.find_resumable() is not None
 
 
 @on_screen

@@ -1,7 +1,8 @@
 """Lists the journals of earlier sessions without importing the engine, to keep the menu fast.
 
-A journal's name is the time of its session's first move, so names sort by age. One that replaces
-another adds "_" and the name of the run's first journal, by which the run is found again.
+A journal's name has the local time of its session's first move, and a serial number, which gives
+the order since clocks can go back. One that replaces another adds "_" and the name of the run's
+first journal, by which the run is found again.
 """
 
 from __future__ import annotations
@@ -42,9 +43,16 @@ def folder() -> Path:
     return data_folder() / "journals"
 
 
-def choose_name(replaced: Path | None = None) -> str:
-    now = f"{datetime.now():%Y%m%d-%H%M%S-%f}"
-    return f"{now}_{identify_run(replaced.name)}" if replaced else f"{now}.journal"
+def choose_name(where: Path, replaced: Path | None = None) -> str:
+    last, _ = max(map(rank_name, list_names(where)), default=(0, ""))
+    own = f"{datetime.now():%Y%m%d-%H%M%S-%f}-n{last + 1}"
+    return f"{own}_{identify_run(replaced.name)}" if replaced else f"{own}.journal"
+
+
+def rank_name(name: str) -> tuple[int, str]:
+    """Return a key by which a newer journal is greater. Earlier releases wrote no number."""
+    number = re.match(r"[0-9-]+n([0-9]+)", name)
+    return int(number[1]) if number else 0, name
 
 
 def identify_run(name: str) -> str:
@@ -58,7 +66,8 @@ def list_names(where: Path) -> list[str]:
         names = os.listdir(where)  # noqa: PTH208
     except OSError:
         return []
-    return sorted((name for name in names if name.endswith(".journal")), reverse=True)
+    journals = (name for name in names if name.endswith(".journal"))
+    return sorted(journals, key=rank_name, reverse=True)
 
 
 def find_run(name: str) -> Path | None:

@@ -11,7 +11,7 @@ import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.journal import Journal
-from playground.session.journal.last_session import find_latest, find_run
+from playground.session.journal.last_session import find_all, find_latest, find_run
 from playground.text.errors import BadInput
 from tests.catalog.samples import DUEL
 from tests.helpers import ROOT, playback, session
@@ -277,3 +277,13 @@ def test_a_journal_that_was_deleted_is_written_again_with_the_next_move(tmp_path
     book.path.unlink()
     one.say(LINES[1])
     assert journal.resume(book.path).session.state == one.state
+
+
+def test_the_latest_run_is_found_after_the_clock_has_gone_back(tmp_path, monkeypatch):
+    monkeypatch.setenv("PLAYGROUND_DATA", str(tmp_path))
+    first = play(LINES[0])
+    unnumbered = first.rename(first.with_name("29990101-120000-000000.journal"))
+    second = play(LINES[0]).rename(first.with_name("29980101-120000-000000-n9.journal"))
+    third = play(LINES[0])
+    assert [run.path for run in find_all()] == [third, second, unnumbered]
+    assert find_latest().date < "2998"
