@@ -1,6 +1,7 @@
 """Reloading an edited protocol replays the run and loses nothing."""
 
 import importlib
+import os
 import sys
 from pathlib import Path
 
@@ -173,11 +174,15 @@ async def test_f5_returns_to_the_lecture_unless_there_was_none_or_the_file_has_c
         assert d.where == "Lecture" and d.app.opened is opened
         await d.press("escape")
         edit(lesson, "first", "second")
-        await d.pass_time(2)
         await d.press("f5")
         assert d.where == "Play" and "second wording" in d.text()
         await d.press("f5")
         assert d.where == "Lecture"
+        before = lesson.stat()
+        edit(lesson, "second", "latest")  # of the same size and, as on FAT, the same time
+        os.utime(lesson, ns=(before.st_atime_ns, before.st_mtime_ns))
+        await d.press("f5")
+        await d.until(lambda: d.where == "Lecture" and "latest wording" in d.text())
 
 
 @on_screen

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from textual.message import Message
 
 from playground.catalog.modules import list_sources
+from playground.files.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.tui import host
 from playground.tui.gestures.auto_run import AutoRun
@@ -36,15 +37,6 @@ EARLIER_RUN_NOTE = "stays in the menu, under earlier runs"
 WATCH_SECONDS = 1.0
 
 
-def _read_stamp(file: Path) -> tuple[int, int] | None:
-    """Return a file's time of modification and its size, or None if it cannot be read."""
-    try:
-        status = file.stat()
-    except OSError:
-        return None
-    return status.st_mtime_ns, status.st_size
-
-
 @dataclass
 class Restarted(Message):
     """Asks the app to show another session, with a notice; `details` make the notice a page."""
@@ -58,27 +50,33 @@ class RestartGestures(GesturePart):
     """The actions that restart with another set-up or reload edited files."""
 
     has_edits = False
-    """Whether the files of the run have changed since they were loaded."""
+    """Whether the files of the run had changed at the last `check_files`."""
 
     def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
         super().__init__(play)
         self._commands = commands
         self._auto = auto
+        self._loaded: dict[Path, str] = {}  # the text of each watched file
 
     def watch_files(self, announce: Callable[[], None]) -> None:
         """Call `announce` once the protocol or the scenario has been edited."""
-        opened = self.opened
-        files = list_sources(opened.session.protocol.module)
-        files += [Path(opened.playback.file.path)] if opened.playback else []
-        loaded = [*map(_read_stamp, files)]
+        if "reload" in host.current.hidden:
+            return
+        sources = list_sources(self.opened.session.protocol.module)
+        self._loaded = {file: try_read_text(file) for file in sources}
+        if script := self.opened.playback:
+            self._loaded[script.file.path] = script.file.source
 
         def check() -> None:
-            if not self.has_edits and loaded != [*map(_read_stamp, files)]:
-                self.has_edits = True
+            if not self.has_edits and self.check_files():
                 announce()
 
-        if "reload" not in host.current.hidden:
-            self.screen.set_interval(WATCH_SECONDS, check)
+        self.screen.set_interval(WATCH_SECONDS, check)
+
+    def check_files(self) -> bool:
+        """Check for edits now. It compares texts, as some file systems keep only whole seconds."""
+        self.has_edits = any(try_read_text(file) != text for file, text in self._loaded.items())
+        return self.has_edits
 
     def action_again(self) -> None:
         """Go back to step 0. In free play, submit the workload again, with the late request, and
