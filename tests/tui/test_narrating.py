@@ -109,13 +109,38 @@ async def test_the_key_reopens_a_file_with_an_error(
         assert (d.where, d.step, list_files(home)) == ("Play", step, files)
 
 
-@pytest.mark.parametrize("editor", ["", "no-such-editor", "'vi"])
+@pytest.mark.parametrize("editor", ["", "no-such-editor", "'vi", "false"])
 @on_screen
-async def test_without_an_editor_nothing_is_saved(
-    home: Path, monkeypatch: pytest.MonkeyPatch, editor: str
+async def test_without_a_working_editor_nothing_is_saved(
+    edit: Edit, home: Path, monkeypatch: pytest.MonkeyPatch, editor: str
 ) -> None:
     monkeypatch.delenv("VISUAL", raising=False)
     monkeypatch.setenv("EDITOR", editor)
     async with playing("consensus/paxos") as d:
         await d.press("ctrl+n")
         assert "set VISUAL or EDITOR" in d.notices() and not list_files(home)
+
+
+@pytest.mark.parametrize("editor", ["~/'my editor' -w", 'A=b "$HOME/my editor" -w'])
+@on_screen
+async def test_the_shell_reads_the_editors_command(
+    edit: Edit, home: Path, monkeypatch: pytest.MonkeyPatch, editor: str
+) -> None:
+    monkeypatch.setenv("HOME", str(home))
+    monkeypatch.setenv("VISUAL", editor)
+    (home / "it's $mine.toml").write_text(LESSON)
+    edit("First.", "Better.")
+    async with playing("it's $mine.toml", until=1) as d:
+        await d.press("ctrl+n")
+        assert "Better." in d.text()
+
+
+@on_screen
+async def test_the_edits_of_a_failing_editor_are_kept(
+    edit: Edit, home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("VISUAL", 'echo "# edited" >> "$1"; false')
+    async with playing("consensus/paxos") as d:
+        await d.press("ctrl+n")
+        assert "failed with status 1; your edits are in paxos.toml" in d.notices()
+    assert "# edited" in (home / "paxos.toml").read_text()

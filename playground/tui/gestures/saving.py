@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
-import shutil
 import signal
 import subprocess
 from contextlib import suppress
@@ -33,6 +31,8 @@ from playground.tui.session.open_session import OpenSession
 
 MAX_STEM_LENGTH = 60
 """The maximum length of a proposed file name; file systems allow 255 bytes."""
+
+EDITOR_HINT = "set VISUAL or EDITOR to a command such as nano or code --wait"
 
 
 class SaveGestures(GesturePart):
@@ -68,8 +68,9 @@ class SaveGestures(GesturePart):
 
         The run is saved first, unless it only follows a lesson of the user's own.
         """
-        if not (editor := _find_editor()):
-            return "no editor found; set VISUAL or EDITOR to one, such as nano or code --wait"
+        editor = (os.environ.get("VISUAL") or os.environ.get("EDITOR", "")).strip()
+        if not editor:
+            return f"no editor found; {EDITOR_HINT}"
         self._auto.pause()
         if self._draft and self._draft.exists():
             return self._edit(editor, self._draft)
@@ -81,15 +82,23 @@ class SaveGestures(GesturePart):
         task = self.opened.begin_save(self._unused_name())
 
         def done() -> str | None:
-            return self._edit(editor, task.result) if task.result else "stopped; nothing was saved"
+            if task.result is None:
+                return "stopped; nothing was saved"
+            return self._edit(editor, task.result, is_new=True)
 
         return self._commands.wait_for(task, done)
 
-    def _edit(self, editor: list[str], path: Path) -> str | None:
+    def _edit(self, editor: str, path: Path, is_new: bool = False) -> str | None:
+        before = try_read_text(path)
         with self.screen.app.suspend():
-            if failure := _run_editor(editor, path):
-                return failure
+            failure = _run_editor(editor, path)
+        if failure and try_read_text(path) == before:
+            if is_new:  # or each try would leave another copy of the run
+                path.unlink(missing_ok=True)
+            return f"{failure}; {EDITOR_HINT}"
         self._draft = path
+        if failure:
+            return f"{failure}; your edits are in {path.name}, which {key_of('narrate')} reopens"
         advice = f"Your edits are in {path.name}. Close this page; {key_of('narrate')} reopens it."
         if self.opened.playback and self.opened.playback.file.path == path:
             self._restart.load_edits(advice)
@@ -167,27 +176,24 @@ class SaveGestures(GesturePart):
             self.play.notice(f"saved {path.name}, but it does not solve the challenge: {why}")
 
 
-def _find_editor() -> list[str]:
-    """Return the command that starts the user's editor, or [] if there is no such program."""
-    typed = os.environ.get("VISUAL") or os.environ.get("EDITOR", "")
-    with suppress(ValueError):  # it is empty, or has an open quote
-        name, *options = shlex.split(typed, posix=os.name != "nt")
-        if program := shutil.which(name.strip('"')):  # on Windows, the quotes are still there
-            return [program, *options]
-    return []
-
-
-def _run_editor(editor: list[str], path: Path) -> str | None:
-    """Wait for the editor, and return the message of an error, if any."""
+def _run_editor(editor: str, path: Path) -> str | None:
+    """Run the editor through the shell as git does, and return the message of an error, if any."""
+    command: str | list[str]
+    if os.name == "nt":
+        command = f'{editor} "{path.absolute()}"'
+    else:  # with the trap, the shell outlasts a ctrl+c that the editor handles
+        command = ["/bin/sh", "-c", f'trap : INT; {editor} "$@"', editor, str(path.absolute())]
     # The terminal sends ctrl+c to both programs. The editor would inherit SIG_IGN.
     previous = signal.signal(signal.SIGINT, lambda *_: None)
     try:
-        subprocess.run([*editor, path.absolute()], check=False)
+        status = subprocess.run(command, shell=os.name == "nt", check=False).returncode
     except OSError as error:  # after an exception, Textual would not restore the screen
-        return f"{editor[0]} can't open {path}: {error.strerror}"
+        return f"the editor {editor} can't be started: {error.strerror}"
     finally:
         signal.signal(signal.SIGINT, previous)
-    return None
+    if status == 127:  # the shell's status for an unknown command
+        return f"the editor {editor} was not found"
+    return f"the editor {editor} failed with status {status}" if status else None
 
 
 def _target_path(name: str) -> Path:
