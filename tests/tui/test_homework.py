@@ -7,12 +7,14 @@ from pathlib import Path
 
 import pytest
 
+from playground.catalog.scenario import load
 from playground.session.journal import journal
 from playground.tui import launch
 from playground.tui.app import Playground
 from playground.tui.session.earlier_attempts import NOT_REPLAYED, open_or_resume
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import contents, on_screen, playing, starting
+from tests.tui.saving import save
 
 DOUBT = """
 title = "In doubt"
@@ -232,3 +234,47 @@ async def test_a_challenge_without_steps_starts_over():
         await d.command("crash c")
         await d.press("B")
         assert d.step == 0
+
+
+def save_after(*lines, task=TASK):
+    opened = OpenSession.open(task)
+    for line in lines:
+        opened.session.say(line)
+    opened.close()
+    return save(opened, "mine")
+
+
+@on_screen
+async def test_a_saved_attempt_continues_its_challenge_and_only_a_solution_is_named_so():
+    opened = open_or_resume(save_after(SOLUTION[0]), None)
+    assert not opened.solvers_allowed
+    async with starting(Playground(opened=opened)) as d:
+        assert d.step == 2 and "1 hint left" in d.text()
+        await d.command(SOLUTION[1])
+        assert "Solved in 2 moves" in d.text()
+        await d.press("w", "enter", "u", "w", "enter")
+    assert Path("in_doubt_attempt.toml").exists()
+    solution = open_or_resume("in_doubt_solution.toml", None).playback.file
+    assert (solution.path.name, solution.solves) == ("in_doubt_solution.toml", TASK)
+    assert not opened.attempt.find_fault(solution.scenario)
+
+
+def test_a_saved_attempt_finds_its_challenge_in_another_folder_despite_a_namesake():
+    Path("week1").mkdir()
+    Path("week1", TASK).write_text(DOUBT.replace("In doubt", "Week 1"))
+    opened = open_or_resume(save_after(SOLUTION[0], task=f"week1/{TASK}"), None)
+    assert (opened.title, opened.session.state.step) == ("Week 1", 2)
+
+
+def test_a_saved_claim_continues_its_challenge():
+    edit("par = 2", 'impossible = "?"')
+    opened = open_or_resume(save_after("bookmark impossible"), None)
+    assert opened.playback.scenario == load(Path(TASK)).scenario and opened.attempt.is_answer
+
+
+def test_a_saved_attempt_says_why_it_cannot_continue_its_challenge():
+    saved = save_after(SOLUTION[0])
+    edit("ask c Begin", "ask p1 Begin")
+    assert "does not start from the challenge's" in open_or_resume(saved, None).warning
+    Path(TASK).unlink()
+    assert "put the challenge doubt.toml beside" in open_or_resume(saved, None).warning

@@ -20,7 +20,7 @@ async def test_a_challenge_and_foreign_files_are_never_replaced(home):
         await d.press("w", "enter")
         await d.press("w", "enter")
     assert {name: Path(name).read_text() for name in files} == files
-    stem = "byzantine_generals_three_are_too_few_solution"
+    stem = "byzantine_generals_three_are_too_few_attempt"
     for name in (f"{stem}.toml", f"{stem}_2.toml"):
         assert load(Path(name)).scenario.solves == "three_generals.toml"
 

@@ -19,6 +19,7 @@ from playground.core.enabled import next_inputs
 from playground.notation.commands import Command, RunCommand
 from playground.notation.grammar import parse
 from playground.session.branch import Branch
+from playground.session.journal.journal import list_played
 from playground.session.session import Session
 from playground.teaching.grading.challenge import Task
 from playground.text.errors import BadInput
@@ -38,7 +39,7 @@ class Attempt:
     """A session of a challenge, or of a saved run that names one in `solves`."""
 
     def __init__(self, file: ScenarioFile, session: Session, others: Iterable[Path] = ()) -> None:
-        """A saved run's challenge is installed, lies beside it, or is one of the `others`."""
+        """A saved run's challenge is installed, nearby, among the `others`, or has a journal."""
         self._file = file
         self._session = session
         self._others = tuple(others)
@@ -46,7 +47,7 @@ class Attempt:
         self._graded: set[tuple[Branch, int]] = set()
 
     @cached_property
-    def _task(self) -> Task | None:
+    def task(self) -> Task | None:
         """The challenge, or None if a saved run names one that is not at hand."""
         if self._file.scenario.challenge is not None:
             return Task(self._file)
@@ -59,10 +60,12 @@ class Attempt:
         return None
 
     def _list_namesakes(self) -> list[Path]:
-        """Return the paths at hand that have the file name of the saved run's challenge."""
+        """Return the paths named like the saved run's challenge, first those with its title."""
         name = Path(self._file.solves).name
-        nearby = self._file.path.parent / name, *self._others
-        return [path for path in nearby if path.name == name]
+        title = self._file.scenario.title.removesuffix(scenarios.CONTINUED_SUFFIX)
+        paths = self._file.path.parent / name, Path(name), *self._others, *list_played(title)
+        namesakes = [path for path in paths if path.name == name]
+        return sorted(namesakes, key=lambda path: scenarios.read_title(path) != title)
 
     def _runs_same_code(self, challenge: ScenarioFile) -> bool:
         """Check that opening a challenge runs no Python file that this session does not run."""
@@ -84,7 +87,7 @@ class Attempt:
     @property
     def may_claim(self) -> bool:
         """Whether the challenge asks if its goal is possible, or is not at hand to tell."""
-        return self._task is None or self._task.challenge.asks_if_possible
+        return self.task is None or self.task.challenge.asks_if_possible
 
     @property
     def claims_impossible(self) -> bool:
@@ -100,7 +103,7 @@ class Attempt:
     @property
     def is_claim_right(self) -> bool | None:
         """Whether the player's claim is true. None without a claim, or without `feedback`."""
-        task = self._task
+        task = self.task
         if task is None or not task.challenge.feedback or not self.claims_impossible:
             return None
         return task.challenge.stated_answer == "impossible"
@@ -115,16 +118,23 @@ class Attempt:
     def has_begun(self) -> bool:
         """Whether the player has made a claim, or a move on any branch."""
         last = max(branch.tip for branch in self._session.history.branches)
-        return self.claims_impossible or (self._task is not None and last > self._task.start.step)
+        return self.claims_impossible or (self.task is not None and last > self.task.start.step)
 
     @property
     def is_solved(self) -> bool:
         """Whether any branch of the session has solved the challenge."""
         return self.find_solution() is not None
 
+    @property
+    def is_answer(self) -> bool:
+        """Whether the current run solves the challenge, or has a claim that may be right."""
+        if self.claims_impossible:
+            return self.is_claim_right is not False
+        return self.task is not None and not self.task.grade_session(self._session).wrong
+
     def find_solution(self) -> tuple[Branch, int] | None:
         """Return a branch and a step by which it has solved the challenge, if there are any."""
-        task = self._task
+        task = self.task
         if task is not None and self._solution is None:
             history = self._session.history
             ends = [(history.branch, history.step)]
@@ -137,19 +147,19 @@ class Attempt:
     @property
     def solvers_allowed(self) -> bool:
         """Whether the challenge allows solvers, or the player knows that it is solved."""
-        if self._task is None:
+        if self.task is None:
             return False
-        return self._task.challenge.solvers or self.is_solved or bool(self.is_claim_right)
+        return self.task.challenge.solvers or self.is_solved or bool(self.is_claim_right)
 
     def allows_request(self) -> bool | None:
         """Check whether the rules allow an input now. None if they are unknown, or are lifted."""
-        if self._task is None or self.is_solved:
+        if self.task is None or self.is_solved:
             return None
-        return bool(self._task.input_rules or next_inputs(self._session.world))
+        return bool(self.task.input_rules or next_inputs(self._session.world))
 
     def find_objection(self, typed: str) -> str:
         """Return the rule that these commands would break next, or "". They are tried on a copy."""
-        task = self._task
+        task = self.task
         session = self._session
         if task is None or not typed or is_program(session.protocol.name):  # too slow to try
             return ""
@@ -186,7 +196,7 @@ class Attempt:
 
     def find_fault(self, saved: Scenario) -> str:
         """Return why grading would reject a saved run, or "" if it would not or nobody can tell."""
-        task = self._task
+        task = self.task
         if corrected := self.find_correction():
             with suppress(BadInput):
                 task = Task(corrected)

@@ -40,6 +40,7 @@ from playground.notation.grammar import parse
 from playground.session.long_run import run_in_slices
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.playback import Playback
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
@@ -66,6 +67,8 @@ BUDGETED_ASSUMPTIONS = {
     "byzantine bound",
 }
 """The assumptions that a solution may violate, as long as it stays within the fault budget."""
+
+OTHER_START = "it does not start from the challenge's initial state"
 
 
 class Grade(NamedTuple):
@@ -224,6 +227,18 @@ class Task:
             raise BadInput(f"over the limit of {max_steps:,} events (--steps)")
         return self.grade_session(session)
 
+    def list_own_lines(self, lines: Sequence[str]) -> list[str]:
+        """Return a run's commands after those of the challenge's script. Raises BadInput."""
+        session = _open_session(self.file, script=False)
+        for line in lines:
+            session.say(line)
+        first = self.start.step
+        if session.state.step <= first:
+            return []
+        if session.history.at(first).world != self.start.world:
+            raise BadInput(OTHER_START)
+        return script_lines(session, range(first + 1, session.state.step + 1))
+
     def _execute_until_goal(self, session: Session, line: str, step_limit: int) -> bool:
         """Execute a line, and return whether it has reached the goal. If so, leave the session at
         the step that did.
@@ -248,7 +263,7 @@ class Task:
         first = self.start.step
         par = self.challenge.par
         if session.state.step < first or session.history.at(first).world != self.start.world:
-            return Grade(0, par, "it does not start from the challenge's initial state")
+            return Grade(0, par, OTHER_START)
         reached = self._find_goal_step(session)
         if reached is not None and reached <= first:
             return Grade(0, par, "the goal already holds before the first move", reached=True)

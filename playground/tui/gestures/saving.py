@@ -115,8 +115,8 @@ class SaveGestures(GesturePart):
     def _unused_name(self) -> str:
         opened = self.opened
         stem = re.sub(r"\W+", "_", opened.title.lower())[:MAX_STEM_LENGTH].strip("_") or "scenario"
-        if opened.playback and opened.playback.file.solves:
-            stem += "_solution"
+        if opened.attempt:
+            stem += "_solution" if opened.attempt.is_answer else "_attempt"
         names = chain([f"{stem}.toml"], (f"{stem}_{n}.toml" for n in count(2)))
         return next(name for name in names if not os.path.lexists(name))
 

@@ -1,4 +1,4 @@
-"""Opens a challenge at the student's earlier attempt, which a journal has kept."""
+"""Opens a challenge at the student's earlier attempt, which a journal or a saved file has kept."""
 
 from __future__ import annotations
 
@@ -29,14 +29,39 @@ NOT_REPLAYED = "Your earlier attempt can't be resumed here. The menu has it, und
 
 def open_or_resume(name: str, until: Until | None) -> OpenSession:
     """Open a scenario like `OpenSession.open`, but a challenge at the attempt that has answered
-    it, or else at the latest one, or else at its task. Raises BadInput.
+    it, or else at the latest one, or else at its task. A saved attempt opens its challenge.
+    Raises BadInput.
     """
     script = scenarios.find(name) if scenarios.exists(name) else None
     if script is None or scenario.load(script).scenario.challenge is None:
-        return OpenSession.open(name, until)
+        opened = OpenSession.open(name, until)
+        return opened if until else _continue_saved(opened)
     journal, news = _choose_journal(script)
     opened = _resume(journal) if journal else OpenSession.open(name, until).open_task()
     opened.notice = news or opened.notice
+    return opened
+
+
+def _continue_saved(saved: OpenSession) -> OpenSession:
+    """Return the challenge after the moves of a saved attempt. A solution stays a script."""
+    if saved.attempt is None or saved.playback is None:
+        return saved
+    file = saved.playback.file
+    task = saved.attempt.task
+    if task is None:
+        saved.warning = f"the goal is not checked; put the challenge {file.solves} beside this file"
+        return saved
+    lines = [line for step in file.scenario.step for line in step.do]
+    try:
+        if not task.grade(lines, attempts.MAX_SAVED_STEPS).wrong:
+            return saved
+        own_lines = task.list_own_lines(lines)
+        opened = OpenSession.open(str(task.file.path))
+        opened.repeat_attempt(own_lines, file.scenario.impossible)
+    except BadInput as error:
+        saved.warning = f"this run can't continue {file.solves}: {error.sentence}"
+        return saved
+    opened.notice = f"continuing {file.solves} from {file.path.name}"
     return opened
 
 
