@@ -27,7 +27,7 @@ def format_challenge(file: ScenarioFile, output: Path | None) -> str:
         sentence = "with feedback, the students' copy would hold the answer; remove it for homework"
         raise BadInput(sentence, file.place("challenge", "feedback"))
     if output is not None and output.exists() and output.samefile(file.path):
-        raise BadInput(f"{output} is your own copy, which grading needs; write to another folder")
+        raise BadInput(f"{output} is your own copy, which grading needs; choose another name")
     shared = collect([str(file.path)])
     [name] = shared.listed
     if needed := [other for other in shared.files if other != name]:

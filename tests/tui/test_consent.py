@@ -6,6 +6,9 @@ import pytest
 
 from playground import consent
 from playground.tui.app import Playground
+from playground.tui.search_job import SearchTask, SessionSnapshot
+from playground.tui.session.open_session import OpenSession
+from playground.tui.worker import ChildWorker
 from tests.received import LAYERED, MARK, PROTOCOL, SCENARIO, STEP, write
 from tests.tui.driver import contents, on_screen, playing, starting
 
@@ -61,3 +64,27 @@ async def test_a_layer_in_a_new_set_up_asks():
         assert QUESTION in d.text() and not WAS_RUN.exists()
         await d.press("y")
         assert d.session.setup == {"net": "mine.py"}
+
+
+@on_screen
+async def test_a_file_of_bugs_that_arrives_during_a_run_is_asked_for_at_the_reload():
+    write({"own.py": PROTOCOL})
+    with consent.set_policy(ask=lambda _: False, named=[Path("own.py")]):
+        async with playing("own.py") as d:
+            write({"own_wrong.py": MARK})
+            await d.press("f5")
+            assert QUESTION in d.text() and not WAS_RUN.exists()
+            await d.press("y")
+            assert WAS_RUN.exists() and "reloaded" in d.text()
+
+
+@on_screen
+async def test_the_search_process_does_not_run_a_file_that_arrives_during_a_run():
+    write({"own.py": PROTOCOL})
+    consent.trust_file(Path("own.py"))
+    task = SearchTask(SessionSnapshot.of(OpenSession.open("own.py").session), "search")
+    write({"own_wrong.py": MARK})
+    worker = ChildWorker()
+    update = await worker.ask(task)
+    await worker.close()
+    assert "refusing to run" in update.what and not WAS_RUN.exists()

@@ -25,7 +25,7 @@ from functools import partial
 from pathlib import Path, PureWindowsPath
 
 from playground import consent
-from playground.catalog import comparisons, courses, scenarios
+from playground.catalog import comparisons, courses, resolver, scenarios
 from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.skimming import find_text
 from playground.files.encodings import try_read_text
@@ -84,13 +84,14 @@ def _trust_protocol(challenge: Path) -> None:
     """Remember the teacher's own Python file, because the solutions name it too."""
     file = challenge.parent / find_text(try_read_text(challenge), "protocol")
     if file.suffix.lower() == ".py" and file.is_file():
-        consent.trust(file)
+        consent.trust_file(file)
 
 
 def find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
     """Return the named challenges, each file once. Raises BadInput."""
     found: dict[Path, ChallengeRef] = {}
     for name in names:
+        resolver.check_path(name, ["scenario"])
         _refuse_other_kinds(name)
         path = scenarios.find(name)
         found.setdefault(path.resolve(), ChallengeRef(name, path, trusted=True))

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from textual.message import Message
 
-from playground.catalog.modules import list_sources
+from playground.catalog.modules import list_sources, require_siblings
 from playground.files.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.tui import host
@@ -133,6 +133,12 @@ class RestartGestures(GesturePart):
         """Load the edited files, and replay the user's moves on them. `advice` follows an error."""
         old = self.opened
         self._pause()
+        try:
+            require_siblings(old.session.protocol.module)
+        except BadInput as refusal:
+            retry = partial(self.load_edits, advice)
+            if consent_screen.ask_if_refused(self.screen.app, refusal, retry):
+                return
         # If the last reload failed to replay some moves, and the user has taken no step since, its
         # moves are tried again. The shortened run would lack them.
         moves = old.unreplayed or reload.moves_of(old.session, old.playback)
