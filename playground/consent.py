@@ -63,7 +63,7 @@ class NotAllowed(BadInput):
 
 
 @dataclass
-class Policy:
+class ConsentPolicy:
     everything: bool  # nothing needs consent
     ban: str  # why only programs from `allow` start, or ""
     ask: Callable[[ConsentRequest], bool] | None = None  # None if the user cannot agree
@@ -72,7 +72,7 @@ class Policy:
     allowed: set[str] = field(default_factory=set)
 
 
-_policies = [Policy(everything=True, ban="programs cannot be started from here")]
+_policies = [ConsentPolicy(everything=True, ban="programs cannot be started from here")]
 
 
 def set_policy(
@@ -87,16 +87,16 @@ def set_policy(
     A file that is `named` is remembered once it is loaded, since an argument may also be an output.
     """
     requests = {request.key: request for request in map(_make_file_request, named)}
-    return use_policy(Policy(everything, ban, ask, requests, has_workers))
+    return use_policy(ConsentPolicy(everything, ban, ask, requests, has_workers))
 
 
-def copy_policy() -> Policy:
+def copy_policy() -> ConsentPolicy:
     """Return the policy for a child process, which cannot ask."""
     return replace(_policies[-1], ask=None, allowed={*_policies[-1].allowed})
 
 
 @contextmanager
-def use_policy(policy: Policy) -> Iterator[None]:
+def use_policy(policy: ConsentPolicy) -> Iterator[None]:
     _policies.append(policy)
     try:
         yield
@@ -169,6 +169,14 @@ def trust_file(path: Path) -> None:
     remember(_make_file_request(path))
 
 
+def trust_file_once(path: Path) -> None:
+    """Remember a protocol's file the first time. Later, raise NotAllowed for a new sibling."""
+    if not _is_remembered(_identify_file(path)):
+        trust_file(path)
+    with use_policy(replace(_policies[-1], everything=False)):
+        require_file(path)
+
+
 def extend(source: Path, imported: Iterable[Path]) -> None:
     """Trust the Python files that a running one imports, for as long as that one is trusted."""
     policy = _policies[-1]
@@ -199,7 +207,7 @@ def require_file(path: Path) -> None:
     policy = _policies[-1]
     if request := policy.named.get(_identify_file(path)):
         remember(request)
-    _obtain_file(path, f"name it once (playground explain {quote(path)})")
+    _obtain_file(path, f"name it once (playground explain {quote(path)}), add {FLAG}")
     if policy.has_workers:
         for sibling in list_siblings(path):
             require_sibling(sibling, path)
@@ -214,7 +222,7 @@ def _obtain_file(path: Path, remedy: str) -> None:
     folder = path.parent.resolve()
     trusted = filter(None, os.environ.get(TRUST_VARIABLE, "").split(os.pathsep))
     if not any(folder.is_relative_to(os.path.realpath(each)) for each in trusted):
-        remedies = f"{remedy}, add {FLAG}, or list its folder in {TRUST_VARIABLE}"
+        remedies = f"{remedy}, or list its folder in {TRUST_VARIABLE}"
         _obtain(_make_file_request(path), remedies)
 
 

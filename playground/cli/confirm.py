@@ -24,8 +24,8 @@ SCRIPT_COMMANDS = frozenset({"check", "play", "why", "export", "course", "grade"
 WORKERLESS_COMMANDS = frozenset({"check", "play", "why", "export"})
 """The commands that start no worker process, and so can wait to see if they need a sibling."""
 
-UNASKING_COMMANDS = frozenset({"grade", "serve", "site"})
-"""The commands that never ask. They load the user's own scripts, and `grade` guards the others."""
+TRUSTING_COMMANDS = frozenset({"grade", "serve", "site"})
+"""The commands that trust the scripts that they are given. `grade` guards the other files."""
 
 
 def remove_flag(arguments: list[str]) -> list[str]:
@@ -37,7 +37,7 @@ def remove_flag(arguments: list[str]) -> list[str]:
 def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
     """Return a context manager that sets what this command line may run.
 
-    Raises BadInput if --allow-programs is given to a command that never asks.
+    Raises BadInput if --allow-programs is given to one of the TRUSTING_COMMANDS.
     """
     first = next((word for word in arguments if not word.startswith("-")), "open")
     command = first if first in COMMANDS else "open"
@@ -45,10 +45,10 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
     named = [] if command in SCRIPT_COMMANDS else _list_python_files(arguments)
     never = f"{command} never starts a program"
     ban = "" if command in PROGRAM_COMMANDS else f"{never}, but play and fuzz do"
-    if command in UNASKING_COMMANDS:
+    if command in TRUSTING_COMMANDS:
         if flagged:
             raise BadInput(f"{never}; leave out {consent.FLAG}")
-        return consent.set_policy(everything=True, ban=ban, named=named)
+        return consent.set_policy(everything=True, ask=_ask_consent, ban=ban, named=named)
     has_workers = command not in WORKERLESS_COMMANDS
     # With the cache, a refusal holds for all the scripts that name one file.
     return consent.set_policy(flagged, cache(_ask_consent), ban, named, has_workers)

@@ -158,6 +158,8 @@ def as_challenge(wanted: ExportSubject) -> str:
     """Return the students' copy of a challenge."""
     if wanted.until is not None:
         raise BadInput("a challenge is handed out whole; leave out --until")
+    if wanted.compared or courses.exists(wanted.name):
+        raise BadInput(f"{wanted.name} is no challenge; export each challenge by its own name")
     return format_challenge(open_playback(wanted.name).file, wanted.output)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -30,6 +31,7 @@ def format_challenge(file: ScenarioFile, output: Path | None) -> str:
         raise BadInput(f"{output} is your own copy, which grading needs; choose another name")
     shared = collect([str(file.path)])
     [name] = shared.listed
-    if needed := [other for other in shared.files if other != name]:
-        print_notice(f"students also need {join_words(needed)}")
+    others = [path for other, path in shared.files.items() if other != name]
+    if paths := [os.path.relpath(path, file.path.parent) for path in others]:
+        print_notice(f"hand out {join_words(paths)} too; the paths start at the students' copy")
     return shared.read(name).decode()

@@ -60,8 +60,9 @@ def test_a_copy_opens_and_is_replaced_after_a_correction(cli):
 
 def test_the_files_that_students_need_are_named(cli):
     write({"own.py": PROTOCOL, "own_wrong.py": ""})
-    ran = export(cli, TASK.replace("two_phase_commit", "own.py"))
-    assert "students also need own.py and own_wrong.py" in ran.err
+    write({"hw/task.toml": TASK.replace("two_phase_commit", "../own.py")})
+    ran = cli("export", "hw/task.toml", "--to", "challenge")
+    assert f"hand out {Path('../own.py')} and {Path('../own_wrong.py')} too" in ran.err
 
 
 @pytest.mark.parametrize(

@@ -177,6 +177,15 @@ def test_a_sibling_that_arrives_later_runs_once_its_protocol_is_named_again(endi
     assert try_line("play needs.toml")[0]
 
 
+def test_grading_trusts_only_the_siblings_that_were_there_at_first():
+    task = 'setup = { bug = "any" }\nchallenge = { goal = "search", par = 1 }\n'
+    write({"own.py": PROTOCOL, "own_wrong.py": MARK, "task.toml": SCENARIO.format("own.py") + task})
+    assert try_line("grade --challenge task.toml")[0]
+    write({"own_traitor.py": MARK})
+    assert is_refused("grade --challenge task.toml")
+    assert "own_traitor" not in Path("data/trusted.txt").read_text("utf-8")
+
+
 def test_a_sibling_that_does_not_run_needs_no_consent_and_gains_none():
     receive_sibling("_wrong")
     assert "plain.toml: fine" in try_line("check plain.toml")[1]

@@ -78,6 +78,19 @@ async def test_a_file_of_bugs_that_arrives_during_a_run_is_asked_for_at_the_relo
             assert WAS_RUN.exists() and "reloaded" in d.text()
 
 
+@pytest.mark.parametrize(("key", "name"), [("O", "own_wrong.py"), ("C", "own_traitor.py")])
+@on_screen
+async def test_a_form_asks_for_a_file_that_arrives_during_a_run(key, name):
+    write({"own.py": PROTOCOL})
+    consent.trust_file(Path("own.py"))
+    async with playing("own.py") as d:
+        write({name: MARK})
+        await d.press(key)
+        assert QUESTION in d.text() and not WAS_RUN.exists()
+        await d.press("y")
+        assert WAS_RUN.exists() and d.where != "Play"
+
+
 @on_screen
 async def test_the_search_process_does_not_run_a_file_that_arrives_during_a_run():
     write({"own.py": PROTOCOL})

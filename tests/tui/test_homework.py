@@ -266,6 +266,13 @@ def test_a_saved_attempt_finds_its_challenge_in_another_folder_despite_a_namesak
     assert (opened.title, opened.session.state.step) == ("Week 1", 2)
 
 
+def test_a_saved_run_does_not_continue_another_challenge_of_the_same_file_name():
+    saved = save_after(SOLUTION[0])
+    edit('title = "In doubt"', 'title = "Next week"')
+    opened = open_or_resume(saved, None)
+    assert opened.playback.file.path.name == "mine.toml" and "another title" in opened.warning
+
+
 def test_a_saved_claim_continues_its_challenge():
     edit("par = 2", 'impossible = "?"')
     opened = open_or_resume(save_after("bookmark impossible"), None)

@@ -64,8 +64,8 @@ def grade(
     with suppress(KeyboardInterrupt), closing(Worker()) as worker:
         grader = _Grader(worker, limits, chosen)
         for challenge in chosen:  # a mistake in one must raise now, and not fail each submission
-            worker.run(partial(jobs.prepare, challenge), UNLIMITED)
             _trust_protocol(challenge.path)
+            worker.run(partial(jobs.prepare, challenge), UNLIMITED)
         graded = grader.grade_each(submissions) if submissions else map(grader.prove, chosen)
         for row in graded:
             rows[row.file] = row
@@ -81,10 +81,13 @@ def grade(
 
 
 def _trust_protocol(challenge: Path) -> None:
-    """Remember the teacher's own Python file, because the solutions name it too."""
+    """Remember the teacher's own Python file, because the solutions name it too.
+
+    A sibling that has come since may be a student's. Raises NotAllowed.
+    """
     file = challenge.parent / find_text(try_read_text(challenge), "protocol")
     if file.suffix.lower() == ".py" and file.is_file():
-        consent.trust_file(file)
+        consent.trust_file_once(file)
 
 
 def find_chosen(names: Sequence[str]) -> list[ChallengeRef]:

@@ -16,12 +16,13 @@ from playground.tui.lazy import lazy_import
 if TYPE_CHECKING:
     from playground.core import Envelope
     from playground.session.state import InFlightMessage
-    from playground.tui.dialogs import forge_sheet, form_screen, pages, pick_screen
+    from playground.tui.dialogs import consent_screen, forge_sheet, form_screen, pages, pick_screen
     from playground.tui.forms.form import FormMaker
 else:
     forge_sheet = lazy_import("playground.tui.dialogs.forge_sheet")
     form_screen = lazy_import("playground.tui.dialogs.form_screen")
     pages = lazy_import("playground.tui.dialogs.pages")
+    consent_screen = lazy_import("playground.tui.dialogs.consent_screen")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 
@@ -50,7 +51,9 @@ class Dialogs(GesturePart):
                 make, self._execute, values, preview, self._used, narrator.exercise, find_objection
             )
         except BadInput as error:
-            self.play.notice(error.sentence)
+            retry = partial(self.open_form, maker, values, preview)
+            if not consent_screen.ask_if_refused(self.screen.app, error, retry):
+                self.play.notice(error.sentence)
             return
         self.screen.app.push_screen(screen)
 

@@ -102,7 +102,8 @@ class RestartGestures(GesturePart):
             session = opened.session
             form = setup_screen.setup_screen(session.protocol, session.setup, self._start, remark)
         except BadInput as error:
-            self.play.notice(error.brief)
+            if not consent_screen.ask_if_refused(self.screen.app, error, self.action_setup):
+                self.play.notice(error.brief)
         else:
             self.screen.app.push_screen(form)
 

@@ -55,6 +55,8 @@ def _continue_saved(saved: OpenSession) -> OpenSession:
     try:
         if not task.grade(lines, attempts.MAX_SAVED_STEPS).wrong:
             return saved
+        if task.file.scenario.title != file.scenario.title.removesuffix(scenarios.CONTINUED_SUFFIX):
+            raise BadInput("that challenge has another title")  # such as next week's homework
         own_lines = task.list_own_lines(lines)
         opened = OpenSession.open(str(task.file.path))
         opened.repeat_attempt(own_lines, file.scenario.impossible)
