@@ -14,5 +14,9 @@ class DerivedRole(type):
 
     _recipe: tuple[Callable[..., Any], tuple[Any, ...]]
 
+    def __init__(cls, *definition: Any) -> None:
+        super().__init__(*definition)
+        cls._is_altered = True
+
 
 copyreg.pickle(DerivedRole, lambda role: role._recipe)

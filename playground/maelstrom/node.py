@@ -97,6 +97,7 @@ class Node(Role):
     failure: str = ""
 
     __hidden__ = frozenset(__annotations__)  # the pane and the log say more
+    _is_program = True
     _why_named = "a program's workload and services know them by their names"
 
     @property
