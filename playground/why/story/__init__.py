@@ -1,0 +1,11 @@
+"""Tells a run by its faults, and by the reasons that its protocol states.
+
+    requests  what came of each request
+    timeline  the faults and their repairs, and the reasons that are quoted between them
+    quotes    collects the reasons of some steps, and chooses among them
+    outlook   what the nodes would do next, and what they would still wait for
+    report    puts these together
+
+Each row quotes one node's own sentence, or states a fact that the run has recorded. Nothing is
+merged, since two nodes may say the same for different causes.
+"""

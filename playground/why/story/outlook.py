@@ -1,0 +1,94 @@
+"""What the nodes would do if a run went on without a repair, and what they would still wait for."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from playground.session.live import SettlingSchedule
+from playground.session.long_run import Slices
+from playground.session.reasons import Reason, find_wait
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.transitions import SessionAction, Transition
+from playground.session.verdicts import run_schedule
+from playground.views.grouping import group_by
+from playground.why.phrases import name_nodes
+from playground.why.rows import MAX_NODES, Row, cite, limit_rows, make_heading
+from playground.why.run import Move
+from playground.why.story.quotes import choose_quotes, list_quotes
+from playground.why.survival.comparison_wording import state_premise
+from playground.why.survival.settling import SETTLING_STEPS
+
+MAX_FORESEEN = 3
+"""How many reasons of steps that are yet to come are quoted."""
+
+
+class Sequel(NamedTuple):
+    """The steps that the live schedule takes from the state `first`."""
+
+    first: State
+    moves: list[Move]
+
+    @property
+    def last(self) -> State:
+        return self.moves[-1].after if self.moves else self.first
+
+    @property
+    def has_settled(self) -> bool:
+        return len(self.moves) < SETTLING_STEPS
+
+
+def look_ahead(session: Session, state: State) -> Slices[Sequel]:
+    """Go on until the nodes settle, unless a message is held: the schedule would release it."""
+    moves: list[Move] = []
+
+    def record(before: State, action: SessionAction, result: Transition) -> None:
+        moves.append(Move(result.state.step, action, None, before, result))
+
+    if not any(each.held for each in state.flights.values()):
+        live = SettlingSchedule(session.properties, lambda _: False, session.seed)
+        yield from (0 for _ in run_schedule(live, state, session.monitor, SETTLING_STEPS, record))
+    return Sequel(state, moves)
+
+
+def list_lasting_waits(sequel: Sequel) -> list[Reason]:
+    """Return the first waits of the nodes that never stop waiting, those with a request first."""
+    state = sequel.first
+    asked = {each.pid for each in state.requests if each.pending}
+    pids = sorted(state.world.rules.pids, key=lambda pid: pid not in asked)
+    waits = {pid: wait for pid in pids if (wait := find_wait(state.world, pid))}
+    for move in sequel.moves:
+        for pid in waits.keys() & {each.pid for each in move.result.step.node_steps}:
+            if find_wait(move.after.world, pid) is None:
+                del waits[pid]
+    return [*waits.values()]
+
+
+def describe_waits(waits: Iterable[Reason], opening: str = "") -> list[Row]:
+    """Nodes share a row only if they say the same words in the same state."""
+    rows = []
+    for text, alike in group_by(lambda each: each.text, waits).items():
+        nodes = name_nodes(each.pid for each in alike)
+        subject = f"each of {nodes}" if alike[1:] else nodes
+        rows.append(cite(None, (opening, "dim"), f"{subject} {text}"))
+    return limit_rows(rows, MAX_NODES)
+
+
+def list_final_waits(sequel: Sequel) -> list[Reason]:
+    """Return the waits in which a sequel settles, or else those that never end in it."""
+    return list_lasting_waits(Sequel(sequel.last, []) if sequel.has_settled else sequel)
+
+
+def describe_outlook(sequel: Sequel, known: Iterable[Reason]) -> Slices[list[Row]]:
+    """Quote the reasons to come, and the waits that remain. `known` ones need a new answer."""
+    waits = list_final_waits(sequel)
+    said = {(each.pid, each.kind) for each in known}
+    quotes = yield from list_quotes(sequel.moves)
+    is_over = sequel.first.requests == sequel.last.requests
+    news = [q for q in quotes if not is_over or (q.reason.pid, q.reason.kind) not in said]
+    if not news and waits == list_lasting_waits(sequel):
+        return [make_heading("Who waits for what:"), *describe_waits(waits)] if waits else []
+    rows = [cite(None, str(each.reason)) for each in choose_quotes(news, (), MAX_FORESEEN)]
+    rows += describe_waits(waits, "in the end, ")
+    return [make_heading(f"{state_premise(sequel.first.world)}:"), *rows] if rows else []

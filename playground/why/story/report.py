@@ -1,0 +1,98 @@
+"""Puts a story together: for a run in which nothing fails, and for the run up to a failure."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core.requests import ClientRequest
+from playground.protocol.replies import reply_rule
+from playground.session.long_run import Slices
+from playground.session.reasons import list_waiters, may_speak
+from playground.session.session import Session
+from playground.session.state import State
+from playground.views.requests import format_reply
+from playground.why.explanation import Explanation
+from playground.why.rows import Row, make_row
+from playground.why.run import RecordedRun
+from playground.why.story.outlook import (
+    describe_outlook,
+    describe_waits,
+    list_final_waits,
+    look_ahead,
+)
+from playground.why.story.quotes import Quote, list_quotes
+from playground.why.story.requests import describe_requests, name_request
+from playground.why.story.timeline import Timeline
+from playground.why.survival.comparison import ReplayComparison
+from playground.why.survival.fates import MAX_REPLAYS, Fates, follow_faults
+
+
+class Story(NamedTuple):
+    """The rows of a run in which nothing fails, and the state in which it would settle."""
+
+    rows: list[Row]
+    settled: State
+
+
+def hear_run(run: RecordedRun, fault_count: int) -> Slices[list[Quote] | None]:
+    """Return a run's reasons, or None if its protocol states none, or its faults are too many."""
+    if not 0 < fault_count <= MAX_REPLAYS:
+        return None
+    quotes = yield from list_quotes(run.moves)
+    world = run.last.world
+    speakers = (node for pid, node in world.nodes.items() if may_speak(world, pid))
+    return quotes if quotes or any(any(list_waiters(node)) for node in speakers) else None
+
+
+def tell_survival(session: Session, run: RecordedRun, fates: Fates) -> Slices[Story | None]:
+    quotes = yield from hear_run(run, len(fates.each))
+    if quotes is None:
+        return None
+    sequel = yield from look_ahead(session, session.state)
+    rows = [
+        *describe_requests(sequel, fates.each),
+        *(yield from Timeline(session, run, quotes).tell(fates.each)),
+        *(yield from describe_outlook(sequel, (each.reason for each in quotes))),
+    ]
+    if sequel.last.broken == session.state.broken:  # else the results are not what matters
+        rows += _describe_replay(sequel.last, fates)
+    return Story(rows, sequel.last)
+
+
+def add_story(session: Session, found: Explanation) -> Slices[None]:
+    """Tell the run up to a failure, and who waits for what. A known bug explains it better."""
+    if found.ended or found.bug or found.cycle:
+        return
+    if found.stalled:
+        waits = list_final_waits((yield from look_ahead(session, session.state)))
+        found.stated_waits = describe_waits(waits)
+    quotes = yield from hear_run(found.run, len(found.faults))
+    if quotes is not None:
+        _, fates = yield from follow_faults(session, found.run)
+        found.story = yield from Timeline(session, found.run, quotes).tell(fates)
+
+
+def _describe_replay(settled: State, fates: Fates) -> list[Row]:
+    """Say whether the faults have changed an answer, if a replay without them all shows that."""
+    found = fates.together if fates.each[1:] else fates.each[0].comparison
+    if found is None:
+        return []
+    without = "Without the faults" if fates.each[1:] else "Without the fault"
+    if not found.differences:
+        nodes = "the running nodes" if found.world.down else "the nodes"
+        return [make_row(f"{without}, {nodes} would get the same results.")]
+    for request in settled.requests:
+        if other := _find_other_answer(request, found):
+            return [
+                make_row(f"{without}, the answer to {name_request(request)} would be: {other}.")
+            ]
+    return []
+
+
+def _find_other_answer(request: ClientRequest, found: ReplayComparison) -> str:
+    """An answer that repeats its request's command is left out: only its slot could differ."""
+    difference = found.differences.get(request.pid)
+    if not (difference and difference.there and request.reply and difference.here == request.reply):
+        return ""
+    rule = reply_rule(request.reply)
+    return format_reply(difference.there) if rule and not rule.same else ""

@@ -1,0 +1,73 @@
+"""Says what came of a run's requests."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from playground.core.requests import ClientRequest
+from playground.session.waiting import list_unanswered
+from playground.text.english import join_words
+from playground.text.styled_text import Cell
+from playground.views.event_text import event_text
+from playground.views.requests import format_first_reply, request_outcome
+from playground.why.phrases import format_value
+from playground.why.rows import Row, limit_rows, make_row
+from playground.why.story.outlook import Sequel
+from playground.why.survival.comparison_wording import state_premise
+from playground.why.survival.findings import Fate, NodeReaction
+
+MAX_REQUESTS = 6
+
+
+def name_request(request: ClientRequest) -> str:
+    return f"{request.pid}'s {format_value(request.input)}"
+
+
+def describe_requests(sequel: Sequel, fates: Sequence[Fate]) -> list[Row]:
+    """Return a row for each request. If they are many, the successful ones are only counted."""
+    state = sequel.first
+    outcomes = [(each, request_outcome(each, state).fate) for each in state.requests]
+    requests = [each for each, outcome in outcomes if outcome != "no reply"]
+    succeeded = [each for each, outcome in outcomes if outcome == "succeeded"]
+    counted = succeeded if len(requests) > MAX_REQUESTS and succeeded[1:] else []
+    first_fault = min(fate.fault.move.step for fate in fates)
+    rows = []
+    for request in (each for each in requests if each not in counted):
+        when = f" (event {request.step})" if request.step > first_fault else ""
+        outcome = _describe_outcome(request, sequel, fates)
+        rows.append(make_row(f"{name_request(request)}{when}: ", outcome, ".", step=request.step))
+    rows = limit_rows([*{row.text: row for row in rows}.values()], MAX_REQUESTS)
+    if counted:
+        other = "other " if rows else ""
+        rows.append(make_row((f"{len(counted)} {other}requests were answered.", "good")))
+    unsent = [each for each in list_unanswered(state, event_text) if not each.submitted]
+    if names := join_words([f"{each.node}'s {each.input}" for each in unsent[:MAX_REQUESTS]]):
+        rows.append(make_row(f"Not submitted so far: {names}."))
+    return rows
+
+
+def _describe_outcome(request: ClientRequest, sequel: Sequel, fates: Sequence[Fate]) -> Cell:
+    state = sequel.first
+    outcome = request_outcome(request, state)
+    if outcome.fate == "succeeded":
+        return _describe_answer(request, fates)
+    for later in sequel.last.requests:
+        if request.pending and later.identity == request.identity and later.reply is not None:
+            answer, _ = _describe_answer(later, fates)
+            return f"no answer yet. {state_premise(state.world)}: {answer}", "warn"
+    if outcome.fate == "unknown":
+        cause = "crashed" if request.crashed else "stopped waiting when it got another request"
+        return f"no answer; {request.pid} {cause}", "warn"
+    return outcome.text, outcome.tag
+
+
+def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:
+    """An answer that follows a forgery's effect is no success: it may have the forged value."""
+    answer = format_first_reply(request)
+    answered = min(each.step for each in request.replies.values())
+    for fate in reversed(fates):
+        is_forgery = fate.fault.kind in ("forge", "edit") and fate.outcome != "ignored"
+        reactions = (each for each in fate.findings if isinstance(each, NodeReaction))
+        if is_forgery and any(each.move.step <= answered for each in reactions):
+            return f"{answer}, after the forgery of event {fate.fault.move.step} had arrived", ""
+    return answer, "good"
