@@ -25,18 +25,18 @@ MAX_FORESEEN = 3
 
 
 class Sequel(NamedTuple):
-    """The steps that the live schedule takes from the state `first`."""
+    """The steps that the live schedule takes from the state `first`.
+
+    is_final  the nodes have settled, so further steps would change nothing
+    """
 
     first: State
     moves: list[Move]
+    is_final: bool = False
 
     @property
     def last(self) -> State:
         return self.moves[-1].after if self.moves else self.first
-
-    @property
-    def has_settled(self) -> bool:
-        return len(self.moves) < SETTLING_STEPS
 
 
 def look_ahead(session: Session, state: State) -> Slices[Sequel]:
@@ -46,10 +46,11 @@ def look_ahead(session: Session, state: State) -> Slices[Sequel]:
     def record(before: State, action: SessionAction, result: Transition) -> None:
         moves.append(Move(result.state.step, action, None, before, result))
 
-    if not any(each.held for each in state.flights.values()):
-        live = SettlingSchedule(session.properties, lambda _: False, session.seed)
-        yield from (0 for _ in run_schedule(live, state, session.monitor, SETTLING_STEPS, record))
-    return Sequel(state, moves)
+    if any(each.held for each in state.flights.values()):
+        return Sequel(state, moves)
+    live = SettlingSchedule(session.properties, lambda _: False, session.seed)
+    yield from (0 for _ in run_schedule(live, state, session.monitor, SETTLING_STEPS, record))
+    return Sequel(state, moves, is_final=len(moves) < SETTLING_STEPS)
 
 
 def list_lasting_waits(sequel: Sequel) -> list[Reason]:
@@ -77,7 +78,7 @@ def describe_waits(waits: Iterable[Reason], opening: str = "") -> list[Row]:
 
 def list_final_waits(sequel: Sequel) -> list[Reason]:
     """Return the waits in which a sequel settles, or else those that never end in it."""
-    return list_lasting_waits(Sequel(sequel.last, []) if sequel.has_settled else sequel)
+    return list_lasting_waits(Sequel(sequel.last, []) if sequel.is_final else sequel)
 
 
 def describe_outlook(sequel: Sequel, known: Iterable[Reason]) -> Slices[list[Row]]:

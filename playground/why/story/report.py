@@ -73,26 +73,38 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
 
 
 def _describe_replay(settled: State, fates: Fates) -> list[Row]:
-    """Say whether the faults have changed an answer, if a replay without them all shows that."""
-    found = fates.together if fates.each[1:] else fates.each[0].comparison
+    """Say whether the faults have changed an answer, if a replay shows that."""
+    without, found = _choose_replay(fates)
     if found is None:
         return []
-    without = "Without the faults" if fates.each[1:] else "Without the fault"
     if not found.differences:
         nodes = "the running nodes" if found.world.down else "the nodes"
-        return [make_row(f"{without}, {nodes} would get the same results.")]
+        return [make_row(f"Without {without}, {nodes} would get the same results.")]
     for request in settled.requests:
         if other := _find_other_answer(request, found):
-            return [
-                make_row(f"{without}, the answer to {name_request(request)} would be: {other}.")
-            ]
+            name = name_request(request)
+            return [make_row(f"Without {without}, the answer to {name} would be: {other}.")]
     return []
+
+
+def _choose_replay(fates: Fates) -> tuple[str, ReplayComparison | None]:
+    """Prefer the replay without any fault. There is none if only one of them may matter."""
+    if fates.together:
+        return "the faults", fates.together
+    compared = [fate for fate in fates.each if fate.comparison]
+    if len(compared) != 1:
+        return "", None
+    [fate] = compared
+    which = f" at event {fate.fault.move.step}" if fates.each[1:] else ""
+    return f"the fault{which}", fate.comparison
 
 
 def _find_other_answer(request: ClientRequest, found: ReplayComparison) -> str:
     """An answer that repeats its request's command is left out: only its slot could differ."""
-    difference = found.differences.get(request.pid)
-    if not (difference and difference.there and request.reply and difference.here == request.reply):
+    rule = reply_rule(request.reply) if request.reply else None
+    if rule is None or rule.same:
         return ""
-    rule = reply_rule(request.reply)
-    return format_reply(difference.there) if rule and not rule.same else ""
+    for pid, (here, there, _) in found.differences.items():
+        if there and here == request.reply and (rule.final or pid == request.pid):
+            return format_reply(there)
+    return ""

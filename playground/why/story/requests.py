@@ -51,10 +51,12 @@ def _describe_outcome(request: ClientRequest, sequel: Sequel, fates: Sequence[Fa
     outcome = request_outcome(request, state)
     if outcome.fate == "succeeded":
         return _describe_answer(request, fates)
-    for later in sequel.last.requests:
-        if request.pending and later.identity == request.identity and later.reply is not None:
-            answer, _ = _describe_answer(later, fates)
-            return f"no answer yet. {state_premise(state.world)}: {answer}", "warn"
+    later = next((each for each in sequel.last.requests if each.identity == request.identity), None)
+    if outcome.fate == "pending" and later and later.reply is not None:
+        answer, _ = _describe_answer(later, fates)
+        return f"no answer yet. {state_premise(state.world)}: {answer}", "warn"
+    if outcome.fate == "pending" and not outcome.obstructed:
+        return "no answer" if sequel.is_final else "no answer yet", "warn"
     if outcome.fate == "unknown":
         cause = "crashed" if request.crashed else "stopped waiting when it got another request"
         return f"no answer; {request.pid} {cause}", "warn"

@@ -71,20 +71,21 @@ class Timeline:
         """Add a fault and what became of it, unless a reason says that."""
         move = fate.fault.move
         fault = (describe_faults([fate.fault]), "warn")
-        self._add(move, EVENT, cite(move.step, fault, _describe_moment(fate)))
+        self._add(move, EVENT, cite(move.step, fault, _describe_circumstances(fate)))
         step, opening = _find_response(fate)
         if any(each.step == step for each in self._quotes):
             self._openings.setdefault(step, opening)
-        elif sentence := describe_findings(fate._replace(findings=(*_list_lasting(fate),))):
+        elif sentence := describe_findings(fate._replace(findings=(*_list_untold(fate),))):
             self._add(move, EVENT, cite(None, sentence))
 
     def _add_repair(self, move: Move, fates: Sequence[f.Fate]) -> Slices[None]:
         """Add a repair, and before it the waits that would not have ended without it."""
         sequel = yield from look_ahead(self._session, self._session.history.at(move.step - 1))
+        final = {(each.pid, each.kind): each for each in list_final_waits(sequel)}
         present = list_lasting_waits(sequel)
-        waiting = {each.pid for each in present}
-        final = (each for each in list_final_waits(sequel) if each.pid in waiting)
-        waits = [each for each in final if each not in self._waits]
+        # A tally that would still grow says less than the one at which the node would be stuck.
+        stuck = [final.get((each.pid, each.kind), each) for each in present]
+        waits = [each for each in stuck if each not in self._waits]
         self._waits.update(waits)
         opening = "meanwhile, " if set(waits) <= set(present) else "without a repair, "
         self._add(move, BEFORE, *describe_waits(waits, opening))
@@ -116,8 +117,10 @@ class Timeline:
             self._entries.append(((step, REASON), row))
 
 
-def _describe_moment(fate: f.Fate) -> str:
-    """Say what a crash interrupts, or that a crash or a partition interrupts nothing."""
+def _describe_circumstances(fate: f.Fate) -> str:
+    """Say what a crash interrupts, that an outage interrupts nothing, or that a loss lasts."""
+    if fate.findings and isinstance(lost := fate.findings[0], f.NotReceived):
+        return f", and no other copy reaches {lost.envelope.dst}"
     move = fate.fault.move
     world = move.before.world
     if not isinstance(move.action, Crash | Cut) or fate.fault.kind == "crash point":
@@ -143,11 +146,11 @@ def _find_response(fate: f.Fate) -> tuple[int, str]:
     return 0, ""
 
 
-def _list_lasting(fate: f.Fate) -> Iterator[f.AnyFinding]:
-    """Yield the findings that need a sentence. A repair has a row of its own."""
+def _list_untold(fate: f.Fate) -> Iterator[f.AnyFinding]:
+    """Yield the findings that need a sentence. Other rows have a repair and a lasting loss."""
     for finding in fate.findings:
         is_idle = isinstance(finding, f.StillActive) and not finding.blocked
-        if not (is_idle or isinstance(finding, f.Repaired)):
+        if not (is_idle or isinstance(finding, f.Repaired | f.NotReceived)):
             yield finding
 
 
