@@ -74,7 +74,7 @@ def test_why_names_the_blocked_goals_beside_a_violation():
 
 
 def test_why_calls_no_open_goal_failed():
-    assert read(play("paxos", "crash a1")).startswith("No property is violated, and no goal is")
+    assert read(play("paxos", "crash a1")).endswith("and no goal is blocked.")
 
 
 @pytest.mark.parametrize(("status", "ok"), [("open", True), ("blocked", True), ("reached", False)])

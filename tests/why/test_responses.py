@@ -46,7 +46,7 @@ def list_responses(name, script):
         ),
     ],
 )
-def test_the_first_timeout_and_the_new_leader_are_named_once(name, script, line):
+def test_the_first_timeout_and_the_new_leader_are_named_once(name, script, line, without_reasons):
     [response] = list_responses(name, script)
     assert line in response
 

@@ -10,7 +10,7 @@ from playground.session.long_run import Slices
 from playground.session.reasons import list_waiters, may_speak
 from playground.session.session import Session
 from playground.session.state import State
-from playground.views.requests import format_reply
+from playground.views.requests import format_reply, request_outcome
 from playground.why.explanation import Explanation
 from playground.why.rows import Row, make_row
 from playground.why.run import RecordedRun
@@ -28,10 +28,14 @@ from playground.why.survival.fates import MAX_REPLAYS, Fates, follow_faults
 
 
 class Story(NamedTuple):
-    """The rows of a run in which nothing fails, and the state in which it would settle."""
+    """The rows of a run in which nothing fails, and the state in which it would settle.
+
+    has_gap  a request stays pending there, and no node says what it waits for
+    """
 
     rows: list[Row]
     settled: State
+    has_gap: bool
 
 
 def hear_run(run: RecordedRun, fault_count: int) -> Slices[list[Quote] | None]:
@@ -56,7 +60,8 @@ def tell_survival(session: Session, run: RecordedRun, fates: Fates) -> Slices[St
     ]
     if sequel.last.broken == session.state.broken:  # else the results are not what matters
         rows += _describe_replay(sequel.last, fates)
-    return Story(rows, sequel.last)
+    outcomes = {request_outcome(each, sequel.last).fate for each in sequel.last.requests}
+    return Story(rows, sequel.last, "pending" in outcomes and not list_final_waits(sequel))
 
 
 def add_story(session: Session, found: Explanation) -> Slices[None]:
