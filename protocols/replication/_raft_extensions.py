@@ -1,6 +1,6 @@
 """The extensions of Raft in Ongaro's thesis (2014), each as a subclass of the basic server."""
 
-from playground.protocol import Input, Map, Message, Pid, Record, upon
+from playground.protocol import Input, Map, Message, Pid, Record, Waits, upon
 from playground.protocol.display import label_as
 from playground.protocol.logs import Command, Confirm, Confirmed, Slot
 from playground.protocol.replies import no_reply
@@ -58,6 +58,10 @@ class ReadIndex(BasicServer):
             self.reads |= {number: (self.commit_index, frozenset({self.pid}))}
             self.send(Heartbeat(self.term, number), to=self.others())
             self.confirm_if_acknowledged(number)
+        elif self.state == "leader":
+            self.explain(t"ignores read {number}: it has committed no entry of its own term yet")
+        else:
+            self.explain(t"ignores read {number}: it is not the leader")
 
     @upon(Heartbeat)
     def on_heartbeat(self, src: Pid, term: Term, read: int) -> None:
@@ -66,6 +70,8 @@ class ReadIndex(BasicServer):
         if term == self.term:
             self.follow(src)
             self.send(HeartbeatReply(term, read), to=src)
+        else:
+            self.explain(t"ignores {src}'s old term {term}: it is already in term {self.term}")
 
     @upon(HeartbeatReply)
     def on_heartbeat_reply(self, src: Pid, term: Term, read: int) -> None:
@@ -78,12 +84,18 @@ class ReadIndex(BasicServer):
     def confirm_if_acknowledged(self, number: int) -> None:
         index, followers = self.reads[number]
         if self.is_majority(followers):
+            self.explain(t"confirms read {number}: a majority ({followers:and}) still follows it")
             self.reads = self.reads.without(number)
             self.output(Confirmed(number, index))
 
     def reset_leader_state(self) -> None:
         self.reads = Map()
         super().reset_leader_state()
+
+    def __waits__(self) -> Waits:
+        yield from super().__waits__()
+        if self.state == "leader" and self.reads:
+            yield t"lacks a majority's replies for read {min(self.reads)}, and never resends for it"
 
 
 class LeadershipTransfer(BasicServer):
@@ -99,15 +111,19 @@ class LeadershipTransfer(BasicServer):
         if self.state == "leader" and to in self.others():
             self.heir = to
             self.transfer_if_caught_up()
+        else:
+            self.explain(t"ignores the transfer: it takes a leader, and another member")
 
     def transfer_if_caught_up(self) -> None:
         if self.heir is not None and self.match_index.get(self.heir, 0) == self.last_log_index():
+            self.explain(t"offers {self.heir} the leadership: that log has caught up with its own")
             self.send(TimeoutNow(self.term), to=self.heir)
 
     @upon(TimeoutNow)
     def on_timeout_now(self, src: Pid, term: Term) -> None:
         """Start an election without waiting for the timeout (thesis, 3.10)."""
         if term == self.term and self.state == "follower":
+            self.explain(t"stands for election at once: {src} offers it the leadership")
             self.start_election()
 
     def is_paused(self) -> bool:
@@ -119,6 +135,8 @@ class LeadershipTransfer(BasicServer):
 
     def after_timeout(self) -> None:
         """Abort an unfinished transfer, and append the commands that waited for it."""
+        if self.is_paused():
+            self.explain(t"gives up the transfer to {self.heir}: its timer has run out")
         self.heir = None
         if self.state == "leader":
             self.serve()
@@ -126,6 +144,11 @@ class LeadershipTransfer(BasicServer):
     def reset_leader_state(self) -> None:
         self.heir = None
         super().reset_leader_state()
+
+    def __waits__(self) -> Waits:
+        if self.is_paused() and self.waiting:
+            yield t"holds back {self.waiting:and} while it transfers the leadership to {self.heir}"
+        yield from super().__waits__()
 
 
 class MembershipChanges(BasicServer):
@@ -145,6 +168,12 @@ class MembershipChanges(BasicServer):
         """Append a configuration that differs by one server, so old and new majorities overlap."""
         if self.state == "leader" and servers and self.may_change():
             self.append_commands([Members(servers)])
+        elif self.state != "leader":
+            self.explain(t"ignores the membership change: it is not the leader")
+        elif self.is_changing():
+            self.explain(t"ignores the membership change: the last one is not committed yet")
+        elif servers:
+            self.explain(t"ignores the membership change: it has committed nothing in its term")
 
     def may_change(self) -> bool:
         """Return whether a membership change may start: the previous change and an entry of the
@@ -185,6 +214,7 @@ class MembershipChanges(BasicServer):
     def step_down_if_removed(self) -> None:
         """Step down once a configuration without this leader is committed (thesis, 4.2.2)."""
         if self.pid not in self.members() and self.may_change():
+            self.explain(t"steps down: a configuration without it is committed")
             self.state, self.leader = "follower", None
 
 
@@ -200,8 +230,10 @@ class PreVoting(LeadershipTransfer):
         self.set_election_timer()
         self.heir = None
         if self.state == "leader" and not self.is_majority({self.pid, *self.answered}):
+            self.explain(t"steps down: no majority has replied since its last timeout")
             self.state, self.leader = "follower", None
         elif self.state != "leader" and self.may_campaign():
+            self.explain(t"asks for pre-votes on its timeout, without raising its term")
             self.state, self.leader, self.votes = "pre-candidate", None, frozenset({self.pid})
             self.send(PreVote(self.term + 1, *self.last()), to=self.others())
             self.campaign_if_pre_voted()
@@ -217,6 +249,14 @@ class PreVoting(LeadershipTransfer):
         """Grant a pre-vote to an up-to-date log, unless a leader is active.  No state changes."""
         up_to_date = (last_term, last_index) >= self.last()
         granted = term > self.term and up_to_date and not self.has_active_leader()
+        if not up_to_date:
+            self.explain(t"denies {src} a pre-vote: {src}'s log is behind its own")
+        elif term <= self.term:
+            self.explain(t"denies {src} a pre-vote for term {term}: it has reached that term")
+        elif self.state == "leader":
+            self.explain(t"denies {src} a pre-vote: it is the leader itself")
+        elif not granted:
+            self.explain(t"denies {src} a pre-vote: its own wait for a leader has not run out")
         self.send(PreVoted(term if granted else self.term, granted), to=src)
 
     @upon(PreVoted)
@@ -228,14 +268,10 @@ class PreVoting(LeadershipTransfer):
             self.votes |= {src}
             self.campaign_if_pre_voted()
 
-    def _explain_refusal(self, src: Pid, request: Message) -> str:
-        if isinstance(request, PreVote):
-            return self._explain_lag(src, request.last_term, request.last_index)
-        return super()._explain_refusal(src, request)
-
     def campaign_if_pre_voted(self) -> None:
         """Start an election once a majority has granted its pre-vote."""
         if self.is_majority(self.votes):
+            self.explain(t"stands for election on pre-votes from {self.votes:and}, a majority")
             self.start_election()
 
     def follow(self, leader: Pid) -> None:

@@ -77,7 +77,7 @@ class InstallSnapshot(Message): term: Term; snapshot: Snapshot
 # fmt: on
 
 
-class Server(raft.Server):
+class Server(raft.Server, keeps_reasons=True):
     """A Raft server whose log holds only the entries after its snapshot."""
 
     threshold: int = field(kw_only=True)
@@ -155,6 +155,7 @@ class Server(raft.Server):
     def replicate_to(self, pid: Pid) -> None:
         """Send the snapshot if the follower's next entry has been discarded."""
         if self.next_index.get(pid, self.last_log_index() + 1) <= self.snapshot.last_index:
+            self.explain(t"sends {pid} its snapshot: it has discarded entries that {pid} may lack")
             self.send(InstallSnapshot(self.term, self.snapshot), to=pid)
         else:
             super().replicate_to(pid)
@@ -166,10 +167,12 @@ class Server(raft.Server):
         """
         self.step_down_if_stale(term)
         if term < self.term:
+            self.explain(t"rejects {src}'s old term {term}: it is already in term {self.term}")
             self.send(Appended(self.term, False, 0), to=src)
             return
         self.follow(src)
         if snapshot.last_index > self.commit_index:
+            self.explain(t"installs the snapshot: it has not committed slot {snapshot.last_index}")
             self.snapshot, self.log = snapshot, self.retained(snapshot)
             self.restore()
         self.send(Appended(self.term, True, snapshot.last_index), to=src)
@@ -189,7 +192,7 @@ class Server(raft.Server):
         return pane.only("log", "snapshot", "commit", "value", "leader")
 
 
-class Careful(Server, raft.Careful):
+class Careful(Server, raft.Careful, keeps_reasons=True):
     """A server with snapshots, pre-vote and CheckQuorum."""
 
 
