@@ -81,13 +81,12 @@ def list_final_waits(sequel: Sequel) -> list[Reason]:
     return list_lasting_waits(Sequel(sequel.last, []) if sequel.is_final else sequel)
 
 
-def describe_outlook(sequel: Sequel, known: Iterable[Reason]) -> Slices[list[Row]]:
-    """Quote the reasons to come, and the waits that remain. `known` ones need a new answer."""
+def describe_outlook(sequel: Sequel) -> Slices[list[Row]]:
+    """Quote the decisive reasons that are yet to come, and the waits that remain."""
     waits = list_final_waits(sequel)
-    said = {(each.pid, each.kind) for each in known}
-    quotes = yield from list_quotes(sequel.moves)
-    is_over = sequel.first.requests == sequel.last.requests
-    news = [q for q in quotes if not is_over or (q.reason.pid, q.reason.kind) not in said]
+    is_open = any(each.pending for each in sequel.first.requests)
+    quotes = yield from list_quotes(sequel.moves if is_open or sequel.is_final else ())
+    news = [each for each in quotes if each.is_decisive]
     if not news and waits == list_lasting_waits(sequel):
         return [make_heading("Who waits for what:"), *describe_waits(waits)] if waits else []
     rows = [cite(None, str(each.reason)) for each in choose_quotes(news, (), MAX_FORESEEN)]

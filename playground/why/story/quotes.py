@@ -1,4 +1,7 @@
-"""Collects the reasons that nodes state in some steps, and chooses those that a story quotes."""
+"""Collects the reasons that nodes state in some steps, and chooses those that a story quotes.
+
+The choice never reads a sentence. It goes by what the run has recorded about its step.
+"""
 
 from __future__ import annotations
 
@@ -7,13 +10,32 @@ from typing import NamedTuple
 
 from playground.session.long_run import Slices
 from playground.session.reasons import Reason, list_reasons
-from playground.views.grouping import group_by
+from playground.views.event_text import is_refusal
 from playground.why.run import Move
+from playground.why.survival.responses import takes_over
 
 
 class Quote(NamedTuple):
-    step: int
+    move: Move
     reason: Reason
+
+    @property
+    def step(self) -> int:
+        return self.move.step
+
+    @property
+    def is_decisive(self) -> bool:
+        """Whether its node changes or refuses, unlike one that only resends or ignores."""
+        before, after = self.move.before.world, self.move.after.world
+        has_changed = before.nodes[self.reason.pid] != after.nodes[self.reason.pid]
+        return has_changed or any(is_refusal(each.message) for each in self.move.result.step.sent)
+
+    @property
+    def is_answer(self) -> bool:
+        """Whether its step answers a request."""
+        pending = {each.identity for each in self.move.before.requests if each.pending}
+        answered = (each for each in self.move.after.requests if each.reply is not None)
+        return any(each.identity in pending for each in answered)
 
 
 def list_quotes(moves: Iterable[Move]) -> Slices[list[Quote]]:
@@ -21,20 +43,23 @@ def list_quotes(moves: Iterable[Move]) -> Slices[list[Quote]]:
     for move in moves:
         yield 0
         if move.result.step.node_steps:
-            quotes += [Quote(move.step, each) for each in list_reasons(move.before, move.action)]
+            quotes += [Quote(move, each) for each in list_reasons(move.before, move.action)]
     return quotes
 
 
 def choose_quotes(quotes: Sequence[Quote], required: Collection[int], most: int) -> list[Quote]:
-    """Return those of the `required` steps, and up to `most` in all, each sentence only once.
+    """Return the reasons of the `required` steps, and up to `most` in all, in their order.
 
-    The first of each kind shows how the protocol responds, and the last how it ends.
+    Those for the last answer and the last change of leader say how the run ends. Then follows the
+    first of each other kind, which says how the protocol responds: decisive ones before the rest.
     """
-    chosen = [each for each in quotes if each.step in required]
-    kinds = group_by(lambda each: each.reason.kind, quotes).values()
-    firsts = [alike[0] for alike in kinds]
-    lasts = sorted((alike[-1] for alike in kinds), key=lambda each: -each.step)
-    for quote in (*firsts, *lasts):
-        if len(chosen) < most and all(quote.reason.text != each.reason.text for each in chosen):
-            chosen.append(quote)
-    return [each for each in quotes if each in chosen]
+    chosen = {each.reason: each for each in reversed(quotes) if each.step in required}
+    answer = next((q for q in reversed(quotes) if q.is_answer), None)
+    takeover = next((q for q in reversed(quotes) if takes_over(q.move, q.reason.pid)), None)
+    chosen |= {each.reason: each for each in (answer, takeover) if each}
+    kinds = {reason.kind for reason in chosen}
+    for quote in sorted(quotes, key=lambda each: not each.is_decisive):
+        if len(chosen) < most and quote.reason.kind not in kinds:
+            chosen[quote.reason] = quote
+            kinds.add(quote.reason.kind)
+    return [each for each in quotes if chosen.get(each.reason) is each]

@@ -56,7 +56,7 @@ def tell_survival(session: Session, run: RecordedRun, fates: Fates) -> Slices[St
     rows = [
         *describe_requests(sequel, fates.each),
         *(yield from Timeline(session, run, quotes).tell(fates.each)),
-        *(yield from describe_outlook(sequel, (each.reason for each in quotes))),
+        *(yield from describe_outlook(sequel)),
     ]
     if sequel.last.broken == session.state.broken:  # else the results are not what matters
         rows += _describe_replay(sequel.last, fates)

@@ -10,7 +10,7 @@ from playground.text.english import join_words
 from playground.text.styled_text import Cell
 from playground.views.event_text import event_text
 from playground.views.requests import format_first_reply, request_outcome
-from playground.why.phrases import format_value
+from playground.why.phrases import MAX_NAMES, format_value
 from playground.why.rows import Row, limit_rows, make_row
 from playground.why.story.outlook import Sequel
 from playground.why.survival.comparison_wording import state_premise
@@ -24,26 +24,40 @@ def name_request(request: ClientRequest) -> str:
 
 
 def describe_requests(sequel: Sequel, fates: Sequence[Fate]) -> list[Row]:
-    """Return a row for each request. If they are many, the successful ones are only counted."""
+    """Return a row for each request. Successful ones share a row if they precede the faults, or if
+    the requests are many.
+    """
     state = sequel.first
+    first_fault = min(fate.fault.move.step for fate in fates)
     outcomes = [(each, request_outcome(each, state).fate) for each in state.requests]
     requests = [each for each, outcome in outcomes if outcome != "no reply"]
-    succeeded = [each for each, outcome in outcomes if outcome == "succeeded"]
-    counted = succeeded if len(requests) > MAX_REQUESTS and succeeded[1:] else []
-    first_fault = min(fate.fault.move.step for fate in fates)
+    shared = [each for each, outcome in outcomes if outcome == "succeeded"]
+    label = "Answered"
+    if len(requests) <= MAX_REQUESTS:
+        shared = [each for each in shared if _find_answer_step(each) < first_fault]
+        label = "Answered before the first fault"
     rows = []
-    for request in (each for each in requests if each not in counted):
+    for request in (each for each in requests if each not in shared or not shared[1:]):
         when = f" (event {request.step})" if request.step > first_fault else ""
         outcome = _describe_outcome(request, sequel, fates)
         rows.append(make_row(f"{name_request(request)}{when}: ", outcome, ".", step=request.step))
     rows = limit_rows([*{row.text: row for row in rows}.values()], MAX_REQUESTS)
-    if counted:
-        other = "other " if rows else ""
-        rows.append(make_row((f"{len(counted)} {other}requests were answered.", "good")))
+    if shared[1:]:
+        rows.append(make_row(f"{label}: {_abridge([*map(name_request, shared)])}."))
     unsent = [each for each in list_unanswered(state, event_text) if not each.submitted]
-    if names := join_words([f"{each.node}'s {each.input}" for each in unsent[:MAX_REQUESTS]]):
-        rows.append(make_row(f"Not submitted so far: {names}."))
+    if names := [f"{each.node}'s {each.input}" for each in unsent]:
+        rows.append(make_row(f"Not submitted so far: {_abridge(names)}."))
     return rows
+
+
+def _abridge(names: list[str]) -> str:
+    if len(names) > MAX_NAMES:
+        names = [*names[: MAX_NAMES - 1], f"{len(names) - MAX_NAMES + 1} more"]
+    return join_words(names)
+
+
+def _find_answer_step(request: ClientRequest) -> int:
+    return min(each.step for each in request.replies.values())
 
 
 def _describe_outcome(request: ClientRequest, sequel: Sequel, fates: Sequence[Fate]) -> Cell:
@@ -66,7 +80,7 @@ def _describe_outcome(request: ClientRequest, sequel: Sequel, fates: Sequence[Fa
 def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:
     """An answer that follows a forgery's effect is no success: it may have the forged value."""
     answer = format_first_reply(request)
-    answered = min(each.step for each in request.replies.values())
+    answered = _find_answer_step(request)
     for fate in reversed(fates):
         is_forgery = fate.fault.kind in ("forge", "edit") and fate.outcome != "ignored"
         reactions = (each for each in fate.findings if isinstance(each, NodeReaction))

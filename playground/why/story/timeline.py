@@ -7,6 +7,7 @@ message, met the faulty one, recovered, or gave up the last copy of a request.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from operator import itemgetter
 
 from playground.core import Crash, Cut, Heal, Recover
@@ -18,7 +19,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.text.english import join_words
 from playground.text.layer_names import name_field
-from playground.views.requests import request_outcome
+from playground.views.requests import is_held_by_node, request_outcome
 from playground.why.phrases import describe_faults, describe_move, name_nodes
 from playground.why.rows import Row, cite, make_heading
 from playground.why.run import Move, RecordedRun
@@ -34,7 +35,7 @@ from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
 from playground.why.survival.wording import MESSAGE_NOUNS, describe_findings
 
-MAX_QUOTES = 6
+MAX_QUOTES = 7
 """With a fault, its repair and two requests, an answer then has about a dozen lines."""
 
 MAX_FIELDS = 4
@@ -94,13 +95,21 @@ class Timeline:
         self._openings.setdefault(move.step, "")
 
     def _add_loss(self, request: ClientRequest) -> None:
-        """Add the step that has destroyed the last copy of a request, if one has."""
+        """Point to the step in which the nodes gave up a request, and add that of its loss."""
+        if not request.pending or is_held_by_node(request, self._run.last.world):
+            return
+        moves = (each for each in reversed(self._run.moves) if each.step > request.step)
+        if last := next((m for m in moves if is_held_by_node(request, m.before.world)), None):
+            self._openings.setdefault(last.step, "")
         if not _is_lost(request, self._run.last):
             return
         move = next(m for m in reversed(self._run.moves) if not _is_lost(request, m.before))
         why = "no copy of it is left"
         if isinstance(move.action, Crash):
             why = f"it was only in {move.action.pid}'s memory"
+        elif move.flight and move is not last:
+            lost = move.flight.envelope
+            why = f"its last copy was in {lost.src}'s {type(lost.message).__name__} to {lost.dst}"
         text = f"{name_request(request)} is lost: {why}"
         self._add(move, RESULT, cite(move.step, (text, "bad")))
         self._openings.setdefault(move.step, "")
@@ -111,10 +120,10 @@ class Timeline:
         later = self._quotes[len(earlier) :]
         chosen = choose_quotes(later, self._openings, MAX_QUOTES)
         if len(chosen) < MAX_QUOTES:
-            chosen += earlier[-1:]
-        for step, reason in chosen:
-            row = cite(step, (self._openings.pop(step, ""), "dim"), str(reason))
-            self._entries.append(((step, REASON), row))
+            chosen += islice((each for each in reversed(earlier) if each.is_decisive), 1)
+        for move, reason in chosen:
+            opening = (self._openings.pop(move.step, ""), "dim")
+            self._add(move, REASON, cite(move.step, opening, str(reason)))
 
 
 def _describe_circumstances(fate: f.Fate) -> str:

@@ -40,11 +40,11 @@ def find_response(start: World, moves: Sequence[Move], replayed: Sequence[Step])
     @cache
     def is_usual_leader(pid: Pid) -> bool:
         own = [step for step in replayed if pid in _list_actors(step)]
-        return find_pane(start, pid).leads or any(_takes_over(step, pid) for step in own)
+        return find_pane(start, pid).leads or any(takes_over(step, pid) for step in own)
 
     acts = ((move, pid) for move in moves for pid in _list_actors(move))
     for move, pid in acts:
-        if _takes_over(move, pid) and not is_usual_leader(pid):
+        if takes_over(move, pid) and not is_usual_leader(pid):
             # A later timeout would only be the new leader's routine.
             return Response(timeout if timeout and timeout.step <= move.step else None, move, pid)
     return Response(timeout) if timeout else None
@@ -76,7 +76,7 @@ def _list_actors(step: Step) -> list[Pid]:
     return [each.pid for each in step.result.step.node_steps]
 
 
-def _takes_over(step: Step, pid: Pid) -> bool:
+def takes_over(step: Step, pid: Pid) -> bool:
     """Check whether a node's card begins to mark it as leader."""
     before, after = step.before.world, step.result.state.world
     is_up = pid not in before.down | after.down  # a recovering node only resumes its role
