@@ -1,6 +1,7 @@
 """Tells a run by its faults, and by the reasons that its protocol states.
 
     requests  what came of each request
+    losses    where a request's command was lost
     timeline  the faults and their repairs, and the reasons that are quoted between them
     quotes    collects the reasons of some steps, and chooses among them
     outlook   what the nodes would do next, and what they would still wait for

@@ -14,6 +14,7 @@ from playground.views.requests import format_reply, request_outcome
 from playground.why.explanation import Explanation
 from playground.why.rows import Row, make_row
 from playground.why.run import RecordedRun
+from playground.why.story.losses import list_losses
 from playground.why.story.outlook import (
     describe_outlook,
     describe_waits,
@@ -53,9 +54,10 @@ def tell_survival(session: Session, run: RecordedRun, fates: Fates) -> Slices[St
     if quotes is None:
         return None
     sequel = yield from look_ahead(session, session.state)
+    losses = list_losses(run)
     rows = [
-        *describe_requests(sequel, fates.each),
-        *(yield from Timeline(session, run, quotes).tell(fates.each)),
+        *describe_requests(sequel, fates.each, losses),
+        *(yield from Timeline(session, run, quotes).tell(fates.each, losses)),
         *(yield from describe_outlook(sequel)),
     ]
     if sequel.last.broken == session.state.broken:  # else the results are not what matters
@@ -74,7 +76,8 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
     quotes = yield from hear_run(found.run, len(found.faults))
     if quotes is not None:
         _, fates = yield from follow_faults(session, found.run)
-        found.story = yield from Timeline(session, found.run, quotes).tell(fates)
+        timeline = Timeline(session, found.run, quotes)
+        found.story = yield from timeline.tell(fates, list_losses(found.run))
 
 
 def _describe_replay(settled: State, fates: Fates) -> list[Row]:

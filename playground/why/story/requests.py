@@ -12,6 +12,7 @@ from playground.views.event_text import event_text
 from playground.views.requests import format_first_reply, request_outcome
 from playground.why.phrases import MAX_NAMES, format_value
 from playground.why.rows import Row, limit_rows, make_row
+from playground.why.story.losses import Loss
 from playground.why.story.outlook import Sequel
 from playground.why.survival.comparison_wording import state_premise
 from playground.why.survival.findings import Fate, NodeReaction
@@ -23,7 +24,7 @@ def name_request(request: ClientRequest) -> str:
     return f"{request.pid}'s {format_value(request.input)}"
 
 
-def describe_requests(sequel: Sequel, fates: Sequence[Fate]) -> list[Row]:
+def describe_requests(sequel: Sequel, fates: Sequence[Fate], losses: Sequence[Loss]) -> list[Row]:
     """Return a row for each request. Successful ones share a row if they precede the faults, or if
     the requests are many.
     """
@@ -36,10 +37,15 @@ def describe_requests(sequel: Sequel, fates: Sequence[Fate]) -> list[Row]:
     if len(requests) <= MAX_REQUESTS:
         shared = [each for each in shared if _find_answer_step(each) < first_fault]
         label = "Answered before the first fault"
+    lost = {
+        each.request.identity: (f"lost at event {each.end.step}", "bad")
+        for each in losses
+        if each.end
+    }
     rows = []
     for request in (each for each in requests if each not in shared or not shared[1:]):
         when = f" (event {request.step})" if request.step > first_fault else ""
-        outcome = _describe_outcome(request, sequel, fates)
+        outcome = lost.get(request.identity) or _describe_outcome(request, sequel, fates)
         rows.append(make_row(f"{name_request(request)}{when}: ", outcome, ".", step=request.step))
     rows = limit_rows([*{row.text: row for row in rows}.values()], MAX_REQUESTS)
     if shared[1:]:

@@ -11,18 +11,16 @@ from itertools import islice
 from operator import itemgetter
 
 from playground.core import Crash, Cut, Heal, Recover
-from playground.core.requests import ClientRequest
 from playground.protocol.role import variables
 from playground.session.long_run import Slices
 from playground.session.reasons import Reason, find_wait
 from playground.session.session import Session
-from playground.session.state import State
 from playground.text.english import join_words
 from playground.text.layer_names import name_field
-from playground.views.requests import is_held_by_node, request_outcome
 from playground.why.phrases import describe_faults, describe_move, name_nodes
 from playground.why.rows import Row, cite, make_heading
 from playground.why.run import Move, RecordedRun
+from playground.why.story.losses import Loss
 from playground.why.story.outlook import (
     describe_waits,
     list_final_waits,
@@ -33,7 +31,7 @@ from playground.why.story.quotes import Quote, choose_quotes
 from playground.why.story.requests import name_request
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
-from playground.why.survival.wording import MESSAGE_NOUNS, describe_findings
+from playground.why.survival.wording import MESSAGE_NOUNS, describe_findings, describe_response
 
 MAX_QUOTES = 7
 """With a fault, its repair and two requests, an answer then has about a dozen lines."""
@@ -49,18 +47,19 @@ class Timeline:
         self._session = session
         self._run = run
         self._quotes = quotes
+        self._explained = {each.step for each in quotes}
         self._entries: list[tuple[tuple[int, int], Row]] = []
         self._openings: dict[int, str] = {}  # by step, the words before a required reason
         self._waits: set[Reason] = set()  # those that have been quoted
 
-    def tell(self, fates: Sequence[f.Fate]) -> Slices[list[Row]]:
+    def tell(self, fates: Sequence[f.Fate], losses: Sequence[Loss]) -> Slices[list[Row]]:
         for fate in fates:
             self._add_fault(fate)
         for move in self._run.moves:
             if isinstance(move.action, Heal | Recover):
                 yield from self._add_repair(move, fates)
-        for request in self._run.last.requests:
-            self._add_loss(request)
+        for loss in losses:
+            self._add_loss(loss)
         self._add_reasons(min(fate.fault.move.step for fate in fates))
         rows = [row for _, row in sorted(self._entries, key=itemgetter(0))]
         return [make_heading("What happened, and why:"), *rows]
@@ -73,11 +72,15 @@ class Timeline:
         move = fate.fault.move
         fault = (describe_faults([fate.fault]), "warn")
         self._add(move, EVENT, cite(move.step, fault, _describe_circumstances(fate)))
-        step, opening = _find_response(fate)
-        if any(each.step == step for each in self._quotes):
+        step, opening = _find_reaction(fate)
+        if step in self._explained:
             self._openings.setdefault(step, opening)
         elif sentence := describe_findings(fate._replace(findings=(*_list_untold(fate),))):
             self._add(move, EVENT, cite(None, sentence))
+        if response := fate.response:
+            steps = {each.step for each in (response.timeout, response.takeover) if each}
+            if steps.isdisjoint(self._explained):
+                self._add(move, EVENT, cite(None, describe_response(response, "this fault")))
 
     def _add_repair(self, move: Move, fates: Sequence[f.Fate]) -> Slices[None]:
         """Add a repair, and before it the waits that would not have ended without it."""
@@ -94,25 +97,12 @@ class Timeline:
         self._add(move, EVENT, cite(move.step, (describe_move(move), "good"), details))
         self._openings.setdefault(move.step, "")
 
-    def _add_loss(self, request: ClientRequest) -> None:
-        """Point to the step in which the nodes gave up a request, and add that of its loss."""
-        if not request.pending or is_held_by_node(request, self._run.last.world):
-            return
-        moves = (each for each in reversed(self._run.moves) if each.step > request.step)
-        if last := next((m for m in moves if is_held_by_node(request, m.before.world)), None):
-            self._openings.setdefault(last.step, "")
-        if not _is_lost(request, self._run.last):
-            return
-        move = next(m for m in reversed(self._run.moves) if not _is_lost(request, m.before))
-        why = "no copy of it is left"
-        if isinstance(move.action, Crash):
-            why = f"it was only in {move.action.pid}'s memory"
-        elif move.flight and move is not last:
-            lost = move.flight.envelope
-            why = f"its last copy was in {lost.src}'s {type(lost.message).__name__} to {lost.dst}"
-        text = f"{name_request(request)} is lost: {why}"
-        self._add(move, RESULT, cite(move.step, (text, "bad")))
-        self._openings.setdefault(move.step, "")
+    def _add_loss(self, loss: Loss) -> None:
+        for move in filter(None, (loss.given_up, loss.end)):
+            self._openings.setdefault(move.step, "")
+        if loss.end:
+            text = f"{name_request(loss.request)} is lost: {loss.describe_end()}"
+            self._add(loss.end, RESULT, cite(loss.end.step, (text, "bad")))
 
     def _add_reasons(self, first_fault: int) -> None:
         """The last reason before the faults says how far the protocol had come."""
@@ -143,7 +133,7 @@ def _describe_circumstances(fate: f.Fate) -> str:
     return ""
 
 
-def _find_response(fate: f.Fate) -> tuple[int, str]:
+def _find_reaction(fate: f.Fate) -> tuple[int, str]:
     """Return the step that shows what became of a fault, or 0, with the words that say so."""
     match fate.findings:
         case (f.OthersAnswered(absent=absent, heard=heard), *_):
@@ -184,9 +174,3 @@ def _describe_release(move: Move, fates: Sequence[f.Fate]) -> str:
     kinds = [*dict.fromkeys(type(each.message).__name__ for each in envelopes)]
     verb = "reach" if kinds[1:] else "reaches"
     return f"; the delayed {join_words(kinds)} then {verb} {name_nodes(e.dst for e in envelopes)}"
-
-
-def _is_lost(request: ClientRequest, state: State) -> bool:
-    same = (each for each in state.requests if each.identity == request.identity)
-    outcomes = (request_outcome(each, state) for each in same)
-    return any(each.stranded and each.fate == "failed" for each in outcomes)

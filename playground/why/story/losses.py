@@ -1,0 +1,53 @@
+"""Finds the steps at which a run has lost the commands of its unanswered requests."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core import Crash
+from playground.core.requests import ClientRequest
+from playground.session.state import State
+from playground.views.requests import is_held_by_node, request_outcome
+from playground.why.run import Move, RecordedRun
+
+
+class Loss(NamedTuple):
+    """No node holds the command of a request.
+
+    given_up  the last move before which a node held it, if one did
+    end       the move that has lost it, unless a message in flight still holds it
+    """
+
+    request: ClientRequest
+    given_up: Move | None
+    end: Move | None
+
+    def describe_end(self) -> str:
+        assert self.end is not None
+        if isinstance(self.end.action, Crash):
+            return f"it was only in {self.end.action.pid}'s memory"
+        if self.end.flight and self.end is not self.given_up:
+            return f"its last copy was in that {type(self.end.flight.envelope.message).__name__}"
+        return "no node holds it from here on"
+
+
+def list_losses(run: RecordedRun) -> list[Loss]:
+    pending = (each for each in run.last.requests if each.pending)
+    return [_find_loss(run, each) for each in pending if not is_held_by_node(each, run.last.world)]
+
+
+def _find_loss(run: RecordedRun, request: ClientRequest) -> Loss:
+    later = (move for move in reversed(run.moves) if move.step > request.step)
+    given_up = next((move for move in later if is_held_by_node(request, move.before.world)), None)
+    if not _is_lost(request, run.last):
+        return Loss(request, given_up, None)
+    end = next(move for move in reversed(run.moves) if not _is_lost(request, move.before))
+    # An old message may outlast the nodes' copies. Its arrival is not what has lost the command.
+    is_old = given_up and end.delivered and end.flight and end.flight.key < given_up.before.keys
+    return Loss(request, given_up, given_up if is_old else end)
+
+
+def _is_lost(request: ClientRequest, state: State) -> bool:
+    same = (each for each in state.requests if each.identity == request.identity)
+    outcomes = (request_outcome(each, state) for each in same)
+    return any(each.stranded and each.fate == "failed" for each in outcomes)
