@@ -37,15 +37,13 @@ def describe_requests(sequel: Sequel, fates: Sequence[Fate], losses: Sequence[Lo
     if len(requests) <= MAX_REQUESTS:
         shared = [each for each in shared if _find_answer_step(each) < first_fault]
         label = "Answered before the first fault"
-    lost = {
-        each.request.identity: (f"lost at event {each.end.step}", "bad")
-        for each in losses
-        if each.end
-    }
+    lost_at = {each.request.identity: each.end.step for each in losses if each.end}
     rows = []
     for request in (each for each in requests if each not in shared or not shared[1:]):
         when = f" (event {request.step})" if request.step > first_fault else ""
-        outcome = lost.get(request.identity) or _describe_outcome(request, sequel, fates)
+        outcome = _describe_outcome(request, sequel, fates)
+        if request.identity in lost_at:
+            outcome = f"lost at event {lost_at[request.identity]}", "bad"
         rows.append(make_row(f"{name_request(request)}{when}: ", outcome, ".", step=request.step))
     rows = limit_rows([*{row.text: row for row in rows}.values()], MAX_REQUESTS)
     if shared[1:]:
@@ -57,9 +55,8 @@ def describe_requests(sequel: Sequel, fates: Sequence[Fate], losses: Sequence[Lo
 
 
 def _abridge(names: list[str]) -> str:
-    if len(names) > MAX_NAMES:
-        names = [*names[: MAX_NAMES - 1], f"{len(names) - MAX_NAMES + 1} more"]
-    return join_words(names)
+    """The rest is not counted, since a state remembers only the recent requests."""
+    return join_words([*names[: MAX_NAMES - 1], "others"] if len(names) > MAX_NAMES else names)
 
 
 def _find_answer_step(request: ClientRequest) -> int:

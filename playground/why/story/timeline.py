@@ -156,7 +156,7 @@ def _list_untold(fate: f.Fate) -> Iterator[f.AnyFinding]:
 def _describe_memory(move: Move) -> str:
     if not isinstance(move.action, Recover) or move.action.amnesia:
         return ""
-    fields = variables(move.after.world.nodes[move.action.pid])
+    fields = variables(move.after.world.nodes[move.action.pid], hidden=True)
     stable = [*dict.fromkeys(name_field(name) for name, _, is_stable in fields if is_stable)]
     if not stable:
         return " in its initial state: it keeps nothing on disk"
