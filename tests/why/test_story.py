@@ -1,0 +1,161 @@
+"""The answer for a protocol that states its reasons."""
+
+import re
+
+import pytest
+
+from playground.catalog.catalog import load
+from playground.session.session import Session
+from playground.session.verdicts import run_to_end
+from playground.why import answer_why
+from tests.why.explanations import lesson, play, read
+
+ELECTED = "ask p1 Submit command=A; fire p1 ElectionTimeout; run live 30"
+OVERWRITTEN = (
+    f"{ELECTED}; cut {{p1}} | {{p2,p3}}; ask p1 Submit command=C; run live 60; heal; finish"
+)
+SPLIT = "ask c1 Call f=write value=A; run live 1; cut {c1,r0,r1} | {r2,r3}; run live 4"
+HEADING = "What happened, and why:"
+
+ECHO = '''"""A client that asks a server once."""
+from playground.protocol import *
+
+class Go(Input): pass
+class Ping(Message): pass
+class Pong(Message): pass
+
+@answers(Go)
+class Done(Output): pass
+
+class Node(Role):
+    busy: bool = False
+
+    @upon(Go)
+    def go(self):
+        self.busy = True
+        self.explain(t"asks once")
+        self.send(Ping(), to="s")
+
+    @upon(Ping)
+    def ping(self, src):
+        self.send(Pong(), to=src)
+
+    @upon(Pong)
+    def pong(self, src):
+        self.busy = False
+        self.output(Done())
+
+def setup():
+    return [Node("c"), Node("s")]
+
+def model(nodes):
+    return Model()
+
+def workload(nodes):
+    return [("c", Go())]
+
+@always()
+def fine(system):
+    return True
+'''
+
+
+def tell(name, script):
+    return read(play(name, script)).splitlines()
+
+
+def find(lines, pattern):
+    return next(place for place, line in enumerate(lines) if re.search(pattern, line))
+
+
+def test_a_lost_command_comes_before_the_verdict_and_its_overwrite_is_quoted():
+    lines = tell("raft", OVERWRITTEN)
+    assert lines[0] == "p1's Submit A: committed in slot 2."
+    [step] = re.fullmatch(r"p1's Submit C \(event 34\): lost at event (\d+)\.", lines[1]).groups()
+    order = ["partitioned", "p2 wins", "meanwhile, p1 .*C", "heals", rf"{step}  p1 overwrites .*C"]
+    places = [find(lines, pattern) for pattern in order]
+    assert places == sorted(places)
+    assert lines[-1] == "No property is violated, and no goal is blocked."
+
+
+def test_no_verdict_is_green_beside_a_lost_command():
+    rows = run_to_end(answer_why(play("raft", OVERWRITTEN))).rows()
+    assert {tag for _, tag in rows[-1].text} == {""}
+
+
+def test_a_command_that_was_only_in_memory_is_lost_in_the_crash():
+    lines = tell("raft", "ask p2 Submit command=B; crash p2")
+    assert lines[0] == "p2's Submit B: lost at event 2."
+    assert "    2  p2's Submit B is lost: it was only in p2's memory" in lines
+
+
+@pytest.mark.parametrize("ending", ["", "; heal; finish"])
+def test_a_split_of_pbft_names_the_quorum(ending):
+    lines = tell("pbft", SPLIT + ending)
+    assert find(lines, r"r[01] has \d of the 3 .*quorum")
+
+
+def test_the_end_of_a_long_run_is_told_although_many_reasons_precede_it():
+    moves = "ask p2 Submit command=B; ask p3 Submit command=C; cut {p2} | {p1,p3}; run live 60"
+    session = play("raft", f"{moves}; heal; finish")
+    [leader] = (node for node in session.world.nodes.values() if node.state == "leader")
+    lines = read(session).splitlines()
+    assert find(lines, f"{leader.pid} wins term {leader.term} ") < find(lines, "commits B")
+    assert len(lines) <= 15
+
+
+def test_a_layer_speaks():
+    moves = "leader * p1; ask p1 Propose value=A; crash p3; finish"
+    assert find(tell("omega_consensus", moves), "p1 announces A")
+
+
+def test_a_known_bug_has_its_decisive_event_instead():
+    answer = read(lesson("rf_figure8"))
+    assert "The decisive event" in answer and HEADING not in answer
+
+
+def test_a_wait_that_would_end_by_itself_is_not_put_down_to_the_fault():
+    lines = tell("paxos", "ask p1 Propose value=A; crash a3; recover a3; finish")
+    assert not any("meanwhile" in line for line in lines)
+
+
+def test_a_lasting_wait_has_the_tally_at_which_it_would_be_stuck():
+    lines = tell("paxos", "ask p1 Propose value=A; cut {p1,a1} | {p2,a2,a3}; run live 2; heal")
+    assert find(lines, "p1 has 1 of the 2 promises")
+
+
+def test_an_answer_after_a_forgery_is_not_credited_to_its_request():
+    moves = "ask p1 Submit command=A; fire p1 ElectionTimeout; run live 30; "
+    moves += "ask p2 Submit command=B; drop Forward p2>p1; forge Forward p2>p1 command=B; finish"
+    lines = tell("raft", moves)
+    assert "after the forgery of event 35" in lines[find(lines, "p2's Submit B")]
+
+
+def test_an_answer_that_a_fault_has_changed_is_named():
+    lines = tell("two_phase_commit", "ask c Begin; drop Prepare c>p1; finish")
+    assert lines[0] == "c's Begin: decided abort."
+    assert lines[-2] == "Without the fault, the answer to c's Begin would be: decided commit."
+
+
+def test_a_slot_that_only_a_replay_has_is_not_mentioned():
+    assert "Without" not in read(play("raft", f"{ELECTED}; crash p1; run live 30; recover p1"))
+
+
+def test_no_fault_is_called_idle_beside_a_pending_request():
+    assert "has its answer" not in read(play("abd_atomic", "ask w1 Write value=A; crash r1"))
+    assert "has its answer" in read(play("abd_atomic", "ask w1 Write value=A; finish; crash r1"))
+
+
+def test_a_held_message_gets_no_forecast():
+    answer = read(play("abd_atomic", "ask w1 Write value=A; hold W w1>*; crash r1"))
+    assert "goes on live" not in answer and "w1 has 0 of the 2" in answer
+
+
+def test_the_cause_is_still_inferred_if_no_node_says_what_it_waits_for(tmp_path):
+    (path := tmp_path / "echo.py").write_text(ECHO)
+    session = Session(load(str(path)))
+    session.say("ask c Go")
+    session.say("drop Ping c>s")
+    answer = read(session)
+    assert answer.startswith("c's Go: no answer.\n") and "c asks once" in answer
+    assert "unanswered because of its one fault" in answer
