@@ -13,6 +13,7 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.settings import parse_settings
+from playground.checking.search.exercise import ChangeCoverage
 from playground.cli.new_change import ChangeDraft, Method, list_methods
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
@@ -80,10 +81,17 @@ def test_the_printed_command_finds_the_effect_of_an_edit(cli: Cli, folder: Path)
     assert (ran.status, ran.json["violation"]["bug"]) == (1, True)
 
 
+def test_a_copy_has_no_reasons_and_still_counts_as_unedited(cli: Cli, folder: Path) -> None:
+    cli("new", "change", "mine", "--of", "paxos", "--method", "promise")
+    assert "explain" not in (folder / "mine.py").read_text()
+    assert ChangeCoverage(Session(catalog.load("mine.py"), {"bug": "mine"})).is_copy
+
+
 def test_without_a_method_the_methods_are_listed_with_their_rules(cli: Cli, folder: Path) -> None:
     ran = cli("new", "change", "mine", "--of", "paxos")
     assert ran.status == 0
     assert "Acceptor\n  promise: Phase 1b: promise to reject" in ran.out
+    assert "__waits__" not in ran.out
     assert not [*folder.iterdir()]
 
 

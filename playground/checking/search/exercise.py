@@ -32,6 +32,7 @@ from playground.protocol import Instant, Map, Role
 from playground.protocol.events import Effect
 from playground.protocol.role import kinds
 from playground.session.session import Session
+from playground.text.reason_lines import omit_reasons
 from playground.values import replace
 from playground.why.known_bug import convert_role
 
@@ -55,7 +56,7 @@ class ChangeCoverage:
         # `own` are the classes that hold a change's code, as opposed to the roles that it edits.
         classes = [own for change in session.changes for own in change.own] or [*self._originals]
         files = {inspect.getfile(own) for own in classes}
-        names = {name for own in classes for name in vars(own)} - {"__pane__"}
+        names = {name for own in classes for name in vars(own)} - {"__pane__", "__waits__"}
 
         def is_changed(code: CodeType) -> bool:
             return code.co_filename in files and code.co_name in names
@@ -169,14 +170,14 @@ def _is_copy(change: Change) -> bool:
 
 
 def _read_method(role: type, name: str) -> str | None:
-    """Return a method's statements without comments and docstring, or None if it is no method or
-    calls `super`, which means something else in a subclass.
+    """Return a method's statements without comments, reasons and docstring, or None if it is no
+    method or calls `super`, which means something else in a subclass.
     """
     method = getattr(role, name, None)
     if not inspect.isfunction(method) or "super" in method.__code__.co_names:
         return None
     try:
-        definition = ast.parse(dedent(inspect.getsource(method))).body[0]
+        definition = ast.parse(omit_reasons(dedent(inspect.getsource(method)))).body[0]
     except OSError, SyntaxError:  # it has no file, or a string in it prevents the dedent
         return None
     if not isinstance(definition, ast.FunctionDef):
