@@ -171,7 +171,7 @@ def describe_attack(forger: Forger, attack: Attack, columns: int) -> Line:
 
 def _describe_delivery(forger: Forger, trial: TriedStep, waits: bool, columns: int) -> Line:
     opening = line(("In its turn, ", "dim")) if waits else ()
-    return opening + describe_trial(trial, columns - line_width(opening))
+    return opening + describe_trial(trial, columns - line_width(opening), is_introduced=waits)
 
 
 def _describe_violation(caption: str, attack: Attack, columns: int) -> Line:

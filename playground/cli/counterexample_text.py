@@ -46,7 +46,7 @@ def print_trace(found: Counterexample, verbose: bool) -> None:
         _print_sentences(found)
         return
     out = StyledPrinter(Hues(found.trace, found.session.world.nodes))
-    trace = EventTrace(found.session)
+    trace = EventTrace(found.session, out.columns)
     out.hues.complete(found.session.protocol)
     with redirect_stdout(sys.stderr):  # the handlers run again, and may print
         rows = list(_format_rows(found, trace))
@@ -97,8 +97,8 @@ def _list_sentences(found: Counterexample) -> Iterator[tuple[str, str, str]]:
     commands = script_lines(found.session)
     for part in found.list_parts(unfold=True):
         if isinstance(part, range):
-            for record in found.session.past(part):
-                yield str(record.number), commands[record.number - 1], narrate(record)
+            for before, record, _ in found.session.retrace(part):
+                yield str(record.number), commands[record.number - 1], narrate(record, before)
         else:
             yield _format_numbers(part, " to "), part.command, part.summary
 

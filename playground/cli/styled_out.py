@@ -60,11 +60,15 @@ class StyledPrinter:
             self.print_line(line(*head, " " if head and paragraph else "", *cells))
             head = ()
 
+    @property
+    def columns(self) -> int:
+        """The width at which facts continue on the next line."""
+        return terminal_width() or PIPE_COLUMNS
+
     def print_facts(self, margin: Line, facts: Sequence[Line], hang: int) -> None:
         """Print facts after a margin, as many on a line as fit, and the others below by `hang`."""
         spelled = [self._spell(self.hues.paint(fact)) for fact in facts]
-        columns = terminal_width() or PIPE_COLUMNS
-        for cells in _pack_facts(self._spell(margin), spelled, columns, hang):
+        for cells in _pack_facts(self._spell(margin), spelled, self.columns, hang):
             self.print_line(cells, hang + 2)
 
     def _spell(self, cells: Line) -> Line:

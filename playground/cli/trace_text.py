@@ -22,7 +22,7 @@ class TracePrinter:
         self._out = out
         self._verbose = verbose
         self._speed = speed
-        self._trace = EventTrace(session)
+        self._trace = EventTrace(session, out.columns)
         out.hues.complete(session.protocol)
 
     def print_steps(self, steps: range) -> None:
@@ -38,14 +38,14 @@ class TracePrinter:
             pause(self._speed)
 
     def _print_sentences(self, steps: range) -> None:
-        for record in self._session.past(steps):
+        for before, record, _ in self._session.retrace(steps):
             style = ""
             if record.alarms:
                 style = "bad"
             elif record.outside:
                 style = "warn"
             prefix = f"{record.number}. "
-            print_text(prefix + narrate(record), style, indent=2, hang=len(prefix))
+            print_text(prefix + narrate(record, before), style, indent=2, hang=len(prefix))
             pause(self._speed)
 
 

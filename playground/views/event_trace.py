@@ -31,9 +31,10 @@ from playground.core import (
 )
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
+from playground.session.reasons import list_reasons
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
-from playground.session.step_record import StepRecord, make_step_record
+from playground.session.step_record import StepRecord
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -82,10 +83,14 @@ class TraceRow(NamedTuple):
 
 
 class EventTrace:
-    """Formats the steps of a session. A message keeps its label throughout one trace."""
+    """Formats the steps of a session. A message keeps its label throughout one trace.
 
-    def __init__(self, session: Session) -> None:
+    A step's last reason is added to its own row or the next, if that stays within `columns`.
+    """
+
+    def __init__(self, session: Session, columns: int = 0) -> None:
         self._session = session
+        self._columns = columns
         self._labels = DistinctLabels()
         self._node_columns = min(max(map(width, session.world.rules.pids)), MAX_NODE_COLUMNS)
         self._number_columns = MIN_NUMBER_COLUMNS
@@ -97,17 +102,21 @@ class EventTrace:
 
     def format_steps(self, steps: range) -> Iterator[tuple[StepRecord, list[TraceRow]]]:
         """Yield the record and the rows of each of these steps of the current branch."""
-        if not steps:
-            return
-        history = self._session.history
-        self._number_columns = max(self._number_columns, len(str(history.step)))
-        before = history.at(steps[0] - 1)
-        for number, result in history.skim(steps[0], steps[-1]):
-            record = make_step_record(before, history.action(number), result)
-            later = range(number + 1, min(number + LOOKAHEAD + 1, steps.stop))
+        self._number_columns = max(self._number_columns, len(str(self._session.history.step)))
+        for before, record, after in self._session.retrace(steps):
+            later = range(record.number + 1, min(record.number + LOOKAHEAD + 1, steps.stop))
             upcoming = self._find_upcoming(later) if record.sent else set()
-            yield record, [*self._format_step(record, before, result.state, upcoming)]
-            before = result.state
+            rows = [*self._format_step(record, before, after, upcoming)]
+            self._add_reason(rows, record, before)
+            yield record, rows
+
+    def _add_reason(self, rows: list[TraceRow], record: StepRecord, before: State) -> None:
+        for reason in list_reasons(before, record.action)[-1:] if record.pid else ():
+            for index, (margin, facts) in enumerate(rows[:2]):
+                used = line_width(margin) + sum(line_width(fact) + len("; ") for fact in facts)
+                if used + width(reason.text) <= self._columns:
+                    rows[index] = TraceRow(margin, [*facts, line(reason.text)])
+                    return
 
     def _find_upcoming(self, steps: range) -> set[int]:
         """Return the keys of the messages that these steps spell out."""

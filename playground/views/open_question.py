@@ -6,6 +6,7 @@ violation. From that the student reasons. It holds back what the playground has 
     goals     whether each is reached or stuck, and which side of a partition is served
     pictures  a note that judges the run, and the cells that a table names as conclusions
     previews  the effect of the selected event, and the valence
+    reasons   those that the protocol states for the last events
 
 Each is hidden at every question, since hiding it only where it matters would itself be a hint.
 But a cell that was shown at the step before stays, and so does a livelock that the lesson has

@@ -8,7 +8,6 @@ from playground.views.selection import Selection
 from playground.views.stage.captions import describe_selection
 from tests.helpers import played
 from tests.readability import caption
-from tests.tui.driver import on_screen, playing
 
 PREPARED = "ask p1 Propose value=A", "deliver Prepare p1>a1"
 
@@ -38,12 +37,10 @@ def test_a_tally_is_read_aloud_in_both_tenses():
     assert caption(session).endswith("from a1 and has 1 of 2 promises.")
 
 
-@on_screen
-async def test_a_new_role_comes_before_sends_and_rows():
-    async with playing("raft", (80, 24)) as d:
-        assert "p1 would become candidate and send RequestVote to p2,p3." in d.text()
-        await d.press("enter")
-        assert "p2 would send Vote (granted) to p1, enter term 1 and vote for p1." in d.text()
+def test_a_new_role_comes_before_sends_and_rows():
+    session = played("raft", "fire p1 ElectionTimeout", setup={"bug": "always_cut"})  # no reasons
+    assert caption(session, 90).endswith(", became candidate and sent RequestVote to p2,p3.")
+    assert preview(session) == "p2 would send Vote (granted) to p1, enter term 1 and vote for p1."
 
 
 def test_a_variable_that_is_not_on_the_card_is_not_named():

@@ -166,7 +166,8 @@ def test_a_refusal_runs_the_other_branch() -> None:
     session = paxos("ask p1 Propose value=A", "ask p2 Propose value=B", "deliver Prepare p2>a1")
     [m1, *_] = session.state.in_flight()
     text = "\n".join(map(plain_text, preview_lines(preview(session, m1))))
-    assert "→ refuses: sends PrepareRefused (1,p1) · seen (1,p2) to p1" in text
+    assert text.startswith("→ refuses ballot (1,p1)")
+    assert "→ sends PrepareRefused (1,p1) · seen (1,p2) to p1" in text
     assert "▸     self.send(PrepareRefused(n, self.promised), to=src)" in text
     assert "▸     self.promised = n" not in text
 

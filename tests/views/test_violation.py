@@ -268,8 +268,9 @@ def check_violation(session, log):
 
 
 def check_headline(log, state):
+    """Check the sentence without reasons, as at a question."""
     step = log[state.step].record
-    sentence = plain_text(describe_step(step, log.state(state.step - 1), state, 200))
+    sentence = plain_text(describe_step(step, log.state(state.step - 1), state, 200, asking=True))
     if step.outputs:
         labels = (event_text(output).partition(" · ")[0] for _, output in step.outputs)
         assert any(label.lower() in sentence.lower() for label in labels)

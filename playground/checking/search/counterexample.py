@@ -57,7 +57,7 @@ def list_actions(session: Session, steps: range) -> tuple[Action, ...]:
 
 def narrate_steps(session: Session, steps: range) -> list[str]:
     """Return one sentence of narration for each of these steps."""
-    return [narrate(record) for record in session.past(steps)]
+    return [narrate(record, before, is_brief=True) for before, record, _ in session.retrace(steps)]
 
 
 def _spell_actions(session: Session, actions: Iterable[Action]) -> Iterator[str]:

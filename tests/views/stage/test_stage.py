@@ -168,7 +168,7 @@ def test_the_sentence_names_changes_refusals_violations_and_obstacles():
 
     assert say("m4") == "a1 would send Promise to p2 and set promised to (1,p2)."
     session.say("deliver m4")
-    assert say("m1").startswith("a1 would refuse with PrepareRefused")
+    assert say("m1").startswith("If it arrives, a1 refuses")
     session.say("crash a2")
     assert say("m2") == "It cannot arrive: a2 is down. It stays in flight."
     session.say("forge Accept p1>a1,a3 n=(9,p1) value=X")
