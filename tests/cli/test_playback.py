@@ -24,7 +24,7 @@ LINES = [
     "a3 crashes.",
     "a3 recovers.",
     "a2 will crash after 1 effect of its next event.",
-    "p1's timer Retry fires. p1 sends",
+    "p1's timer Retry fires. p1 ",
     "a1: promised was (0, none), is now (1, p1).",
     "a1 sends m11 to p1: Promise with n (1, p1) and accepted nothing.",
     "As expected, p1 is up.",

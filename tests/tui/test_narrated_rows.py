@@ -119,7 +119,7 @@ async def test_the_caption_names_messages_without_a_row_until_the_user_selects()
     async with playing("px_duel", LOW, until=4) as d:
         assert "Earlier: Prepare p2 → a1,a2,a3; Promise a1,a2,a3 → p2" in d.pane("stage")
         await d.press("right", "left")
-        assert "Earlier" not in d.text() and "a1 would refuse" in d.pane("stage")
+        assert "Earlier" not in d.text() and "a1 refuses" in d.pane("stage")
 
 
 @on_screen

@@ -96,7 +96,7 @@ def test_a_first_screen_does_not_import_what_only_protocols_need(
 @on_screen
 async def test_a_scenario_opens_at_its_start_step_and_earlier_steps_can_be_undone() -> None:
     async with playing(until=None) as d:
-        assert " · 4 of 11" in d.text() and "a1 would refuse" in d.text()
+        assert " · 4 of 11" in d.text() and "a1 refuses" in d.text()
         await d.press("U", "U")
         assert " · 1 of 11" in d.text()
     async with playing(until=1) as d:

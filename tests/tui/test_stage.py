@@ -68,7 +68,7 @@ async def test_the_arrows_follow_a_broadcast_and_an_inbox_and_enter_delivers(siz
         await d.press("enter")
         assert d.log()[-1] == "deliver m10" and "▸(1,p2)" in d.pane("stage")
         await d.press("home")
-        assert "a1 would refuse" in caption(d)
+        assert "a1 refuses" in caption(d)
 
 
 @both_sizes
@@ -81,7 +81,7 @@ async def test_the_arrows_reach_a_node_and_its_timer_and_enter_inspects_or_fires
         await d.press("enter")
         assert "a1 at event 7" in d.text() and d.step == 7
         await d.press("escape", "left", "left", "down")
-        assert caption(d).startswith("p1 ◷ Retry") and "p1 would" in caption(d)
+        assert caption(d).startswith("p1 ◷ Retry") and "Next, p1 " in caption(d)
         assert "enter fire" in d.pane("keys") and "◷ Retry ▰" in d.pane("stage")
         await d.press("enter")
         assert d.log()[-1] == "fire p1 Retry"

@@ -47,7 +47,7 @@ async def test_the_fate_of_a_harmless_fault_leads_to_its_event_and_opens_again_t
         await d.press(WHY)
         await d.until(lambda: "Others answered without a1" in d.text())
         await d.press("end", "up", "up", "enter")  # past the experiment's answer and the limit
-        assert "p1 received Promise" in d.text()
+        assert "p1 may propose A" in d.text()
         await d.press(WHY)
         await d.until(lambda: "Others answered without a1" in d.text())
 

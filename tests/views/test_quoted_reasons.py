@@ -160,11 +160,11 @@ def test_full_sentences_have_all_reasons_and_brief_ones_the_last(bid):
     assert narrate(session.last()) == f"{action} {send}"  # as saved counterexamples have it
 
 
-@pytest.mark.parametrize(("columns", "quoted"), [(80, [1, 0]), (47, [0, 1]), (30, [0, 0])])
+@pytest.mark.parametrize(("columns", "quoted"), [(80, [1, 0]), (50, [0, 1]), (30, [0, 0])])
 def test_a_trace_quotes_a_reason_where_that_takes_no_further_line(bid, columns, quoted):
-    [(_, rows)] = EventTrace(bid(3, "deliver m1"), columns).format_steps(range(2, 3))
+    [(_, rows)] = EventTrace(bid(100, "deliver m1"), columns).format_steps(range(2, 3))
     facts = [[*map(plain_text, row.facts)] for row in rows]
-    assert [each.count("refuses 3: it has 5") for each in facts] == quoted
+    assert [each.count("doubts 100: that is too much") for each in facts] == quoted
 
 
 QUESTION = """
