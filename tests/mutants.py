@@ -37,6 +37,7 @@ from playground.session.playback.save import script_lines
 from playground.session.schedule import RandomSchedule
 from playground.session.session import Session
 from playground.text.errors import BadInput
+from playground.text.reason_lines import find_reason_lines
 from tests.helpers import allowed_faults, with_workload
 
 TESTS = Path(__file__).parent
@@ -75,6 +76,8 @@ class Mutant(NamedTuple):
 Change = tuple[ast.AST, ast.AST, str]
 """From the beginning of this node to the end of that one there is now something else."""
 
+DISPLAY = ("__pane__", "__waits__")
+
 
 def mutants(source: str, *more: Callable[[Any], Iterator[Change]]) -> list[Mutant]:
     """Every change that the protocol itself may undergo, and none of its properties.  `more` are
@@ -82,12 +85,13 @@ def mutants(source: str, *more: Callable[[Any], Iterator[Change]]) -> list[Mutan
     tree = ast.parse(source)
     classes = [top for top in tree.body if isinstance(top, ast.ClassDef)]
     for top in classes:  # display declarations cannot affect a run
-        top.body = [part for part in top.body if getattr(part, "name", "") != "__pane__"]
+        top.body = [part for part in top.body if getattr(part, "name", "") not in DISPLAY]
     used = {node.id for top in classes for node in ast.walk(top) if isinstance(node, ast.Name)}
     helpers = [top for top in tree.body if isinstance(top, ast.FunctionDef) and top.name in used]
     nodes = [node for top in classes + helpers for node in ast.walk(top)]
+    reasons = find_reason_lines(tree)
     found = (change for node in nodes for operator in (changes, *more) for change in operator(node))
-    return [changed(source.encode(), *change) for change in found]
+    return [changed(source.encode(), *each) for each in found if each[0].lineno not in reasons]
 
 
 def changed(source: bytes, first: Any, last: Any, new: str) -> Mutant:
