@@ -1,0 +1,373 @@
+"""What the included protocols say about their steps and waits, and that saying it is harmless."""
+
+from contextlib import suppress
+from random import Random
+
+import pytest
+
+from playground.checking.model_checker.exhaustive.coverage import LineTracer
+from playground.core.monitor import Monitor
+from playground.protocol.execution import copy_for_display
+from playground.protocol.reasons import listen
+from playground.session.reasons import find_wait, list_reasons, list_waiters
+from playground.session.schedule import Odds, RandomSchedule
+from playground.session.simulate import workload
+from playground.session.transitions import advance
+from playground.text.errors import BadInput
+from tests.helpers import played
+from tests.tampering import attacks
+
+MAX_LENGTH = 70
+"""A longer sentence does not fit on a screen of 80 columns."""
+
+PROPOSED = "ask p1 Propose value=A"
+DUEL = f"{PROPOSED}; ask p2 Propose value=B; deliver Prepare p2>a1; deliver Prepare p1>a1"
+PREEMPTED = f"{DUEL}; deliver PrepareRefused a1>p1"
+ONE_VOTE = f"{PROPOSED}; run fifo 6; deliver Accept p1>a1"
+ONE_ESTIMATE = f"{PROPOSED}; run fifo 4; deliver Impose p1>p2"
+PREPARED = "ask c Begin; run fifo 3"
+COMMITTED = "ask c Begin; run fifo 6"
+ELECTED = "fire p1 ElectionTimeout; run fifo 8; fire p1 Beat; run fifo 4"
+PRE_VOTED = "fire p1 ElectionTimeout; run fifo 12"
+ISOLATED = f"{ELECTED}; cut {{p1}} | {{p2,p3}}; ask p1 Submit command=C"
+REPLACED = f"{ISOLATED}; fire p2 ElectionTimeout; run fifo 4; heal; fire p2 Beat"
+MISSED = "drop AppendEntries p1>p3; run fifo 2"
+LAGGING = f"{ELECTED}; crash p3; ask p1 Submit command=A; {MISSED}; recover p3"
+CALLED = "ask c1 Call f=write value=A"
+SPLIT = f"{CALLED}; cut {{r0,r1}} | {{r2,r3}}; run fifo 3"
+WRITTEN = "ask w1 Write value=A; run fifo 50"
+UPDATED = "ask c1 Write value=A; deliver Update c1>s1"
+BOTH = "ask p1 Enter; ask p2 Enter; deliver Request p1>p2"
+
+# Each row has a protocol with its settings, a script, and a sentence about the last command.
+REASONS = [
+    ("paxos", PREEMPTED, "p1 gives up ballot (1,p1): a1 reports a promise to (1,p2)"),
+    (
+        "paxos",
+        f"{PREEMPTED}; fire p1 Retry",
+        "p1 starts the higher ballot (2,p1): round 1 is used up",
+    ),
+    (
+        "paxos",
+        f"{PROPOSED}; crash p1; recover p1; {PROPOSED}",
+        "p1 starts the higher ballot (2,p1): round 1 is used up",
+    ),
+    (
+        "paxos",
+        f"{PROPOSED}; run fifo 5",
+        "p1 may propose A: a majority (a1 and a2) reports no value",
+    ),
+    (
+        "paxos",
+        f"{ONE_VOTE}; ask p2 Propose value=B; deliver Prepare p2>a1; deliver Prepare p2>a2; "
+        "deliver Promise a1>p2; deliver Promise a2>p2",
+        "p2 adopts A from (1,p1), the highest reported: it may already be chosen",
+    ),
+    (
+        "synod_ofcons",
+        f"{PROPOSED}; duplicate Read p1>p2; run fifo 50",
+        "p2 refuses a Read of ballot 1: it has seen that ballot before",
+    ),
+    (
+        "synod_ofcons skip_first_read=true",
+        PROPOSED,
+        "p1 skips the Read: no ballot is lower than its ballot 1",
+    ),
+    (
+        "omega_consensus",
+        f"{PROPOSED}; leader p1 p1; run fifo 50",
+        "p1 may impose A: a majority (p1 and p2) reports no value",
+    ),
+    (
+        "two_phase_commit",
+        f"{PREPARED}; deliver Vote p1>c; fire c VoteTimeout",
+        "c aborts on its timeout: it has no vote from p2 and p3",
+    ),
+    (
+        "two_phase_commit",
+        f"{PREPARED}; crash c; recover c",
+        "c aborts: its log has no decision, and votes are only in memory",
+    ),
+    (
+        "two_phase_commit",
+        f"{PREPARED}; crash p1; recover p1",
+        "p1 asks for the outcome: a prepared participant may not decide alone",
+    ),
+    (
+        "two_phase_commit presume=commit",
+        f"{COMMITTED}; fire p1 DecisionTimeout; deliver Inquire p1>c",
+        "c answers commit by presumption: it remembers no outcome",
+    ),
+    (
+        "two_phase_commit presume=abort",
+        f"{PREPARED}; crash c; recover c",
+        "c presumes abort: its log has neither a start record nor COMMIT",
+    ),
+    (
+        "two_phase_commit cooperative=true",
+        f"{PREPARED}; fire p1 DecisionTimeout; deliver Inquire p1>p2",
+        "p2 cannot help p1: its own log has no outcome",
+    ),
+    (
+        "raft",
+        f"{REPLACED}; run fifo 8",
+        "p1 overwrites its uncommitted C: the leader's slot 2 differs",
+    ),
+    (
+        "raft",
+        f"{ELECTED}; ask p2 Submit command=A",
+        "p2 forwards A just once, to p1, its leader",
+    ),
+    (
+        "raft",
+        f"{ELECTED}; ask p1 Submit command=A; run fifo 4",
+        "p1 commits A, as a majority (p1 and p2) stores slot 2",
+    ),
+    (
+        "raft",
+        f"{LAGGING}; fire p1 Beat",
+        "p1 sends p3 its log from slot 2 on, until p3 acknowledges it",
+    ),
+    (
+        "raft",
+        f"{LAGGING}; fire p3 ElectionTimeout; run fifo 4",
+        "p2 denies p3 its vote: p3's log is behind its own",
+    ),
+    (
+        "raft",
+        "fire p1 ElectionTimeout; fire p2 ElectionTimeout; run fifo 8",
+        "p3 denies p2 its vote: in term 1 it has voted for p1",
+    ),
+    (
+        "raft",
+        f"{ELECTED}; fire p2 ElectionTimeout; fire p1 Beat; deliver AppendEntries p1>p2",
+        "p2 rejects p1's old term 1: it is already in term 2",
+    ),
+    (
+        "raft",
+        f"{LAGGING}; fire p2 ElectionTimeout; run fifo 14",
+        "p3 rejects AppendEntries: it lacks slot 2, and allows no gaps",
+    ),
+    (
+        "raft prevote=true",
+        f"{PRE_VOTED}; fire p3 ElectionTimeout; run fifo 4",
+        "p2 denies p3 a pre-vote: its own wait for a leader has not run out",
+    ),
+    (
+        "raft spare=2",
+        f"{ELECTED}; ask p1 AddServer server=p4; ask p1 AddServer server=p5",
+        "p1 ignores the membership change: the last one is not committed yet",
+    ),
+    *(
+        (name, f"{ELECTED}; ask p2 Confirm number=1", "p2 ignores read 1: it is not the leader")
+        for name in ("raft", "raft_joint", "raft_snapshots")
+    ),
+    ("raft_lease", "ask p2 Confirm number=1", "p2 ignores read 1: it is not the leader"),
+    (
+        "master_lease",
+        "leader p1 p1; run fifo 50; leader p2 p2; deliver Read p2>p3",
+        "p3 refuses (1,p2): its lease to p1 has not expired",
+    ),
+    (
+        "master_lease",
+        "crash p3; recover p3; leader p1 p1; deliver Read p1>p3",
+        "p3 refuses (1,p1): it may have granted a lease before its restart",
+    ),
+    (
+        "pbft",
+        f"{CALLED}; run fifo 50",
+        "r1 executes write A: it has a quorum of 3 matching Commits",
+    ),
+    (
+        "pbft",
+        f"{SPLIT}; fire r1 Timeout",
+        "r1 leaves view 0: a request has not been executed in time",
+    ),
+    (
+        "pbft",
+        f"{SPLIT}; fire r1 Timeout; fire r1 Timeout",
+        "r1 repeats its ViewChange: it has 1, a quorum needs 3",
+    ),
+    (
+        "abd_atomic",
+        f"{WRITTEN}; ask w1 Write value=B; run fifo 50; replay m1; run fifo 50",
+        "S1 keeps B: only a timestamp above 2 overwrites it",
+    ),
+    (
+        "abd_atomic skip_unanimous=true",
+        f"{WRITTEN}; ask r1 Read; run fifo 50",
+        "r1 skips the write-back: the replies of its majority all agree",
+    ),
+    (
+        "chain_replication",
+        f"crash m; {UPDATED}; run fifo 50",
+        "s3 answers the write of A as the tail, without the master",
+    ),
+    (
+        "chain_replication",
+        f"{UPDATED}; drop Forward s1>s2; fire c1 Retry; run fifo 50",
+        "s1 neither applies nor forwards A again: it assumes reliable links",
+    ),
+    (
+        "lamport_mutex",
+        f"{BOTH}; run fifo 50",
+        "p1 enters: it is first in its queue, with a later message from all others",
+    ),
+]
+
+WAITS = [
+    ("paxos", ONE_VOTE, "a1 holds A from ballot (1,p1), not knowing whether it is chosen"),
+    ("paxos", PREEMPTED, "p1 waits for its timeout, to retry with a ballot above (1,p1)"),
+    (
+        "paxos",
+        f"{PROPOSED}; crash p1; recover p1",
+        "p1 has no proposal in memory, and leads only on a new Propose",
+    ),
+    ("paxos n=3", PROPOSED, "p1 has 1 of the 2 promises that it needs"),
+    (
+        "paxos n=3",
+        f"{PROPOSED}; run fifo 4; deliver Accept p1>p2",
+        "p2 holds A from ballot (1,p1), not knowing whether it is chosen",
+    ),
+    ("synod_ofcons", ONE_ESTIMATE, "p1 has 1 of the 2 Acks that it needs, and never resends"),
+    ("synod_ofcons", ONE_ESTIMATE, "p2 holds the estimate A, not knowing whether it is chosen"),
+    (
+        "omega_consensus",
+        f"{PROPOSED}; leader p1 p1",
+        "p1 has 1 of the 2 Gathers that it needs, and never resends",
+    ),
+    (
+        "two_phase_commit",
+        PREPARED,
+        "p1 waits for the decision: prepared, it may not decide alone or unlock",
+    ),
+    (
+        "two_phase_commit colocated=true",
+        "ask p1 Begin",
+        "p1 still needs a vote from p2 and p3 before it may commit",
+    ),
+    ("two_phase_commit colocated=true", "ask p2 Refuse", "p1 waits for Prepare, and has not voted"),
+    ("raft", ISOLATED, "p1 knows of 1 of the 2 copies of slot 2 that it needs to commit C"),
+    ("raft", "ask p1 Submit command=A", "p1 holds back A for lack of a leader"),
+    ("raft prevote=true", "fire p1 ElectionTimeout", "p1 has 1 of the 2 pre-votes that it needs"),
+    (
+        "raft noop=false",
+        "fire p1 ElectionTimeout; run fifo 8; ask p1 Submit command=A; run fifo 4; "
+        "fire p2 ElectionTimeout; run fifo 8",
+        "p2 may commit A only along with an entry of its own term 2",
+    ),
+    (
+        "raft_joint",
+        f"{PRE_VOTED}; ask p1 ChangeMembers servers={{p3,p4,p5}}",
+        "p1 needs slot 2 on a majority of both the old and the new servers",
+    ),
+    ("pbft", SPLIT, "r1 has 2 of the 3 votes that a quorum needs to prepare #1"),
+    (
+        "pbft",
+        f"{SPLIT}; fire r0 Timeout; fire r1 Timeout; run fifo 2",
+        "r1 has 2 of the 3 ViewChanges that a quorum for view 1 needs",
+    ),
+    ("abd_atomic", "ask r1 Read", "r1 has 0 of the 2 replies that its read needs"),
+    (
+        "chain_replication",
+        UPDATED,
+        "s1 lacks an Ack for A, and resends only if the master relinks it",
+    ),
+    ("lamport_mutex", BOTH, "p2 waits for a Release from p1, ahead in its queue; nobody resends"),
+]
+
+SWEPT = [
+    "paxos",
+    "paxos n=3",
+    "paxos learners=1 timeout=2 backoff=true",
+    "synod_ofcons",
+    "synod_ofcons skip_first_read=true idempotent_read=true jump=true",
+    "omega_consensus",
+    "two_phase_commit",
+    "two_phase_commit presume=abort cooperative=true",
+    "two_phase_commit presume=commit colocated=true",
+    "raft",
+    "raft prevote=true noop=false",
+    "raft_joint",
+    "raft_lease",
+    "raft_snapshots",
+    "master_lease",
+    "pbft period=1",
+    "abd_atomic",
+    "abd_atomic skip_unanimous=true",
+    "chain_replication",
+    "lamport_mutex n=3",
+]
+
+
+def play(protocol, script=""):
+    name, *settings = protocol.split()
+    setup = dict(setting.split("=") for setting in settings)
+    return played(name, *filter(None, script.split("; ")), setup=setup)
+
+
+def list_steps(session, first=1):
+    history = session.history
+    return [(history.at(n - 1), history.action(n)) for n in range(first, session.state.step + 1)]
+
+
+def list_last_reasons(protocol, script):
+    """Return the reasons of the steps that the last command takes."""
+    start, _, last = script.rpartition("; ")
+    session = play(protocol, start)
+    first = session.state.step + 1
+    session.say(last)
+    return [str(each) for step in list_steps(session, first) for each in list_reasons(*step)]
+
+
+@pytest.mark.parametrize(("protocol", "script", "reason"), REASONS)
+def test_a_step_states_its_reason(protocol, script, reason):
+    assert reason in list_last_reasons(protocol, script)
+
+
+@pytest.mark.parametrize(("protocol", "script", "wait"), WAITS)
+def test_a_node_says_what_it_waits_for(protocol, script, wait):
+    assert str(find_wait(play(protocol, script).world, wait.split()[0])) == wait
+
+
+def test_a_second_refusal_does_not_end_a_ballot_again():
+    script = f"{PREEMPTED}; deliver Prepare p2>a2; deliver Prepare p1>a2"
+    assert list_last_reasons("paxos", f"{script}; deliver PrepareRefused a2>p1") == []
+
+
+def test_a_branch_that_only_explains_is_not_code_that_never_ran():
+    tracer = LineTracer(play("paxos").nodes)
+    lines = [line.text for line in tracer.list_all_lines(tracer.unrun) if line.function == "learn"]
+    assert lines[-1] == "self.output(Decided(value))"
+
+
+def draw_run(protocol, seed, forges):
+    """Return a run of the workload with losses, duplicates, crashes and, if asked, forgeries."""
+    session, random = play(protocol), Random(seed)
+    for line in workload(session):
+        session.say(line)
+    for _ in range(4):
+        with suppress(BadInput):  # nothing is left to do, or a forged value has broken a handler
+            session.run(RandomSchedule(random.randrange(999), Odds(0.05, 0.1, crashes=1)), 15)
+            if forges and (flights := session.state.in_flight()):
+                for line in random.choice([*attacks(session.state, random.choice(flights))]):
+                    session.say(line)
+    return session
+
+
+@pytest.mark.parametrize("forges", [False, True])
+@pytest.mark.parametrize("protocol", SWEPT)
+def test_reasons_change_no_run_and_fit_on_a_line(protocol, forges):
+    said = set()
+    for seed in range(3):
+        for before, action in list_steps(draw_run(protocol, seed, forges)):
+            unheard = advance(before, action, Monitor((), ())).step
+            with listen():
+                assert advance(before, action, Monitor((), ())).step == unheard
+            world = unheard.world
+            for node in world.nodes.values():  # `find_wait` would hide an error after a forgery
+                for role, waits in list_waiters(node):
+                    list(waits(copy_for_display(role, None)))
+            said |= {*list_reasons(before, action), *(find_wait(world, p) for p in world.nodes)}
+    too_long = {each.text for each in said if each and len(each.text) > MAX_LENGTH}
+    assert forges or too_long == set()
