@@ -163,7 +163,7 @@ async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tm
     [
         ("weighted_voting", [11], "✓ got nothing"),
         ("raft", [6], "? not known to be committed"),
-        ("raft", [5, "drop AppendEntries p1>p2", "crash p1", 2], "p3 refuses"),
+        ("raft", [5, "drop AppendEntries p1>p2", "crash p1", 2], "p3 denies p2 its vote"),
         ("raft_joint", [], "{p1,p2,p3}"),
         ("primary_backup", [], "pending: only in messages in flight"),
         ("master_lease", [21, "crash p1", 3], "p3 would trust p2."),
