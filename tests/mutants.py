@@ -33,11 +33,11 @@ from playground.catalog.catalog import load
 from playground.catalog.protocol_index import bundled_files
 from playground.catalog.scenario import load as load_scenario
 from playground.protocol.events import Emit
+from playground.protocol.reason_lines import find_reason_lines
 from playground.session.playback.save import script_lines
 from playground.session.schedule import RandomSchedule
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.reason_lines import find_reason_lines
 from tests.helpers import allowed_faults, with_workload
 
 TESTS = Path(__file__).parent
