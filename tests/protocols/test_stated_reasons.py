@@ -61,7 +61,7 @@ REASONS = [
         "paxos",
         f"{ONE_VOTE}; ask p2 Propose value=B; deliver Prepare p2>a1; deliver Prepare p2>a2; "
         "deliver Promise a1>p2; deliver Promise a2>p2",
-        "p2 adopts A from (1,p1), the highest reported: it may already be chosen",
+        "p2 adopts A, the highest vote reported: it may already be chosen",
     ),
     (
         "synod_ofcons",
