@@ -23,6 +23,12 @@ def find_reason_lines(tree: ast.AST) -> set[int]:
     return found
 
 
+def omit_reasons(source: str) -> str:
+    """Return the source without the lines that only state reasons. Raises SyntaxError."""
+    hidden = find_reason_lines(ast.parse(source))
+    return "\n".join(text for n, text in enumerate(source.split("\n"), 1) if n not in hidden)
+
+
 def _list_lines(block: Iterable[ast.stmt]) -> set[int]:
     return {n for each in block for n in range(each.lineno, (each.end_lineno or 0) + 1)}
 

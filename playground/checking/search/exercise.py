@@ -30,9 +30,9 @@ from playground.core import Action, CannotStep, Crash, Deliver, World, perform
 from playground.core.step import Step
 from playground.protocol import Instant, Map, Role
 from playground.protocol.events import Effect
+from playground.protocol.reason_lines import omit_reasons
 from playground.protocol.role import kinds
 from playground.session.session import Session
-from playground.text.reason_lines import omit_reasons
 from playground.values import replace
 from playground.why.known_bug import convert_role
 

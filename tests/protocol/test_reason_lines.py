@@ -2,7 +2,7 @@
 
 import pytest
 
-from playground.text.reason_lines import omit_reasons
+from playground.protocol.reason_lines import omit_reasons
 
 REASON = 'self.explain(t"waits")'
 
