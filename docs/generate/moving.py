@@ -44,7 +44,7 @@ class Moment(NamedTuple):
 
 
 MOMENTS = (
-    Moment("", 4, "a1 would refuse"),
+    Moment("", 4, "a1 refuses"),
     Moment("enter", 1.5, "AcceptRefused"),
     Moment("down", 2, "a2 would send Accepted"),
     Moment("enter", 1, "Accepted"),
