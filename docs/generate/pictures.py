@@ -72,7 +72,7 @@ PICTURES = (
         "consensus/px_duel",
         SIZE,
         DUEL,
-        ("Dueling leaders · 4 of 11", "1 of 6 in flight", "a1 would refuse", " now ",
+        ("Dueling leaders · 4 of 11", "1 of 6 in flight", "a1 refuses", " now ",
          "safe so far"),
     ),
     Picture(
