@@ -250,7 +250,7 @@ class PreVoting(LeadershipTransfer):
         up_to_date = (last_term, last_index) >= self.last()
         granted = term > self.term and up_to_date and not self.has_active_leader()
         if not up_to_date:
-            self.explain(t"denies {src} a pre-vote: {src}'s log is behind its own")
+            self.explain(t"denies {src} a pre-vote: {src} reports a log behind its own")
         elif term <= self.term:
             self.explain(t"denies {src} a pre-vote for term {term}: it has reached that term")
         elif self.state == "leader":

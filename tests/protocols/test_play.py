@@ -16,10 +16,10 @@ LATE_VOTES = [2, "fire p2 Impatience", "hold Vote *>p1", "run live 12", "release
 @pytest.mark.parametrize(
     ("name", "moves", "pattern"),
     [
-        ("raft", [*LAGGING, 3], r"refused with Vote \(p2's log is behind\)"),
-        ("raft", [*LAGGING, 7], r"refuse with Appended \(lacks #2\)"),
-        ("raft", [*SPLIT, "deliver RequestVote p1>p2"], r"Vote \(has voted for p2\)"),
-        ("raft", [*SPLIT, SPLIT[1], "deliver RequestVote p1>p2"], r"Vote \(term 1 is over\)"),
+        ("raft", [*LAGGING, 3], "p2 reports a log behind its own"),
+        ("raft", [*LAGGING, 7], "rejects AppendEntries: it lacks slot 2"),
+        ("raft", [*SPLIT, "deliver RequestVote p1>p2"], "in term 1 it has voted for p2"),
+        ("raft", [*SPLIT, SPLIT[1], "deliver RequestVote p1>p2"], "rejects p1's old term 1"),
         ("consensus_commit", [*LATE_VOTES, "run live 9"], r"yes votes.3/3 \(too late\)"),
         ("ofcons_registers", ["crash p1"], r'(?s)safe so far.*"Value decided" not'),
         ("ofcons_registers", ["drop * p1>*"], r"\n +p1 +(0|-) "),

@@ -131,7 +131,7 @@ REASONS = [
     (
         "raft",
         f"{LAGGING}; fire p3 ElectionTimeout; run fifo 4",
-        "p2 denies p3 its vote: p3's log is behind its own",
+        "p2 denies p3 its vote: p3 reports a log behind its own",
     ),
     (
         "raft",
@@ -211,7 +211,7 @@ REASONS = [
     (
         "lamport_mutex",
         f"{BOTH}; run fifo 50",
-        "p1 enters: it is first in its queue, with a later message from all others",
+        "p1 enters: first in its queue, it has a later message from all others",
     ),
 ]
 
