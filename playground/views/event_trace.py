@@ -31,7 +31,7 @@ from playground.core import (
 )
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
-from playground.session.reasons import rank_reasons
+from playground.session.reasons import list_reasons
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.step_record import StepRecord
@@ -85,7 +85,7 @@ class TraceRow(NamedTuple):
 class EventTrace:
     """Formats the steps of a session. A message keeps its label throughout one trace.
 
-    A step's main reason is added to its own row or the next, if that stays within `columns`.
+    A step's first reason is added to its own row or the next, if that stays within `columns`.
     """
 
     def __init__(self, session: Session, columns: int = 0) -> None:
@@ -111,7 +111,7 @@ class EventTrace:
             yield record, rows
 
     def _add_reason(self, rows: list[TraceRow], record: StepRecord, before: State) -> None:
-        for reason in rank_reasons(before, record)[:1] if record.pid else ():
+        for reason in list_reasons(before, record.action)[:1] if record.pid else ():
             for index, (margin, facts) in enumerate(rows[:2]):
                 used = line_width(margin) + sum(line_width(fact) + len("; ") for fact in facts)
                 if used + width(reason.text) <= self._columns:

@@ -37,7 +37,6 @@ class Node(Role):
     @upon(Bid)
     def judge(self, src, price):
         """Take a higher bid."""
-        self.explain(t"looks at {price}")
         if price == 0:
             self.explain(t"opens: nobody has bid")
             self.output(Opened())
@@ -47,6 +46,7 @@ class Node(Role):
         else:
             self.explain(t"takes {price}: that beats {self.best}")
             self.note(price)
+        self.explain(t"has looked at the bid of {price}, and is done with it")
 
     def note(self, price):
         if price < 100:
@@ -96,7 +96,7 @@ def bid(tmp_path):
         (25, "s"),
     ],
 )
-def test_a_caption_gives_up_the_cause_before_the_last_reason(bid, columns, opening):
+def test_a_caption_gives_up_the_cause_before_the_first_reason(bid, columns, opening):
     assert caption(bid(3, "deliver m1"), columns) == f"{opening} refuses 3: it has 5."
 
 
@@ -149,22 +149,22 @@ def test_a_reason_does_not_hide_the_condition_that_stops_a_request(bid):
     assert _explain_ignored(session.world, "s", session.last().event) == "s has best 9"
 
 
-def test_full_sentences_have_all_reasons_and_brief_ones_the_last(bid):
+def test_full_sentences_have_all_reasons_and_brief_ones_the_first(bid):
     session = bid(3, "deliver m1")
     action = "s receives m1 from b: Bid with price 3."
     reason = "s refuses 3: it has 5."
     send = "s sends m2 to b: Nack."
     full = narrate(session.last(), session.history.at(1))
-    assert full == f"{action} s looks at 3. {reason} {send}"
+    assert full == f"{action} {reason} s has looked at the bid of 3, and is done with it. {send}"
     assert narrate_steps(session, range(2, 3)) == [f"{action} {reason}"]
     assert narrate(session.last()) == f"{action} {send}"  # as saved counterexamples have it
 
 
-@pytest.mark.parametrize(("columns", "quoted"), [(80, [1, 0]), (50, [0, 1]), (30, [0, 0])])
+@pytest.mark.parametrize(("columns", "quoted"), [(80, [1, 0]), (46, [0, 1]), (30, [0, 0])])
 def test_a_trace_quotes_a_reason_where_that_takes_no_further_line(bid, columns, quoted):
     [(_, rows)] = EventTrace(bid(100, "deliver m1"), columns).format_steps(range(2, 3))
     facts = [[*map(plain_text, row.facts)] for row in rows]
-    assert [each.count("doubts 100: that is too much") for each in facts] == quoted
+    assert [each.count("takes 100: that beats 5") for each in facts] == quoted
 
 
 QUESTION = """
