@@ -201,7 +201,7 @@ REASONS = [
     (
         "chain_replication",
         f"crash m; {UPDATED}; run fifo 50",
-        "s3 answers the write of A as the tail, without the master",
+        "s3 answers the write of A: it has reached the tail",
     ),
     (
         "chain_replication",

@@ -128,7 +128,32 @@ def test_an_answer_after_a_forgery_is_not_credited_to_its_request():
     moves = "ask p1 Submit command=A; fire p1 ElectionTimeout; run live 30; "
     moves += "ask p2 Submit command=B; drop Forward p2>p1; forge Forward p2>p1 command=B; finish"
     lines = tell("raft", moves)
-    assert "after the forgery of event 35" in lines[find(lines, "p2's Submit B")]
+    assert "the forgery of event 35 has the same command" in lines[find(lines, "p2's Submit B")]
+
+
+def test_a_forgery_is_not_tied_to_an_unrelated_answer():
+    lines = tell("abd_atomic", "ask w1 Write value=A; forge Query r1>S3 r=(1, 1); finish")
+    assert lines[0] == "w1's Write A: written."
+
+
+def test_the_answer_of_another_node_is_not_taken_for_that_of_the_one_asked():
+    lines = tell("two_phase_commit", "ask c Begin; crash p2; recover p2")
+    assert lines[0] == "c's Begin: decided abort at another node, but not at c."
+
+
+def test_a_wait_that_is_yet_to_come_is_not_stated_as_present():
+    lines = tell("two_phase_commit", "ask c Begin; crash c")
+    assert "Who waits for what, if the run goes on live:" in lines
+
+
+def test_the_forecast_has_the_retransmission_that_makes_up_for_a_loss():
+    lines = tell("paxos", "ask p1 Propose value=A; drop Prepare p1>a1; drop Prepare p1>a2")
+    assert find(lines, "goes on live:$") < find(lines, "p1 resends Prepare")
+
+
+def test_a_recovery_without_the_disk_has_one_row():
+    answer = read(play("paxos", "ask p1 Propose value=A; crash a1; recover a1 amnesia; finish"))
+    assert answer.count("a1 recovers without its disk") == 1
 
 
 def test_an_answer_that_a_fault_has_changed_is_named():

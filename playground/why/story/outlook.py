@@ -16,11 +16,11 @@ from playground.views.grouping import group_by
 from playground.why.phrases import name_nodes
 from playground.why.rows import MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.run import Move
-from playground.why.story.quotes import choose_quotes, list_quotes
+from playground.why.story.quotes import Quote, choose_quotes, list_quotes
 from playground.why.survival.comparison_wording import state_premise
 from playground.why.survival.settling import SETTLING_STEPS
 
-MAX_FORESEEN = 3
+MAX_FORESEEN = 4
 """How many reasons of steps that are yet to come are quoted."""
 
 
@@ -81,14 +81,29 @@ def list_final_waits(sequel: Sequel) -> list[Reason]:
     return list_lasting_waits(Sequel(sequel.last, []) if sequel.is_final else sequel)
 
 
-def describe_outlook(sequel: Sequel) -> Slices[list[Row]]:
-    """Quote the decisive reasons that are yet to come, and the waits that remain."""
+def describe_final_waits(sequel: Sequel) -> list[Row]:
+    """List the waits that remain, under a heading that says if they are yet to come."""
     waits = list_final_waits(sequel)
+    heading = "Who waits for what:"
+    if waits != list_lasting_waits(sequel):
+        heading = f"Who waits for what, {state_premise(sequel.first.world).lower()}:"
+    return [make_heading(heading), *describe_waits(waits)] if waits else []
+
+
+def describe_outlook(sequel: Sequel, earlier: Iterable[Quote]) -> Slices[list[Row]]:
+    """Quote the new kinds of reasons that are yet to come, and the waits that remain.
+
+    Without a pending request, only the decisive reasons of a sequel that settles are news.
+    """
     is_open = any(each.pending for each in sequel.first.requests)
     quotes = yield from list_quotes(sequel.moves if is_open or sequel.is_final else ())
-    news = [each for each in quotes if each.is_decisive]
-    if not news and waits == list_lasting_waits(sequel):
-        return [make_heading("Who waits for what:"), *describe_waits(waits)] if waits else []
-    rows = [cite(None, str(each.reason)) for each in choose_quotes(news, (), MAX_FORESEEN)]
-    rows += describe_waits(waits, "in the end, ")
-    return [make_heading(f"{state_premise(sequel.first.world)}:"), *rows] if rows else []
+    known = {each.reason.kind for each in earlier}
+    quotes = [each for each in quotes if is_open or each.is_decisive]
+    news = [each for each in quotes if each.reason.kind not in known or each.is_answer]
+    if not news:
+        return describe_final_waits(sequel)
+    return [
+        make_heading(f"{state_premise(sequel.first.world)}:"),
+        *(cite(None, str(each.reason)) for each in choose_quotes(news, (), MAX_FORESEEN)),
+        *describe_waits(list_final_waits(sequel), "in the end, "),
+    ]

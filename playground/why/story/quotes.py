@@ -13,6 +13,7 @@ from playground.session.reasons import Reason, list_reasons
 from playground.views.event_text import is_refusal
 from playground.why.run import Move
 from playground.why.survival.responses import takes_over
+from playground.why.survival.run_index import list_outputs
 
 
 class Quote(NamedTuple):
@@ -52,6 +53,7 @@ def choose_quotes(quotes: Sequence[Quote], required: Collection[int], most: int)
 
     Those for the last answer and the last change of leader say how the run ends. Then follows the
     first of each other kind, which says how the protocol responds: decisive ones before the rest.
+    Any room that is left goes to the latest reasons for outputs.
     """
     chosen = {each.reason: each for each in reversed(quotes) if each.step in required}
     answer = next((q for q in reversed(quotes) if q.is_answer), None)
@@ -62,4 +64,8 @@ def choose_quotes(quotes: Sequence[Quote], required: Collection[int], most: int)
         if len(chosen) < most and quote.reason.kind not in kinds:
             chosen[quote.reason] = quote
             kinds.add(quote.reason.kind)
+    for quote in reversed(quotes):  # the same rule may have led to another result later
+        is_new = all(quote.reason.text != each.text for each in chosen)
+        if len(chosen) < most and is_new and list_outputs(quote.move):
+            chosen[quote.reason] = quote
     return [each for each in quotes if chosen.get(each.reason) is each]

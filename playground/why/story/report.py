@@ -16,8 +16,8 @@ from playground.why.rows import Row, make_row
 from playground.why.run import RecordedRun
 from playground.why.story.losses import list_losses
 from playground.why.story.outlook import (
+    describe_final_waits,
     describe_outlook,
-    describe_waits,
     list_final_waits,
     look_ahead,
 )
@@ -58,7 +58,7 @@ def tell_survival(session: Session, run: RecordedRun, fates: Fates) -> Slices[St
     rows = [
         *describe_requests(sequel, fates.each, losses),
         *(yield from Timeline(session, run, quotes).tell(fates.each, losses)),
-        *(yield from describe_outlook(sequel)),
+        *(yield from describe_outlook(sequel, quotes)),
     ]
     if sequel.last.broken == session.state.broken:  # else the results are not what matters
         rows += _describe_replay(sequel.last, fates)
@@ -71,8 +71,7 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
     if found.ended or found.bug or found.cycle:
         return
     if found.stalled:
-        waits = list_final_waits((yield from look_ahead(session, session.state)))
-        found.stated_waits = describe_waits(waits)
+        found.stated_waits = describe_final_waits((yield from look_ahead(session, session.state)))
     quotes = yield from hear_run(found.run, len(found.faults))
     if quotes is not None:
         _, fates = yield from follow_faults(session, found.run)
@@ -109,10 +108,10 @@ def _choose_replay(fates: Fates) -> tuple[str, ReplayComparison | None]:
 
 def _find_other_answer(request: ClientRequest, found: ReplayComparison) -> str:
     """An answer that repeats its request's command is left out: only its slot could differ."""
-    rule = reply_rule(request.reply) if request.reply else None
-    if rule is None or rule.same:
-        return ""
     for pid, (here, there, _) in found.differences.items():
-        if there and here == request.reply and (rule.final or pid == request.pid):
+        rule = reply_rule(there) if there else None
+        if there is None or rule is None or rule.same or here != request.reply:
+            continue
+        if rule.fits(request.input, there) and (rule.final or pid == request.pid):
             return format_reply(there)
     return ""

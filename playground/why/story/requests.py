@@ -5,17 +5,18 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from playground.core.requests import ClientRequest
+from playground.protocol.replies import reply_rule
 from playground.session.waiting import list_unanswered
 from playground.text.english import join_words
 from playground.text.styled_text import Cell
 from playground.views.event_text import event_text
-from playground.views.requests import format_first_reply, request_outcome
-from playground.why.phrases import MAX_NAMES, format_value
+from playground.views.requests import format_first_reply, is_carried_by, request_outcome
+from playground.why.phrases import MAX_NAMES, find_envelope, format_value
 from playground.why.rows import Row, limit_rows, make_row
 from playground.why.story.losses import Loss
 from playground.why.story.outlook import Sequel
 from playground.why.survival.comparison_wording import state_premise
-from playground.why.survival.findings import Fate, NodeReaction
+from playground.why.survival.findings import Fate
 
 MAX_REQUESTS = 6
 
@@ -50,7 +51,7 @@ def describe_requests(sequel: Sequel, fates: Sequence[Fate], losses: Sequence[Lo
         rows.append(make_row(f"{label}: {_abridge([*map(name_request, shared)])}."))
     unsent = [each for each in list_unanswered(state, event_text) if not each.submitted]
     if names := [f"{each.node}'s {each.input}" for each in unsent]:
-        rows.append(make_row(f"Not submitted so far: {_abridge(names)}."))
+        rows.append(make_row(f"Further requests, not submitted so far: {_abridge(names)}."))
     return rows
 
 
@@ -81,12 +82,14 @@ def _describe_outcome(request: ClientRequest, sequel: Sequel, fates: Sequence[Fa
 
 
 def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:
-    """An answer that follows a forgery's effect is no success: it may have the forged value."""
+    """Another node's answer, or one that may be to a forged command, is not yet a success."""
     answer = format_first_reply(request)
-    answered = _find_answer_step(request)
-    for fate in reversed(fates):
-        is_forgery = fate.fault.kind in ("forge", "edit") and fate.outcome != "ignored"
-        reactions = (each for each in fate.findings if isinstance(each, NodeReaction))
-        if is_forgery and any(each.move.step <= answered for each in reactions):
-            return f"{answer}, after the forgery of event {fate.fault.move.step} had arrived", ""
+    for fault in (fate.fault for fate in fates if fate.fault.kind in ("forge", "edit")):
+        forgery = find_envelope(fault)
+        is_earlier = fault.move.step < _find_answer_step(request)
+        if forgery and is_earlier and is_carried_by(request, forgery.message):
+            return f"{answer}; the forgery of event {fault.move.step} has the same command", ""
+    rule = reply_rule(request.reply) if request.reply else None
+    if rule and rule.anywhere and request.pid not in request.replies:
+        return f"{answer} at another node, but not at {request.pid}", ""
     return answer, "good"

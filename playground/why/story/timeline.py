@@ -54,7 +54,8 @@ class Timeline:
 
     def tell(self, fates: Sequence[f.Fate], losses: Sequence[Loss]) -> Slices[list[Row]]:
         for fate in fates:
-            self._add_fault(fate)
+            if not isinstance(fate.fault.move.action, Recover):  # its row is that of a repair
+                self._add_fault(fate)
         for move in self._run.moves:
             if isinstance(move.action, Heal | Recover):
                 yield from self._add_repair(move, fates)
@@ -94,7 +95,8 @@ class Timeline:
         opening = "meanwhile, " if set(waits) <= set(present) else "without a repair, "
         self._add(move, BEFORE, *describe_waits(waits, opening))
         details = _describe_memory(move) + _describe_release(move, fates)
-        self._add(move, EVENT, cite(move.step, (describe_move(move), "good"), details))
+        tag = "warn" if isinstance(move.action, Recover) and move.action.amnesia else "good"
+        self._add(move, EVENT, cite(move.step, (describe_move(move), tag), details))
         self._openings.setdefault(move.step, "")
 
     def _add_loss(self, loss: Loss) -> None:
@@ -119,7 +121,7 @@ class Timeline:
 def _describe_circumstances(fate: f.Fate) -> str:
     """Say what a crash interrupts, that an outage interrupts nothing, or that a loss lasts."""
     if fate.findings and isinstance(lost := fate.findings[0], f.NotReceived):
-        return f", and no other copy reaches {lost.envelope.dst}"
+        return f", and no other copy has reached {lost.envelope.dst}"
     move = fate.fault.move
     world = move.before.world
     if not isinstance(move.action, Crash | Cut) or fate.fault.kind == "crash point":
