@@ -98,7 +98,7 @@ def draw(session, before):
     stage(scene, 120, 24)
     stage(scene, 58, 12)
     describe_selection(session, scene.selection, 118)
-    describe_step(session.last(), before, state, 118)
+    describe_step(session.last(), session.history.at(state.step - 1), state, 118)
     stack_pictures(drawings(session, before, state), 80)
     json.dumps(as_json(session))
     summarize_step(session.last())

@@ -32,8 +32,8 @@ def test_a_harmless_fault_has_its_fate_in_the_text_and_in_json(cli, tmp_path):
     steps = '[[step]]\ndo = ["ask p1 Propose value=A", "drop m1", "finish"]\n'
     path.write_text(f'title = "A loss"\nprotocol = "paxos"\n{steps}')
     ran = cli("why", str(path))
-    assert ran.status == 0 and ran.out.startswith("No property is violated")
-    assert "Others answered without a1" in ran.out
+    assert ran.status == 0 and ran.out.startswith("p1's Propose A: decided A.")
+    assert "without a1, p1 " in ran.out
     report = cli("why", str(path), "--json").json
     [fate] = report["fates"]
     assert report["why"] is None
@@ -52,7 +52,7 @@ def test_bad_input_names_its_cause(cli):
 
 def test_a_request_that_play_reports_as_unanswered_is_explained(cli):
     ran = cli("why", "abd_writer_crash_atomic")
-    assert "Write B at w1 has no answer: w1 crashed." in ran.out and "w1 crashes" in ran.out
+    assert "w1's Write B: no answer; w1 crashed." in ran.out and "w1 crashes" in ran.out
     played, explained = (cli(verb, "abd_writer_crash_atomic", "--json") for verb in ("play", "why"))
     assert explained.json["unanswered"] == played.json["unanswered"] != []
 
