@@ -45,20 +45,21 @@ async def test_the_fate_of_a_harmless_fault_leads_to_its_event_and_opens_again_t
         assert "! why" in d.text()
         await d.command("finish")
         await d.press(WHY)
-        await d.until(lambda: "Others answered without a1" in d.text())
-        await d.press("end", "up", "up", "enter")  # past the experiment's answer and the limit
-        assert "p1 may propose A" in d.text()
+        await d.until(lambda: "without a1, p1 may" in d.text())
+        await d.press("end", *["up"] * 4, "enter")  # past the ending and event 11
+        assert d.step == 6 and "p1 may propose A" in d.text()
         await d.press(WHY)
-        await d.until(lambda: "Others answered without a1" in d.text())
+        await d.until(lambda: "without a1, p1 may" in d.text())
 
 
 @on_screen
 async def test_the_fate_of_a_fault_that_was_undone_is_not_shown_again():
     async with playing("paxos", size=(80, 24)) as d:
         await d.press("x", "x", WHY)
-        await d.until(lambda: "What became of the 2 faults" in d.text())
+        await d.until(lambda: "from p1 to a2 is lost" in d.text())
         await d.press("escape", "u", WHY)
-        await d.until(lambda: "What became of the fault:" in d.text())
+        await d.until(lambda: "from p1 to a1 is lost" in d.text())
+        assert "from p1 to a2 is lost" not in d.text()
 
 
 @on_screen
@@ -119,7 +120,7 @@ async def test_an_unanswered_request_is_explained_although_nothing_has_failed():
     async with playing("abd_writer_crash_atomic", until=99) as d:
         await d.press(WHY)
         await d.until(lambda: d.where == "PickScreen")
-        assert "at w1 has no answer: w1 crashed" in d.text()
+        assert "w1's Write B: no answer; w1 crashed" in d.text()
 
 
 @on_screen
@@ -147,10 +148,10 @@ async def test_after_a_repair_the_list_leads_to_the_ended_block_and_opens_again_
         await d.press("escape")
         await d.command("recover c")
         await d.press("F", WHY)
-        await d.until(lambda: "abort instead of commit" in d.text())
-        await d.press("end", "up", "enter", WHY)
+        await d.until(lambda: "would be: decided commit" in d.text())
+        await d.press("end", "up", "up", "up", "enter", WHY)
         assert d.step == 6
-        await d.until(lambda: "abort instead of commit" in d.text())
-        await d.press("home", "down", "enter", WHY)
+        await d.until(lambda: "would be: decided commit" in d.text())
+        await d.press("home", "down", "down", "enter", WHY)
         await d.until(lambda: "Who waits for what" in d.text())
         assert d.step == 5

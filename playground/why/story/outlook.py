@@ -24,7 +24,7 @@ MAX_FORESEEN = 4
 """How many reasons of steps that are yet to come are quoted."""
 
 
-class Sequel(NamedTuple):
+class Forecast(NamedTuple):
     """The steps that the live schedule takes from the state `first`.
 
     is_final  the nodes have settled, so further steps would change nothing
@@ -39,7 +39,7 @@ class Sequel(NamedTuple):
         return self.moves[-1].after if self.moves else self.first
 
 
-def look_ahead(session: Session, state: State) -> Slices[Sequel]:
+def look_ahead(session: Session, state: State) -> Slices[Forecast]:
     """Go on until the nodes settle, unless a message is held: the schedule would release it."""
     moves: list[Move] = []
 
@@ -47,19 +47,19 @@ def look_ahead(session: Session, state: State) -> Slices[Sequel]:
         moves.append(Move(result.state.step, action, None, before, result))
 
     if any(each.held for each in state.flights.values()):
-        return Sequel(state, moves)
+        return Forecast(state, moves)
     live = SettlingSchedule(session.properties, lambda _: False, session.seed)
     yield from (0 for _ in run_schedule(live, state, session.monitor, SETTLING_STEPS, record))
-    return Sequel(state, moves, is_final=len(moves) < SETTLING_STEPS)
+    return Forecast(state, moves, is_final=len(moves) < SETTLING_STEPS)
 
 
-def list_lasting_waits(sequel: Sequel) -> list[Reason]:
+def list_lasting_waits(forecast: Forecast) -> list[Reason]:
     """Return the first waits of the nodes that never stop waiting, those with a request first."""
-    state = sequel.first
+    state = forecast.first
     asked = {each.pid for each in state.requests if each.pending}
     pids = sorted(state.world.rules.pids, key=lambda pid: pid not in asked)
     waits = {pid: wait for pid in pids if (wait := find_wait(state.world, pid))}
-    for move in sequel.moves:
+    for move in forecast.moves:
         for pid in waits.keys() & {each.pid for each in move.result.step.node_steps}:
             if find_wait(move.after.world, pid) is None:
                 del waits[pid]
@@ -76,34 +76,34 @@ def describe_waits(waits: Iterable[Reason], opening: str = "") -> list[Row]:
     return limit_rows(rows, MAX_NODES)
 
 
-def list_final_waits(sequel: Sequel) -> list[Reason]:
-    """Return the waits in which a sequel settles, or else those that never end in it."""
-    return list_lasting_waits(Sequel(sequel.last, []) if sequel.is_final else sequel)
+def list_final_waits(forecast: Forecast) -> list[Reason]:
+    """Return the waits in which a forecast settles, or else those that never end in it."""
+    return list_lasting_waits(Forecast(forecast.last, []) if forecast.is_final else forecast)
 
 
-def describe_final_waits(sequel: Sequel) -> list[Row]:
+def describe_final_waits(forecast: Forecast) -> list[Row]:
     """List the waits that remain, under a heading that says if they are yet to come."""
-    waits = list_final_waits(sequel)
+    waits = list_final_waits(forecast)
     heading = "Who waits for what:"
-    if waits != list_lasting_waits(sequel):
-        heading = f"Who waits for what, {state_premise(sequel.first.world).lower()}:"
+    if waits != list_lasting_waits(forecast):
+        heading = f"Who waits for what, {state_premise(forecast.first.world).lower()}:"
     return [make_heading(heading), *describe_waits(waits)] if waits else []
 
 
-def describe_outlook(sequel: Sequel, earlier: Iterable[Quote]) -> Slices[list[Row]]:
+def describe_outlook(forecast: Forecast, earlier: Iterable[Quote]) -> Slices[list[Row]]:
     """Quote the new kinds of reasons that are yet to come, and the waits that remain.
 
-    Without a pending request, only the decisive reasons of a sequel that settles are news.
+    Without a pending request, only the decisive reasons of a forecast that settles are news.
     """
-    is_open = any(each.pending for each in sequel.first.requests)
-    quotes = yield from list_quotes(sequel.moves if is_open or sequel.is_final else ())
+    is_open = any(each.pending for each in forecast.first.requests)
+    quotes = yield from list_quotes(forecast.moves if is_open or forecast.is_final else ())
     known = {each.reason.kind for each in earlier}
     quotes = [each for each in quotes if is_open or each.is_decisive]
     news = [each for each in quotes if each.reason.kind not in known or each.is_answer]
     if not news:
-        return describe_final_waits(sequel)
+        return describe_final_waits(forecast)
     return [
-        make_heading(f"{state_premise(sequel.first.world)}:"),
+        make_heading(f"{state_premise(forecast.first.world)}:"),
         *(cite(None, str(each.reason)) for each in choose_quotes(news, (), MAX_FORESEEN)),
-        *describe_waits(list_final_waits(sequel), "in the end, "),
+        *describe_waits(list_final_waits(forecast), "in the end, "),
     ]

@@ -23,7 +23,7 @@ from playground.why.story.outlook import (
 )
 from playground.why.story.quotes import Quote, list_quotes
 from playground.why.story.requests import describe_requests, name_request
-from playground.why.story.timeline import Timeline
+from playground.why.story.timeline import StoryTimeline
 from playground.why.survival.comparison import ReplayComparison
 from playground.why.survival.fates import MAX_REPLAYS, Fates, follow_faults
 
@@ -53,17 +53,17 @@ def tell_survival(session: Session, run: RecordedRun, fates: Fates) -> Slices[St
     quotes = yield from hear_run(run, len(fates.each))
     if quotes is None:
         return None
-    sequel = yield from look_ahead(session, session.state)
+    forecast = yield from look_ahead(session, session.state)
     losses = list_losses(run)
     rows = [
-        *describe_requests(sequel, fates.each, losses),
-        *(yield from Timeline(session, run, quotes).tell(fates.each, losses)),
-        *(yield from describe_outlook(sequel, quotes)),
+        *describe_requests(forecast, fates.each, losses),
+        *(yield from StoryTimeline(session, run, quotes).tell(fates.each, losses)),
+        *(yield from describe_outlook(forecast, quotes)),
     ]
-    if sequel.last.broken == session.state.broken:  # else the results are not what matters
-        rows += _describe_replay(sequel.last, fates)
-    outcomes = {request_outcome(each, sequel.last).fate for each in sequel.last.requests}
-    return Story(rows, sequel.last, "pending" in outcomes and not list_final_waits(sequel))
+    if forecast.last.broken == session.state.broken:  # else the results are not what matters
+        rows += _describe_replay(forecast.last, fates)
+    outcomes = {request_outcome(each, forecast.last).fate for each in forecast.last.requests}
+    return Story(rows, forecast.last, "pending" in outcomes and not list_final_waits(forecast))
 
 
 def add_story(session: Session, found: Explanation) -> Slices[None]:
@@ -75,7 +75,7 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
     quotes = yield from hear_run(found.run, len(found.faults))
     if quotes is not None:
         _, fates = yield from follow_faults(session, found.run)
-        timeline = Timeline(session, found.run, quotes)
+        timeline = StoryTimeline(session, found.run, quotes)
         found.story = yield from timeline.tell(fates, list_losses(found.run))
 
 

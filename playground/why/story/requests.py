@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from playground.core.requests import ClientRequest
 from playground.protocol.replies import reply_rule
+from playground.session.state import State
 from playground.session.waiting import list_unanswered
 from playground.text.english import join_words
 from playground.text.styled_text import Cell
@@ -14,7 +15,7 @@ from playground.views.requests import format_first_reply, is_carried_by, request
 from playground.why.phrases import MAX_NAMES, find_envelope, format_value
 from playground.why.rows import Row, limit_rows, make_row
 from playground.why.story.losses import Loss
-from playground.why.story.outlook import Sequel
+from playground.why.story.outlook import Forecast
 from playground.why.survival.comparison_wording import state_premise
 from playground.why.survival.findings import Fate
 
@@ -25,34 +26,40 @@ def name_request(request: ClientRequest) -> str:
     return f"{request.pid}'s {format_value(request.input)}"
 
 
-def describe_requests(sequel: Sequel, fates: Sequence[Fate], losses: Sequence[Loss]) -> list[Row]:
-    """Return a row for each request. Successful ones share a row if they precede the faults, or if
-    the requests are many.
-    """
-    state = sequel.first
+def describe_requests(
+    forecast: Forecast, fates: Sequence[Fate], losses: Sequence[Loss]
+) -> list[Row]:
+    state = forecast.first
     first_fault = min(fate.fault.move.step for fate in fates)
-    outcomes = [(each, request_outcome(each, state).fate) for each in state.requests]
-    requests = [each for each, outcome in outcomes if outcome != "no reply"]
-    shared = [each for each, outcome in outcomes if outcome == "succeeded"]
-    label = "Answered"
-    if len(requests) <= MAX_REQUESTS:
-        shared = [each for each in shared if _find_answer_step(each) < first_fault]
-        label = "Answered before the first fault"
+    requests = [each for each in state.requests if request_outcome(each, state).fate != "no reply"]
+    label, shared = _choose_shared(requests, state, first_fault)
     lost_at = {each.request.identity: each.end.step for each in losses if each.end}
     rows = []
-    for request in (each for each in requests if each not in shared or not shared[1:]):
+    for request in (each for each in requests if each not in shared):
         when = f" (event {request.step})" if request.step > first_fault else ""
-        outcome = _describe_outcome(request, sequel, fates)
+        outcome = _describe_outcome(request, forecast, fates)
         if request.identity in lost_at:
             outcome = f"lost at event {lost_at[request.identity]}", "bad"
         rows.append(make_row(f"{name_request(request)}{when}: ", outcome, ".", step=request.step))
     rows = limit_rows([*{row.text: row for row in rows}.values()], MAX_REQUESTS)
-    if shared[1:]:
+    if shared:
         rows.append(make_row(f"{label}: {_abridge([*map(name_request, shared)])}."))
     unsent = [each for each in list_unanswered(state, event_text) if not each.submitted]
     if names := [f"{each.node}'s {each.input}" for each in unsent]:
         rows.append(make_row(f"Further requests, not submitted so far: {_abridge(names)}."))
     return rows
+
+
+def _choose_shared(
+    requests: Sequence[ClientRequest], state: State, first_fault: int
+) -> tuple[str, list[ClientRequest]]:
+    """Successes share a labelled row if they precede the faults, or if the requests are many."""
+    shared = [each for each in requests if request_outcome(each, state).fate == "succeeded"]
+    label = "Answered"
+    if len(requests) <= MAX_REQUESTS:
+        shared = [each for each in shared if _find_answer_step(each) < first_fault]
+        label = "Answered before the first fault"
+    return label, shared if shared[1:] else []
 
 
 def _abridge(names: list[str]) -> str:
@@ -64,17 +71,19 @@ def _find_answer_step(request: ClientRequest) -> int:
     return min(each.step for each in request.replies.values())
 
 
-def _describe_outcome(request: ClientRequest, sequel: Sequel, fates: Sequence[Fate]) -> Cell:
-    state = sequel.first
+def _describe_outcome(request: ClientRequest, forecast: Forecast, fates: Sequence[Fate]) -> Cell:
+    state = forecast.first
     outcome = request_outcome(request, state)
     if outcome.fate == "succeeded":
         return _describe_answer(request, fates)
-    later = next((each for each in sequel.last.requests if each.identity == request.identity), None)
+    later = next(
+        (each for each in forecast.last.requests if each.identity == request.identity), None
+    )
     if outcome.fate == "pending" and later and later.reply is not None:
         answer, _ = _describe_answer(later, fates)
         return f"no answer yet. {state_premise(state.world)}: {answer}", "warn"
     if outcome.fate == "pending" and not outcome.obstructed:
-        return "no answer" if sequel.is_final else "no answer yet", "warn"
+        return "no answer" if forecast.is_final else "no answer yet", "warn"
     if outcome.fate == "unknown":
         cause = "crashed" if request.crashed else "stopped waiting when it got another request"
         return f"no answer; {request.pid} {cause}", "warn"

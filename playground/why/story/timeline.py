@@ -42,7 +42,7 @@ BEFORE, EVENT, REASON, RESULT = range(4)
 """The order of the rows about one step."""
 
 
-class Timeline:
+class StoryTimeline:
     def __init__(self, session: Session, run: RecordedRun, quotes: Sequence[Quote]) -> None:
         self._session = session
         self._run = run
@@ -85,15 +85,16 @@ class Timeline:
 
     def _add_repair(self, move: Move, fates: Sequence[f.Fate]) -> Slices[None]:
         """Add a repair, and before it the waits that would not have ended without it."""
-        sequel = yield from look_ahead(self._session, self._session.history.at(move.step - 1))
-        final = {(each.pid, each.kind): each for each in list_final_waits(sequel)}
-        present = list_lasting_waits(sequel)
+        forecast = yield from look_ahead(self._session, self._session.history.at(move.step - 1))
+        final = {(each.pid, each.kind): each for each in list_final_waits(forecast)}
+        present = list_lasting_waits(forecast)
         # A tally that would still grow says less than the one at which the node would be stuck.
         stuck = [final.get((each.pid, each.kind), each) for each in present]
         waits = [each for each in stuck if each not in self._waits]
         self._waits.update(waits)
         opening = "meanwhile, " if set(waits) <= set(present) else "without a repair, "
-        self._add(move, BEFORE, *describe_waits(waits, opening))
+        for row in describe_waits(waits, opening):  # it leads to the state before the repair
+            self._add(move, BEFORE, row._replace(step=move.step - 1))
         details = _describe_memory(move) + _describe_release(move, fates)
         tag = "warn" if isinstance(move.action, Recover) and move.action.amnesia else "good"
         self._add(move, EVENT, cite(move.step, (describe_move(move), tag), details))
