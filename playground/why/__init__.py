@@ -22,14 +22,14 @@ These terms are used throughout. The module on the right has the details.
     rival         the move that a late message had to precede                         races.search
     standstill    the state in which the continuation of a blocked run ends           stall
     repair        a run without the cause of a block                                  waiting
-    fate          what became of a fault that made nothing fail                       survival
+    fate          what became of a fault                                              survival
 """
 
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.answer import Answer, answer_why
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
-from playground.why.survival.report import explain_survival
+from playground.why.story.report import explain_survival
 from playground.why.wording import describe_no_failure
 
 __all__ = [

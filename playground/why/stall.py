@@ -53,7 +53,7 @@ def explain_stall(
     row = found.row
     cut_off = {*list_cut_off(stalled.last)}
     holds_for_others = bool(standstill.stuck) and cut_off.issuperset(standstill.stuck)
-    if row and row.cut_off and (row.is_local or holds_for_others or found.advises_request):
+    if row.cut_off and (row.is_local or holds_for_others or found.advises_request):
         waits = [wait for wait in waits if not cut_off.isdisjoint(wait.pids)]
     if _lacks_only_requests(found):
         down = stalled.last.world.down
@@ -71,7 +71,7 @@ def _lacks_only_requests(found: Explanation) -> bool:
     """
     release = found.release
     if release is None:
-        return found.row is None
+        return False
     by_running = [each for each in release.repeats if each.owner not in release.world.down]
     return len(by_running) == len(release.repairs)
 

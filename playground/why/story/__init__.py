@@ -1,10 +1,13 @@
-"""Tells a run by its faults, and by the reasons that its protocol states.
+"""Tells a run by its faults, and by the reasons that its protocol states, if it states any.
 
     requests  what came of each request
     losses    where a request's command was lost
     timeline  the faults and their repairs, and the reasons that are quoted between them
+    sequels   the step that shows what became of a fault
+    turns     the new leader and the timeouts that no reason explains
     quotes    collects the reasons of some steps, and chooses among them
     outlook   what the nodes would do next, and what they would still wait for
+    contrast  what a replay without the faults would give
     report    puts these together
 
 Each row quotes one node's own sentence, or states a fact that the run has recorded. Nothing is

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from playground.core import World
 from playground.session.live import SettlingSchedule
 from playground.session.long_run import Slices
 from playground.session.reasons import Reason, find_wait
@@ -13,11 +14,11 @@ from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
 from playground.session.verdicts import run_schedule
 from playground.views.grouping import group_by
+from playground.why.analysis import has_program
 from playground.why.phrases import name_nodes
 from playground.why.rows import MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.run import Move
 from playground.why.story.quotes import Quote, choose_quotes, list_quotes
-from playground.why.survival.comparison_wording import state_premise
 from playground.why.survival.settling import SETTLING_STEPS
 
 MAX_FORESEEN = 4
@@ -39,14 +40,19 @@ class Forecast(NamedTuple):
         return self.moves[-1].after if self.moves else self.first
 
 
+def state_premise(world: World) -> str:
+    """Begin a forecast. Unlike `F` on the screen, the live schedule heals no partition."""
+    return "If the run goes on live" + (" without healing" if world.cuts else "")
+
+
 def look_ahead(session: Session, state: State) -> Slices[Forecast]:
-    """Go on until the nodes settle, unless a message is held: the schedule would release it."""
+    """Go on until the nodes settle, unless that would release a held message, or run a program."""
     moves: list[Move] = []
 
     def record(before: State, action: SessionAction, result: Transition) -> None:
         moves.append(Move(result.state.step, action, None, before, result))
 
-    if any(each.held for each in state.flights.values()):
+    if has_program(session) or any(each.held for each in state.flights.values()):
         return Forecast(state, moves)
     live = SettlingSchedule(session.properties, lambda _: False, session.seed)
     yield from (0 for _ in run_schedule(live, state, session.monitor, SETTLING_STEPS, record))

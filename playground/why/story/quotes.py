@@ -12,7 +12,7 @@ from playground.session.long_run import Slices
 from playground.session.reasons import Reason, list_reasons
 from playground.views.event_text import is_refusal
 from playground.why.run import Move
-from playground.why.survival.responses import takes_over
+from playground.why.story.turns import takes_over
 from playground.why.survival.run_index import list_outputs
 
 

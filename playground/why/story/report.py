@@ -2,68 +2,99 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from collections.abc import Sequence
+from typing import Any, NamedTuple
 
-from playground.core.requests import ClientRequest
-from playground.protocol.replies import reply_rule
+from playground.notation.property_names import quote_title, short_titles
 from playground.session.long_run import Slices
-from playground.session.reasons import list_waiters, may_speak
 from playground.session.session import Session
 from playground.session.state import State
-from playground.views.requests import format_reply, request_outcome
+from playground.session.waiting import list_unanswered
+from playground.text.styled_text import plain_text
+from playground.why.analysis import MAX_STEPS
 from playground.why.explanation import Explanation
+from playground.why.phrases import describe_faults
 from playground.why.rows import Row, make_row
-from playground.why.run import RecordedRun
+from playground.why.run import read_run
+from playground.why.story.contrast import describe_contrast
 from playground.why.story.losses import list_losses
 from playground.why.story.outlook import (
     describe_final_waits,
     describe_outlook,
-    list_final_waits,
     look_ahead,
+    state_premise,
 )
-from playground.why.story.quotes import Quote, list_quotes
-from playground.why.story.requests import describe_requests, name_request
+from playground.why.story.quotes import list_quotes
+from playground.why.story.requests import describe_requests
 from playground.why.story.timeline import StoryTimeline
-from playground.why.survival.comparison import ReplayComparison
-from playground.why.survival.fates import MAX_REPLAYS, Fates, follow_faults
+from playground.why.survival.fates import find_fates, follow_faults
+from playground.why.survival.findings import Fate
+from playground.why.wording import NO_FAILURE, describe_unknown
 
 
-class Story(NamedTuple):
-    """The rows of a run in which nothing fails, and the state in which it would settle.
+class Survival(NamedTuple):
+    """The story of a run in which nothing fails. It has no rows if there is nothing to explain.
 
-    has_gap  a request stays pending there, and no node says what it waits for
+    fates  each with the row that says what became of its fault, although a long story omits some
     """
 
     rows: list[Row]
-    settled: State
-    has_gap: bool
+    fates: list[tuple[Fate, Row]]
+
+    def list_fates_as_json(self) -> list[dict[str, Any]]:
+        return [
+            {
+                "step": fate.fault.move.step,
+                "kind": fate.fault.kind,
+                "text": describe_faults([fate.fault]),
+                "outcome": fate.outcome,
+                "sentence": plain_text(row.text[1:]),  # the first cell is the margin
+                "seen_at": fate.step,
+            }
+            for fate, row in self.fates
+        ]
 
 
-def hear_run(run: RecordedRun, fault_count: int) -> Slices[list[Quote] | None]:
-    """Return a run's reasons, or None if its protocol states none, or its faults are too many."""
-    if not 0 < fault_count <= MAX_REPLAYS:
-        return None
+def explain_survival(
+    session: Session, earlier: Sequence[Row] = (), verdict: str = ""
+) -> Slices[Survival]:
+    """Tell a run in which nothing fails now, or only what the `verdict` says.
+
+    The `earlier` rows tell of a block that has ended.
+    """
+    state = session.state
+    if not (state.has_faults or state.world.corrupt or list_unanswered(state) or earlier):
+        return Survival([], [])
+    forecast = yield from look_ahead(session, state)
+    ending = _describe_coming_violation(session, forecast.last)
+    ending = ending or make_row(verdict or describe_unknown(session) or NO_FAILURE)
+    if state.step > MAX_STEPS:
+        limit = make_row((f"Only a run of up to {MAX_STEPS:,} events is told.", "dim"))
+        return Survival([*describe_requests(forecast, (), ()), limit, *earlier, ending], [])
+    run = yield from read_run(session, state.step)
+    fates = yield from find_fates(session, run)
     quotes = yield from list_quotes(run.moves)
-    world = run.last.world
-    speakers = (node for pid, node in world.nodes.items() if may_speak(world, pid))
-    return quotes if quotes or any(any(list_waiters(node)) for node in speakers) else None
-
-
-def tell_survival(session: Session, run: RecordedRun, fates: Fates) -> Slices[Story | None]:
-    quotes = yield from hear_run(run, len(fates.each))
-    if quotes is None:
-        return None
-    forecast = yield from look_ahead(session, session.state)
     losses = list_losses(run)
+    timeline = StoryTimeline(session, run, quotes, fates.each)
+    is_harmless = forecast.last.broken == state.broken  # else the results are not what matters
     rows = [
         *describe_requests(forecast, fates.each, losses),
-        *(yield from StoryTimeline(session, run, quotes).tell(fates.each, losses)),
+        *(yield from timeline.tell(losses)),
         *(yield from describe_outlook(forecast, quotes)),
+        *(describe_contrast(fates) if is_harmless else ()),
+        *earlier,
+        ending,
     ]
-    if forecast.last.broken == session.state.broken:  # else the results are not what matters
-        rows += _describe_replay(forecast.last, fates)
-    outcomes = {request_outcome(each, forecast.last).fate for each in forecast.last.requests}
-    return Story(rows, forecast.last, "pending" in outcomes and not list_final_waits(forecast))
+    return Survival(rows, [(fate, timeline.sum_up(fate)) for fate in fates.each])
+
+
+def _describe_coming_violation(session: Session, settled: State) -> Row | None:
+    """Warn of a violation that is yet to come, since "no property is violated" would hide it."""
+    for each in settled.list_alarms():
+        if each.step > session.state.step and each.property not in session.given_up:
+            title = quote_title(short_titles(session.properties)[each.property])
+            return make_row((f"{state_premise(session.world)}, it violates {title}.", "warn"))
+    return None
 
 
 def add_story(session: Session, found: Explanation) -> Slices[None]:
@@ -72,46 +103,8 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
         return
     if found.stalled:
         found.stated_waits = describe_final_waits((yield from look_ahead(session, session.state)))
-    quotes = yield from hear_run(found.run, len(found.faults))
-    if quotes is not None:
-        _, fates = yield from follow_faults(session, found.run)
-        timeline = StoryTimeline(session, found.run, quotes)
-        found.story = yield from timeline.tell(fates, list_losses(found.run))
-
-
-def _describe_replay(settled: State, fates: Fates) -> list[Row]:
-    """Say whether the faults have changed an answer, if a replay shows that."""
-    without, found = _choose_replay(fates)
-    if found is None:
-        return []
-    if not found.differences:
-        nodes = "the running nodes" if found.world.down else "the nodes"
-        return [make_row(f"Without {without}, {nodes} would get the same results.")]
-    for request in settled.requests:
-        if other := _find_other_answer(request, found):
-            name = name_request(request)
-            return [make_row(f"Without {without}, the answer to {name} would be: {other}.")]
-    return []
-
-
-def _choose_replay(fates: Fates) -> tuple[str, ReplayComparison | None]:
-    """Prefer the replay without any fault. There is none if only one of them may matter."""
-    if fates.together:
-        return "the faults", fates.together
-    compared = [fate for fate in fates.each if fate.comparison]
-    if len(compared) != 1:
-        return "", None
-    [fate] = compared
-    which = f" at event {fate.fault.move.step}" if fates.each[1:] else ""
-    return f"the fault{which}", fate.comparison
-
-
-def _find_other_answer(request: ClientRequest, found: ReplayComparison) -> str:
-    """An answer that repeats its request's command is left out: only its slot could differ."""
-    for pid, (here, there, _) in found.differences.items():
-        rule = reply_rule(there) if there else None
-        if there is None or rule is None or rule.same or here != request.reply:
-            continue
-        if rule.fits(request.input, there) and (rule.final or pid == request.pid):
-            return format_reply(there)
-    return ""
+    quotes = yield from list_quotes(found.run.moves)
+    _, fates = yield from follow_faults(session, found.run)
+    timeline = StoryTimeline(session, found.run, quotes, fates)
+    needed = {fault.move.step for fault in found.culprits}
+    found.story = yield from timeline.tell(list_losses(found.run), needed)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from playground.core.client_programs import required_inputs
 from playground.core.requests import ClientRequest
 from playground.protocol.replies import reply_rule
 from playground.session.state import State
@@ -15,8 +16,7 @@ from playground.views.requests import format_first_reply, is_carried_by, request
 from playground.why.phrases import MAX_NAMES, find_envelope, format_value
 from playground.why.rows import Row, limit_rows, make_row
 from playground.why.story.losses import Loss
-from playground.why.story.outlook import Forecast
-from playground.why.survival.comparison_wording import state_premise
+from playground.why.story.outlook import Forecast, state_premise
 from playground.why.survival.findings import Fate
 
 MAX_REQUESTS = 6
@@ -30,7 +30,7 @@ def describe_requests(
     forecast: Forecast, fates: Sequence[Fate], losses: Sequence[Loss]
 ) -> list[Row]:
     state = forecast.first
-    first_fault = min(fate.fault.move.step for fate in fates)
+    first_fault = min((fate.fault.move.step for fate in fates), default=state.step + 1)
     requests = [each for each in state.requests if request_outcome(each, state).fate != "no reply"]
     label, shared = _choose_shared(requests, state, first_fault)
     lost_at = {each.request.identity: each.end.step for each in losses if each.end}
@@ -83,7 +83,8 @@ def _describe_outcome(request: ClientRequest, forecast: Forecast, fates: Sequenc
         answer, _ = _describe_answer(later, fates)
         return f"no answer yet. {state_premise(state.world)}: {answer}", "warn"
     if outcome.fate == "pending" and not outcome.obstructed:
-        return "no answer" if forecast.is_final else "no answer yet", "warn"
+        is_owed = required_inputs(forecast.last.world)  # such as the release of a lock
+        return "no answer" if forecast.is_final and not is_owed else "no answer yet", "warn"
     if outcome.fate == "unknown":
         cause = "crashed" if request.crashed else "stopped waiting when it got another request"
         return f"no answer; {request.pid} {cause}", "warn"

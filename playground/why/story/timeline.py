@@ -6,16 +6,16 @@ message, met the faulty one, recovered, or gave up the last copy of a request.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
 from itertools import islice
 from operator import itemgetter
 
-from playground.core import Crash, Cut, Heal, Recover
+from playground.core import Crash, Cut, Envelope, Heal, Recover
 from playground.protocol.role import variables
 from playground.session.long_run import Slices
 from playground.session.reasons import Reason, find_wait
 from playground.session.session import Session
-from playground.text.english import join_words
 from playground.text.layer_names import name_field
 from playground.why.phrases import describe_faults, describe_move, name_nodes
 from playground.why.rows import Row, cite, make_heading
@@ -29,98 +29,163 @@ from playground.why.story.outlook import (
 )
 from playground.why.story.quotes import Quote, choose_quotes
 from playground.why.story.requests import name_request
+from playground.why.story.sequels import count_kinds, describe_sequel, name_kinds
+from playground.why.story.turns import find_new_leader, list_timeouts
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
-from playground.why.survival.wording import MESSAGE_NOUNS, describe_findings, describe_response
 
 MAX_QUOTES = 7
 """With a fault, its repair and two requests, an answer then has about a dozen lines."""
 
+EDGE_FAULTS = 4
+"""Of many faults, this number of the first and of the last are told."""
+
 MAX_FIELDS = 4
 
-BEFORE, EVENT, REASON, RESULT = range(4)
+BEFORE, EVENT, SEQUEL, REASON, RESULT = range(5)
 """The order of the rows about one step."""
 
 
 class StoryTimeline:
-    def __init__(self, session: Session, run: RecordedRun, quotes: Sequence[Quote]) -> None:
+    def __init__(
+        self, session: Session, run: RecordedRun, quotes: Sequence[Quote], fates: Sequence[f.Fate]
+    ) -> None:
         self._session = session
         self._run = run
         self._quotes = quotes
-        self._explained = {each.step for each in quotes}
-        self._entries: list[tuple[tuple[int, int], Row]] = []
-        self._openings: dict[int, str] = {}  # by step, the words before a required reason
-        self._waits: set[Reason] = set()  # those that have been quoted
+        self._fates = fates
+        self._first_quotes = {each.step: each for each in reversed(quotes)}
+        self._released = defaultdict[int, list[Envelope]](list)  # by the step of their repair
+        for end in (each for fate in fates for each in _list_repairs(fate)):
+            self._released[end.move.step] += map(read_envelope, end.released)
+        self._entries: dict[tuple[int, int], list[Row]] = {}
+        self._required: set[int] = set()  # the steps whose reasons are quoted in any case
+        self._told: set[Reason] = set()  # the waits and the reasons that have been quoted
 
-    def tell(self, fates: Sequence[f.Fate], losses: Sequence[Loss]) -> Slices[list[Row]]:
+    def tell(self, losses: Sequence[Loss], needed: Collection[int] = ()) -> Slices[list[Row]]:
+        """Return the rows, in the order of the run. No fault at a `needed` step is left out."""
+        fates, gap = self._choose_fates(needed)
         for fate in fates:
-            if not isinstance(fate.fault.move.action, Recover):  # its row is that of a repair
-                self._add_fault(fate)
+            self._add_fault(fate)
+        ends = {each.step for fate in fates for each in _list_repairs(fate)}
         for move in self._run.moves:
-            if isinstance(move.action, Heal | Recover):
-                yield from self._add_repair(move, fates)
+            is_repair = isinstance(move.action, Heal | Recover) and move.step not in gap
+            if is_repair or move.step in ends:
+                yield from self._add_repair(move)
         for loss in losses:
             self._add_loss(loss)
-        self._add_reasons(min(fate.fault.move.step for fate in fates))
-        rows = [row for _, row in sorted(self._entries, key=itemgetter(0))]
-        return [make_heading("What happened, and why:"), *rows]
+        first_fault = min((fate.fault.move.step for fate in self._fates), default=0)
+        self._add_reasons(first_fault)
+        if self._fates:
+            yield from self._add_turns(first_fault)
+        rows = [row for _, rows in sorted(self._entries.items(), key=itemgetter(0)) for row in rows]
+        heading = "What happened, and why:" if self._quotes else "What happened:"
+        return [make_heading(heading), *rows] if rows else []
 
-    def _add(self, move: Move, place: int, *rows: Row) -> None:
-        self._entries += [((move.step, place), row) for row in rows]
+    def sum_up(self, fate: f.Fate) -> Row:
+        """Return the first row that follows from a fault, or else the row of the fault itself."""
+        repairs = [self._describe_repair(each.move) for each in _list_repairs(fate)]
+        return [*self._list_sequels(fate), *repairs, self._describe_fault(fate)][0]
+
+    def _add(self, step: int, place: int, *rows: Row) -> None:
+        """Several faults may lead to the same row."""
+        entries = self._entries.setdefault((step, place), [])
+        entries += [row for row in rows if row not in entries]
+
+    def _choose_fates(self, needed: Collection[int]) -> tuple[Sequence[f.Fate], range]:
+        """Return the faults to tell, and the steps over which a row only counts the others."""
+        inner = (fate.fault.move.step for fate in self._fates[EDGE_FAULTS:-EDGE_FAULTS])
+        omitted = {step for step in inner if step not in needed}
+        if len(omitted) < 2:  # the count would take the place of a single fault
+            return self._fates, range(0)
+        text = f"… {len(omitted):,} more faults, up to event {max(omitted)}"
+        self._add(min(omitted), EVENT, cite(min(omitted), (text, "dim")))
+        told = [fate for fate in self._fates if fate.fault.move.step not in omitted]
+        return told, range(min(omitted), self._fates[-EDGE_FAULTS].fault.move.step)
 
     def _add_fault(self, fate: f.Fate) -> None:
-        """Add a fault and what became of it, unless a reason says that."""
-        move = fate.fault.move
-        fault = (describe_faults([fate.fault]), "warn")
-        self._add(move, EVENT, cite(move.step, fault, _describe_circumstances(fate)))
-        step, opening = _find_reaction(fate)
-        if step in self._explained:
-            self._openings.setdefault(step, opening)
-        elif sentence := describe_findings(fate._replace(findings=(*_list_untold(fate),))):
-            self._add(move, EVENT, cite(None, sentence))
-        if response := fate.response:
-            steps = {each.step for each in (response.timeout, response.takeover) if each}
-            if steps.isdisjoint(self._explained):
-                self._add(move, EVENT, cite(None, describe_response(response, "this fault")))
+        step = fate.fault.move.step
+        self._add(step, EVENT, self._describe_fault(fate))
+        for row in self._list_sequels(fate):
+            self._add(row.step or step, SEQUEL, row)
+        for finding in fate.findings:
+            sequel = describe_sequel(fate, finding)
+            if sequel and sequel.opening and sequel.step in self._first_quotes:
+                self._told.add(self._first_quotes[sequel.step].reason)
+                self._required.add(sequel.step)
 
-    def _add_repair(self, move: Move, fates: Sequence[f.Fate]) -> Slices[None]:
+    def _describe_fault(self, fate: f.Fate) -> Row:
+        move = fate.fault.move
+        if isinstance(move.action, Recover):
+            return self._describe_repair(move)
+        setting = _describe_setting(fate, is_first=fate is self._fates[0])
+        return cite(move.step, (describe_faults([fate.fault]), "warn"), setting)
+
+    def _list_sequels(self, fate: f.Fate) -> Iterator[Row]:
+        for finding in fate.findings:
+            if sequel := describe_sequel(fate, finding):
+                quote = self._first_quotes.get(sequel.step or 0) if sequel.opening else None
+                text = str(quote.reason) if quote else sequel.text
+                yield cite(sequel.step, (sequel.opening, "dim"), text)
+
+    def _add_repair(self, move: Move) -> Slices[None]:
         """Add a repair, and before it the waits that would not have ended without it."""
+        self._add(move.step, EVENT, self._describe_repair(move))
+        self._required.add(move.step)
+        before = move.before.world
+        if not any(find_wait(before, pid) for pid in before.rules.pids):
+            return
         forecast = yield from look_ahead(self._session, self._session.history.at(move.step - 1))
         final = {(each.pid, each.kind): each for each in list_final_waits(forecast)}
         present = list_lasting_waits(forecast)
         # A tally that would still grow says less than the one at which the node would be stuck.
         stuck = [final.get((each.pid, each.kind), each) for each in present]
-        waits = [each for each in stuck if each not in self._waits]
-        self._waits.update(waits)
+        waits = [each for each in stuck if each not in self._told]
+        self._told.update(waits)
         opening = "meanwhile, " if set(waits) <= set(present) else "without a repair, "
         for row in describe_waits(waits, opening):  # it leads to the state before the repair
-            self._add(move, BEFORE, row._replace(step=move.step - 1))
-        details = _describe_memory(move) + _describe_release(move, fates)
+            self._add(move.step, BEFORE, row._replace(step=move.step - 1))
+
+    def _describe_repair(self, move: Move) -> Row:
+        details = _describe_memory(move) + _describe_release(self._released[move.step])
         tag = "warn" if isinstance(move.action, Recover) and move.action.amnesia else "good"
-        self._add(move, EVENT, cite(move.step, (describe_move(move), tag), details))
-        self._openings.setdefault(move.step, "")
+        return cite(move.step, (describe_move(move), tag), details)
 
     def _add_loss(self, loss: Loss) -> None:
-        for move in filter(None, (loss.given_up, loss.end)):
-            self._openings.setdefault(move.step, "")
+        self._required.update(move.step for move in (loss.given_up, loss.end) if move)
         if loss.end:
             text = f"{name_request(loss.request)} is lost: {loss.describe_end()}"
-            self._add(loss.end, RESULT, cite(loss.end.step, (text, "bad")))
+            self._add(loss.end.step, RESULT, cite(loss.end.step, (text, "bad")))
 
     def _add_reasons(self, first_fault: int) -> None:
         """The last reason before the faults says how far the protocol had come."""
         earlier = [each for each in self._quotes if each.step < first_fault]
         later = self._quotes[len(earlier) :]
-        chosen = choose_quotes(later, self._openings, MAX_QUOTES)
+        chosen = choose_quotes(later, self._required, MAX_QUOTES)
         if len(chosen) < MAX_QUOTES:
             chosen += islice((each for each in reversed(earlier) if each.is_decisive), 1)
         for move, reason in chosen:
-            opening = (self._openings.pop(move.step, ""), "dim")
-            self._add(move, REASON, cite(move.step, opening, str(reason)))
+            if reason not in self._told:
+                self._add(move.step, REASON, cite(move.step, str(reason)))
+
+    def _add_turns(self, first_fault: int) -> Slices[None]:
+        moves = self._run.moves
+        timeouts = list_timeouts(moves, first_fault, {each.reason.pid for each in self._quotes})
+        told = {step for step, _ in self._entries}
+        for step, text, _ in timeouts:
+            if step and step not in told:
+                self._add(step, REASON, cite(step, text))
+        for step, text, _ in (yield from find_new_leader(moves, first_fault)):
+            if step and step not in self._first_quotes:
+                self._add(step, RESULT, cite(step, text))
 
 
-def _describe_circumstances(fate: f.Fate) -> str:
-    """Say what a crash interrupts, that an outage interrupts nothing, or that a loss lasts."""
+def _list_repairs(fate: f.Fate) -> list[f.Repaired]:
+    return [each for each in fate.findings if isinstance(each, f.Repaired)]
+
+
+def _describe_setting(fate: f.Fate, is_first: bool) -> str:
+    """Say what a crash interrupts, that the first fault meets idle nodes, or that a loss lasts."""
     if fate.findings and isinstance(lost := fate.findings[0], f.NotReceived):
         return f", and no other copy has reached {lost.envelope.dst}"
     move = fate.fault.move
@@ -131,35 +196,18 @@ def _describe_circumstances(fate: f.Fate) -> str:
         return f" while it {wait.text}"
     requests = move.before.requests
     is_idle = not any(find_wait(world, pid) for pid in world.rules.pids)
-    if is_idle and requests and all(each.reply is not None for each in requests):
+    if is_first and is_idle and requests and all(each.reply is not None for each in requests):
         return ", when every request so far has its answer"
     return ""
-
-
-def _find_reaction(fate: f.Fate) -> tuple[int, str]:
-    """Return the step that shows what became of a fault, or 0, with the words that say so."""
-    match fate.findings:
-        case (f.OthersAnswered(absent=absent, heard=heard), *_):
-            return heard[-1].step, f"without {absent}, "
-        case (f.OthersSent(heard=heard), *_):
-            return heard[-1].step, "without the lost message, "
-        case (f.NodeReaction(move=move), *_):
-            return move.step, f"on {MESSAGE_NOUNS[fate.fault.kind]}, "
-    return 0, ""
-
-
-def _list_untold(fate: f.Fate) -> Iterator[f.AnyFinding]:
-    """Yield the findings that need a sentence. Other rows have a repair and a lasting loss."""
-    for finding in fate.findings:
-        is_idle = isinstance(finding, f.StillActive) and not finding.blocked
-        if not (is_idle or isinstance(finding, f.Repaired | f.NotReceived)):
-            yield finding
 
 
 def _describe_memory(move: Move) -> str:
     if not isinstance(move.action, Recover) or move.action.amnesia:
         return ""
-    fields = variables(move.after.world.nodes[move.action.pid], hidden=True)
+    node = move.after.world.nodes[move.action.pid]
+    if node._is_program:
+        return ""
+    fields = variables(node, hidden=True)
     stable = [*dict.fromkeys(name_field(name) for name, _, is_stable in fields if is_stable)]
     if not stable:
         return " in its initial state: it keeps nothing on disk"
@@ -167,13 +215,10 @@ def _describe_memory(move: Move) -> str:
     return f" with only its disk{listed}"
 
 
-def _describe_release(move: Move, fates: Sequence[f.Fate]) -> str:
+def _describe_release(envelopes: Sequence[Envelope]) -> str:
     """Name the messages that had waited for a repair, and that have changed a node since."""
-    ends = (each for fate in fates for each in fate.findings if isinstance(each, f.Repaired))
-    arrivals = [arrival for end in ends if end.move is move for arrival in end.released]
-    envelopes = [*map(read_envelope, arrivals)]
     if not envelopes:
         return ""
-    kinds = [*dict.fromkeys(type(each.message).__name__ for each in envelopes)]
-    verb = "reach" if kinds[1:] else "reaches"
-    return f"; the delayed {join_words(kinds)} then {verb} {name_nodes(e.dst for e in envelopes)}"
+    verb = "reach" if count_kinds(envelopes) > 1 else "reaches"
+    receivers = name_nodes(each.dst for each in envelopes)
+    return f"; the delayed {name_kinds(envelopes)} then {verb} {receivers}"

@@ -20,8 +20,7 @@ from playground.protocol import Message, Output, Pid
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Path
 from playground.session.long_run import Slices
-from playground.session.state import InFlightMessage, Made
-from playground.session.transitions import EditInFlight, MessageAction
+from playground.session.state import InFlightMessage
 from playground.why.run import START, Move, RecordedRun, ReplayedStep, Route, route_of, trace_causes
 
 MAX_SCANNED = 200
@@ -87,18 +86,11 @@ def _is_retraction(move: Move) -> bool:
     return isinstance(move.action, Ask) and isinstance(move.action.input, Clear)
 
 
-def _is_removal(move: Move) -> bool:
-    is_drop = isinstance(move.action, MessageAction) and move.action.verb == "drop"
-    return is_drop or isinstance(move.action, EditInFlight)
-
-
 class RunIndex:
     """The index of a run. `index_run` fills it.
 
     sent_at     by number, the move in which a node sent the message; START for the initial state
     deliveries  by number, the arrivals of a message and its duplicates
-    made        by number, how a message that no node has sent came about
-    removals    by number, the last move that lost or edited a copy of the message
     intakes     by intake, the arrivals that were handled, whether or not a node had sent them
     repeats     by sender and content, the arrivals of sent messages
     relays      by content, the arrivals of messages that a node sent on receiving an equal one
@@ -117,8 +109,6 @@ class RunIndex:
         self._roots = trace_causes(run.moves)
         self.sent_at = {flight.number: START for flight in run.first.flights.values()}
         self.deliveries: dict[int, list[int]] = defaultdict(list)
-        self.made: dict[int, Made] = {}
-        self.removals: dict[int, Move] = {}
         self.intakes: dict[Intake, list[int]] = defaultdict(list)
         self.repeats: dict[tuple[Pid, Content], list[int]] = defaultdict(list)
         self.relays: dict[Content, list[int]] = defaultdict(list)
@@ -152,10 +142,6 @@ class RunIndex:
         move = self.moves[index]
         if move.result.step.node_steps:
             self.sent_at |= {flight.number: index for flight in self.list_sent(index)}
-        else:
-            self.made |= {f.number: f.made for f in self.list_sent(index) if f.made != "copy"}
-        if move.flight and _is_removal(move):
-            self.removals[move.flight.number] = move
         if move.delivered and move.flight:
             self._add_arrival(index, move.flight)
         if isinstance(move.action, Recover | Heal) or _is_retraction(move):

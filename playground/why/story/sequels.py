@@ -1,0 +1,153 @@
+"""Puts into words what a run has recorded about a fault."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import islice
+from typing import NamedTuple, assert_never
+
+from playground.core import Crash, Envelope
+from playground.protocol import Pid
+from playground.session.step_record import describe_rejection
+from playground.text.english import join_words
+from playground.text.layer_names import name_variable
+from playground.why.facts import list_changes
+from playground.why.faults import Fault
+from playground.why.phrases import describe_cause, format_value, name_nodes
+from playground.why.rows import MAX_DIFFERENCES
+from playground.why.run import Move
+from playground.why.survival import findings as f
+from playground.why.survival.run_index import list_outputs, read_envelope
+
+MESSAGE_NOUNS = {
+    "duplicate": "the extra copy",
+    "forge": "the forgery",
+    "edit": "the edited message",
+    "replay": "the replayed message",
+    "reorder": "the early message",
+    "detector": "the report",
+}
+"""By the kind of a fault, what a node reacts to."""
+
+
+class Sequel(NamedTuple):
+    """A recorded fact about a fault. Without a `step`, it is about the end of the run.
+
+    opening  words that tie it to the fault; with them, a node's reason may replace the `text`
+    """
+
+    step: int | None
+    text: str
+    opening: str = ""
+
+
+def describe_sequel(fate: f.Fate, finding: f.AnyFinding) -> Sequel | None:
+    """Return None for a finding that has no row of its own: a repair, or a loss that lasts."""
+    fault, step = fate.fault, finding.step
+    match finding:
+        case f.Repaired() | f.NotReceived():
+            return None
+        case f.Received(arrival=arrival):  # which may precede the loss
+            envelope = read_envelope(arrival)
+            copy = f"another copy of this {name_kinds([envelope])}"
+            return Sequel(None, f"{envelope.dst} gets {copy} at event {step}")
+        case f.SentAgain() | f.Relayed():
+            return Sequel(step, _describe_replacement(finding))
+        case f.OthersAnswered(absent=absent, heard=heard):
+            return Sequel(step, _describe_stand_ins(heard), f"without {absent}, ")
+        case f.OthersSent(heard=heard):
+            return Sequel(step, _describe_stand_ins(heard), "without the lost message, ")
+        case f.NodeReaction():
+            return Sequel(step, _describe_reaction(finding), f"on {MESSAGE_NOUNS[fault.kind]}, ")
+        case f.Rejected() | f.InFlight() | f.Vanished():
+            return Sequel(step, _describe_miss(fault, finding))
+        case f.StillActive(blocked=blocked):
+            is_news = blocked and finding is fate.findings[0]  # not after the nodes that stood in
+            return Sequel(step, _describe_active(fault, blocked)) if is_news else None
+        case f.NeverTriggered(pid=pid):
+            is_crash = isinstance(fault.move.action, Crash)
+            rest = "has not reached this crash point" if is_crash else "itself behaves as before"
+            return Sequel(step, f"{pid} {rest}")
+        case _:
+            assert_never(finding)
+
+
+def name_kinds(envelopes: Iterable[Envelope]) -> str:
+    return join_words(dict.fromkeys(type(each.message).__name__ for each in envelopes))
+
+
+def count_kinds(envelopes: Iterable[Envelope]) -> int:
+    return len({type(each.message) for each in envelopes})
+
+
+def describe_effects(move: Move) -> str:
+    """Say, for example, "sends Accept to a1 and a2, and outputs Decided A", or return ""."""
+    sent = move.result.step.sent
+    receivers = f" to {name_nodes(each.dst for each in sent)}" if count_kinds(sent) == 1 else ""
+    effects = [f"sends {name_kinds(sent)}{receivers}"] if sent else []
+    effects += [f"outputs {format_value(output)}" for _, output in list_outputs(move)[:1]]
+    return ", and ".join(effects)
+
+
+def _describe_replacement(finding: f.SentAgain | f.Relayed) -> str:
+    envelope = read_envelope(finding.arrival)
+    src, dst, kind = envelope.src, envelope.dst, name_kinds([envelope])
+    if isinstance(finding, f.Relayed):
+        return f"{dst} gets the lost {kind} from {src}, which relays it"
+    if finding.is_equal:
+        cause = describe_cause(finding.sending, src)
+        return f"{src} sends {kind} again ({cause}), and this time {dst} receives it"
+    return f"{src} sends a later {format_value(envelope.message)}, which {dst} receives"
+
+
+def _describe_stand_ins(heard: tuple[Move, ...]) -> str:
+    envelopes = [*map(read_envelope, heard)]
+    senders = name_nodes(each.src for each in envelopes)
+    got = f"{envelopes[0].dst} has {name_kinds(envelopes)} from {senders}"
+    return f"{got}; it {describe_effects(heard[-1])}"
+
+
+def _describe_reaction(reaction: f.NodeReaction) -> str:
+    pid, move = reaction.pid, reaction.move
+    if pid in move.after.world.down:
+        return f"{pid} crashes"
+    if effects := describe_effects(move):
+        return f"{pid} {effects}"
+    if reaction.is_changed is not False:  # the state of a program is unknown
+        return f"{pid} {_describe_changes(move, pid) or 'sends nothing'}"
+    return f"{pid} only updates its timers" if reaction.has_set_timers else f"{pid} does nothing"
+
+
+def _describe_changes(move: Move, pid: Pid) -> str:
+    """Name the first variables that a move has set, as in "sets promised to 2", or return ""."""
+    world = move.after.world
+    changes = join_words(
+        f'"{name_variable(world.nodes[pid], each.dotted)}" to {format_value(value)}'
+        for each, _, value in islice(list_changes(move.before.world, world), MAX_DIFFERENCES)
+    )
+    return f"sets {changes}" if changes else ""
+
+
+def _describe_miss(fault: Fault, finding: f.Rejected | f.InFlight | f.Vanished) -> str:
+    """Say why a message has had no effect."""
+    noun = MESSAGE_NOUNS[fault.kind]
+    match finding:
+        case f.Rejected(arrival=arrival):
+            envelope = read_envelope(arrival)
+            if arrival.result.step.discarded:
+                return f"{envelope.dst} discards {noun}: its handler fails on it"
+            reason = describe_rejection(envelope, arrival.before.world.rules.model.auth)
+            return f"{envelope.dst} rejects {noun}: {reason}"
+        case f.InFlight(envelope=envelope, is_down=True):
+            return f"{noun} waits for {envelope.dst}, which is down"
+        case f.InFlight(envelope=envelope):
+            return f"{noun} has not reached {envelope.dst} yet"
+    return f"{noun} never arrives"
+
+
+def _describe_active(fault: Fault, blocked: tuple[Envelope, ...]) -> str:
+    is_mixed = count_kinds(blocked) > MAX_DIFFERENCES
+    what = f"{len(blocked):,} messages" if is_mixed else name_kinds(blocked)
+    if isinstance(action := fault.move.action, Crash):
+        return f"{action.pid} is still down, with {what} waiting for it"
+    return f"links are still cut, and hold up {what}"

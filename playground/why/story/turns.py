@@ -1,0 +1,73 @@
+"""Finds the last new leader and the first timeouts after a fault, and says what happens in them.
+
+A report of the failure detector counts as a timeout, since it stands for one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable, Sequence
+
+from playground.core import Ask, Fire
+from playground.nouns import SEPARATOR
+from playground.protocol import Pid
+from playground.protocol.detector import Oracle
+from playground.session.long_run import Slices
+from playground.session.transitions import is_choice
+from playground.views.node_view import find_pane
+from playground.why.phrases import describe_move
+from playground.why.run import Move
+from playground.why.story.sequels import Sequel, describe_effects
+from playground.why.survival.run_index import list_outputs
+
+MAX_TIMEOUTS = 2
+
+
+def takes_over(move: Move, pid: Pid) -> bool:
+    """Check whether a node's card begins to mark it as leader."""
+    before, after = move.before.world, move.after.world
+    is_up = pid not in before.down | after.down  # a recovering node only resumes its role
+    return is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads
+
+
+def find_new_leader(moves: Sequence[Move], since: int) -> Slices[list[Sequel]]:
+    """Return the last change of leader after the step `since`, if there is one."""
+    for move in (each for each in reversed(moves) if each.step > since):
+        yield 0
+        for pid in (each.pid for each in move.result.step.node_steps):
+            if takes_over(move, pid):
+                role, _, _ = find_pane(move.after.world, pid).status.partition(SEPARATOR)
+                return [Sequel(move.step, f"{pid} becomes {role or 'leader'}")]
+    return []
+
+
+def list_timeouts(moves: Sequence[Move], since: int, speakers: Collection[Pid]) -> list[Sequel]:
+    """Return the first timeouts of a kind that the run has only after the step `since`.
+
+    The `speakers` state reasons, so they choose themselves which timeouts are worth a word.
+    """
+    firsts: dict[Hashable, Move] = {}
+    for move in moves:
+        if (kind := _classify_timeout(move)) is not None:
+            firsts.setdefault(kind, move)
+    later = (move for move in firsts.values() if move.step > since)
+    unexplained = [move for move in later if move.result.step.node_steps[0].pid not in speakers]
+    return [Sequel(move.step, _describe_timeout(move)) for move in unexplained[:MAX_TIMEOUTS]]
+
+
+def _classify_timeout(move: Move) -> Hashable:
+    """Return the kinds of a timeout and of its effects, or None for any other move."""
+    sent = frozenset(type(each.message) for each in move.result.step.sent)
+    match move.action:
+        case Fire(_, timer) if not is_choice(move.action):
+            effects = sent.union(type(output) for _, output in list_outputs(move))
+            return (type(timer.bare), effects) if effects else None
+        case Ask(_, Oracle() as report) if sent:  # a detector outputs each report anyway
+            return report, sent
+    return None
+
+
+def _describe_timeout(move: Move) -> str:
+    if isinstance(fire := move.action, Fire):
+        timer = type(fire.timer.bare).__name__
+        return f"on its {timer} timer, {fire.pid} {describe_effects(move)}"
+    return f"{describe_move(move)}, and {describe_effects(move)}"
