@@ -34,7 +34,7 @@ def explain_stall(
     replayer: Replayer,
     stalled: Rerun,
     needed: list[Fault],
-    workload: Sequence[protocol.Ask] = (),
+    workload: Sequence[protocol.Ask],
 ) -> Slices[None]:
     """Add who waits for what, and which inputs the goal lacks. Raises OutOfSteps.
 

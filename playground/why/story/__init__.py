@@ -4,7 +4,7 @@
     losses    where a request's command was lost
     timeline  the faults and their repairs, and the reasons that are quoted between them
     sequels   the step that shows what became of a fault
-    turns     the new leader and the timeouts that no reason explains
+    turns     the new leader, the first timeouts, and the result at a node that a fault has hit
     quotes    collects the reasons of some steps, and chooses among them
     outlook   what the nodes would do next, and what they would still wait for
     contrast  what a replay without the faults would give

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from playground.protocol.replies import reply_rule
+from playground.values import format_time
 from playground.views.requests import format_first_reply
 from playground.why.rows import Row, make_row
 from playground.why.story.requests import name_request
@@ -16,7 +17,8 @@ def describe_contrast(fates: Fates) -> list[Row]:
         return []
     if not found.differences and not found.answers:
         nodes = "the running nodes" if found.world.down else "the nodes"
-        return [make_row(f"Without {without}, {nodes} would get the same results.")]
+        until = "" if found.until is None else f" up to time {format_time(found.until)}"
+        return [make_row(f"Without {without}, {nodes} would get the same results{until}.")]
     for request, replayed in found.answers:
         rule = reply_rule(replayed.reply) if replayed.reply else None
         # If both answers repeat the request's command, only their slots can differ.

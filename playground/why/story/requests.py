@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from playground.core.client_programs import required_inputs
 from playground.core.requests import ClientRequest
-from playground.protocol.replies import reply_rule
+from playground.protocol.replies import is_answered_remotely, reply_rule
 from playground.session.state import State
 from playground.session.waiting import list_unanswered
 from playground.text.english import join_words
@@ -100,6 +100,7 @@ def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:
         if forgery and is_earlier and is_carried_by(request, forgery.message):
             return f"{answer}; the forgery of event {fault.move.step} has the same command", ""
     rule = reply_rule(request.reply) if request.reply else None
-    if rule and rule.anywhere and request.pid not in request.replies:
+    is_elsewhere = request.pid not in request.replies and not is_answered_remotely(request.input)
+    if rule and rule.anywhere and is_elsewhere:
         return f"{answer} at another node, but not at {request.pid}", ""
     return answer, "good"

@@ -30,7 +30,7 @@ from playground.why.story.outlook import (
 from playground.why.story.quotes import Quote, choose_quotes
 from playground.why.story.requests import name_request
 from playground.why.story.sequels import count_kinds, describe_sequel, name_kinds
-from playground.why.story.turns import find_new_leader, list_timeouts
+from playground.why.story.turns import find_new_leader, find_result, list_timeouts
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
 
@@ -67,6 +67,8 @@ class StoryTimeline:
         fates, gap = self._choose_fates(needed)
         for fate in fates:
             self._add_fault(fate)
+        for fate in fates:
+            self._add_result(fate)
         ends = {each.step for fate in fates for each in _list_repairs(fate)}
         for move in self._run.moves:
             is_repair = isinstance(move.action, Heal | Recover) and move.step not in gap
@@ -113,6 +115,20 @@ class StoryTimeline:
             if sequel and sequel.opening and sequel.step in self._first_quotes:
                 self._told.add(self._first_quotes[sequel.step].reason)
                 self._required.add(sequel.step)
+
+    def _add_result(self, fate: f.Fate) -> None:
+        """Say how the node that a fault has hit comes to its result, if possible in its words."""
+        if not (found := find_result(self._run.moves, fate.fault)):
+            return
+        pid, (step, text, _) = found
+        assert step is not None
+        own = (each.reason for each in self._quotes if (each.step, each.reason.pid) == (step, pid))
+        reason = next(own, None)
+        if reason and reason not in self._told:
+            self._told.add(reason)
+            self._add(step, REASON, cite(step, str(reason)))
+        elif not reason and (step, SEQUEL) not in self._entries:
+            self._add(step, REASON, cite(step, text))
 
     def _describe_fault(self, fate: f.Fate) -> Row:
         move = fate.fault.move

@@ -1,4 +1,4 @@
-"""Finds the last new leader and the first timeouts after a fault, and says what happens in them.
+"""Finds turning points after a fault: a new leader, timeouts, and the result at the node it hit.
 
 A report of the failure detector counts as a timeout, since it stands for one.
 """
@@ -6,15 +6,18 @@ A report of the failure detector counts as a timeout, since it stands for one.
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Sequence
+from itertools import islice
 
-from playground.core import Ask, Fire
+from playground.core import Ask, Crash, Fire
 from playground.nouns import SEPARATOR
-from playground.protocol import Pid
+from playground.protocol import Decision, Pid
 from playground.protocol.detector import Oracle
+from playground.protocol.replies import reply_rule
 from playground.session.long_run import Slices
 from playground.session.transitions import is_choice
 from playground.views.node_view import find_pane
-from playground.why.phrases import describe_move
+from playground.why.faults import Fault
+from playground.why.phrases import describe_cause, describe_move, find_envelope, format_value
 from playground.why.run import Move
 from playground.why.story.sequels import Sequel, describe_effects
 from playground.why.survival.run_index import list_outputs
@@ -27,6 +30,22 @@ def takes_over(move: Move, pid: Pid) -> bool:
     before, after = move.before.world, move.after.world
     is_up = pid not in before.down | after.down  # a recovering node only resumes its role
     return is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads
+
+
+def find_result(moves: Sequence[Move], fault: Fault) -> tuple[Pid, Sequel] | None:
+    """Return the first answer or decision of the node that has crashed, or whose message is hit."""
+    if envelope := find_envelope(fault):
+        hit = envelope.dst
+    elif isinstance(fault.move.action, Crash):
+        hit = fault.move.action.pid
+    else:
+        return None
+    for move in islice(moves, fault.position + 1, None):
+        for pid, output in list_outputs(move):
+            if pid == hit and (isinstance(output, Decision) or reply_rule(output)):
+                text = f"{describe_cause(move, pid)}, {pid} outputs {format_value(output)}"
+                return pid, Sequel(move.step, text)
+    return None
 
 
 def find_new_leader(moves: Sequence[Move], since: int) -> Slices[list[Sequel]]:
