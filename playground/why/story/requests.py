@@ -56,7 +56,7 @@ def _choose_shared(
     """Successes share a labelled row if they precede the faults, or if the requests are many."""
     shared = [each for each in requests if request_outcome(each, state).fate == "succeeded"]
     label = "Answered"
-    if len(requests) <= MAX_REQUESTS:
+    if len(requests) <= MAX_REQUESTS and first_fault <= state.step:
         shared = [each for each in shared if _find_answer_step(each) < first_fault]
         label = "Answered before the first fault"
     return label, shared if shared[1:] else []
@@ -83,12 +83,22 @@ def _describe_outcome(request: ClientRequest, forecast: Forecast, fates: Sequenc
         answer, _ = _describe_answer(later, fates)
         return f"no answer yet. {state_premise(state.world)}: {answer}", "warn"
     if outcome.fate == "pending" and not outcome.obstructed:
-        is_owed = required_inputs(forecast.last.world)  # such as the release of a lock
-        return "no answer" if forecast.is_final and not is_owed else "no answer yet", "warn"
+        return _describe_silence(forecast), "warn"
     if outcome.fate == "unknown":
         cause = "crashed" if request.crashed else "stopped waiting when it got another request"
         return f"no answer; {request.pid} {cause}", "warn"
     return outcome.text, outcome.tag
+
+
+def _describe_silence(forecast: Forecast) -> str:
+    """Describe a request that a forecast leaves pending."""
+    if owed := required_inputs(forecast.last.world):  # such as the release of a lock
+        return f"no answer yet; {owed[0].pid}'s user still owes {format_value(owed[0].input)}"
+    if forecast.is_final:
+        return "no answer"
+    if not forecast.moves:
+        return "no answer yet"
+    return f"no answer, nor within {len(forecast.moves)} more events"
 
 
 def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:

@@ -56,7 +56,10 @@ def describe_sequel(fate: f.Fate, finding: f.AnyFinding) -> Sequel | None:
         case f.OthersAnswered(absent=absent, heard=heard):
             return Sequel(step, _describe_stand_ins(heard), f"without {absent}, ")
         case f.OthersSent(heard=heard):
-            return Sequel(step, _describe_stand_ins(heard), "without the lost message, ")
+            assert fault.move.flight is not None
+            lost = fault.move.flight.envelope
+            opening = f"without {lost.src}'s {name_kinds([lost])}, "
+            return Sequel(step, _describe_stand_ins(heard), opening)
         case f.NodeReaction():
             return Sequel(step, _describe_reaction(finding), f"on {MESSAGE_NOUNS[fault.kind]}, ")
         case f.Rejected() | f.InFlight() | f.Vanished():

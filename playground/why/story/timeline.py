@@ -118,7 +118,7 @@ class StoryTimeline:
 
     def _add_result(self, fate: f.Fate) -> None:
         """Say how the node that a fault has hit comes to its result, if possible in its words."""
-        if not (found := find_result(self._run.moves, fate.fault)):
+        if not (found := find_result(self._run, fate.fault)):
             return
         pid, (step, text, _) = found
         assert step is not None

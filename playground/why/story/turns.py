@@ -6,19 +6,17 @@ A report of the failure detector counts as a timeout, since it stands for one.
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Sequence
-from itertools import islice
 
 from playground.core import Ask, Crash, Fire
 from playground.nouns import SEPARATOR
-from playground.protocol import Decision, Pid
+from playground.protocol import Pid
 from playground.protocol.detector import Oracle
-from playground.protocol.replies import reply_rule
 from playground.session.long_run import Slices
 from playground.session.transitions import is_choice
 from playground.views.node_view import find_pane
 from playground.why.faults import Fault
 from playground.why.phrases import describe_cause, describe_move, find_envelope, format_value
-from playground.why.run import Move
+from playground.why.run import Move, RecordedRun
 from playground.why.story.sequels import Sequel, describe_effects
 from playground.why.survival.run_index import list_outputs
 
@@ -32,20 +30,21 @@ def takes_over(move: Move, pid: Pid) -> bool:
     return is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads
 
 
-def find_result(moves: Sequence[Move], fault: Fault) -> tuple[Pid, Sequel] | None:
-    """Return the first answer or decision of the node that has crashed, or whose message is hit."""
+def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Sequel] | None:
+    """Return the next answer or decision of the node that has crashed, or whose message is hit."""
     if envelope := find_envelope(fault):
-        hit = envelope.dst
+        pid = envelope.dst
     elif isinstance(fault.move.action, Crash):
-        hit = fault.move.action.pid
+        pid = fault.move.action.pid
     else:
         return None
-    for move in islice(moves, fault.position + 1, None):
-        for pid, output in list_outputs(move):
-            if pid == hit and (isinstance(output, Decision) or reply_rule(output)):
-                text = f"{describe_cause(move, pid)}, {pid} outputs {format_value(output)}"
-                return pid, Sequel(move.step, text)
-    return None
+    results = [run.last.decisions.get(pid), *(each.replies.get(pid) for each in run.last.requests)]
+    later = (each for each in results if each and each.step > fault.move.step)
+    if (first := min(later, key=lambda each: each.step, default=None)) is None:
+        return None
+    move = next(each for each in run.moves if each.step == first.step)
+    text = f"{describe_cause(move, pid)}, {pid} outputs {format_value(first.output)}"
+    return pid, Sequel(move.step, text)
 
 
 def find_new_leader(moves: Sequence[Move], since: int) -> Slices[list[Sequel]]:
