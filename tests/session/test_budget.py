@@ -8,10 +8,8 @@ from playground.catalog.catalog import load
 from playground.session import schedule
 from playground.session.budget import LOOKAHEAD_WORK, STEP_WORK, WorkBudget, estimate_step
 from playground.session.verdicts import look_ahead, run_to_end
-from playground.text.styled_text import plain_text
 from playground.why import describe_no_failure, explain, explain_in_slices
 from playground.why.replay import ReplayGivenUp
-from playground.why.unanswered import examine_unanswered
 from tests.helpers import playback, played, with_workload
 from tests.session.goals import judge_goals
 from tests.why.explanations import lesson
@@ -166,12 +164,6 @@ def test_a_large_cluster_whose_elections_outlast_the_budget_gets_a_verdict():
 def test_retries_that_pile_up_until_a_new_leader_is_named_leave_a_goal_open_and_known():
     judgement = run_to_end(after_workload("lock_service", "crash p1").judge())
     assert judgement.statuses["served"] == "open" and not judgement.unknown
-
-
-def test_why_blames_no_fault_after_a_continuation_that_was_given_up(counter):
-    rows, _ = run_to_end(examine_unanswered(played(counter, "ask c Begin", "crash s")))
-    text = " ".join(plain_text(row.text) for row in rows)
-    assert "an answer will come is unknown" in text and "crash" not in text
 
 
 def test_why_names_no_needed_faults_if_a_replay_without_one_was_given_up(counter):

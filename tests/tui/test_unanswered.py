@@ -5,7 +5,7 @@ from playground.text.styled_text import plain_text
 from playground.values import replace
 from playground.views.node_view import node_view
 from playground.views.stage.cards import HeaderRest, draw_status
-from playground.why.unanswered import examine_unanswered
+from playground.why import explain_survival
 from tests.helpers import played
 from tests.tui.driver import on_screen, playing
 
@@ -50,8 +50,9 @@ async def test_a_crash_is_not_blamed_for_a_request_that_was_discarded_before():
     async with playing("raft_lease", SIZE) as d:
         await d.command("run live 30")
         await d.command("crash p1")
-        rows, blamed = run_to_end(examine_unanswered(d.session))
-        assert "Confirm 1" in plain_text(rows[0].text) and not blamed
+        story = [plain_text(row.text) for row in run_to_end(explain_survival(d.session)).rows]
+        [line] = (line for line in story if line.startswith("p1's Confirm 1"))
+        assert "crash" not in line
 
 
 @on_screen

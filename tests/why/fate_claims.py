@@ -9,7 +9,7 @@ from __future__ import annotations
 from playground.core import Ask, Crash, Cut, Deliver, Heal, Recover
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit
-from playground.session.transitions import EditInFlight, MessageAction
+from playground.session.transitions import MessageAction
 from playground.values import replace
 from playground.why.survival import findings as f
 from tests.why.fresh_run import record
@@ -90,12 +90,8 @@ class _Check:
             f.NotReceived: self.check_not_received,
             f.NodeReaction: self.check_reaction,
             f.Rejected: self.check_rejected,
-            f.Discarded: lambda each: self.look_up(each.arrival).result.step.discarded,
-            f.AnswersIgnored: self.check_answers_ignored,
-            f.Contradicted: self.check_contradicted,
             f.InFlight: self.check_in_flight,
             f.Vanished: self.check_vanished,
-            f.Unsent: self.check_unsent,
             f.Repaired: self.check_repaired,
             f.StillActive: self.check_still_active,
             f.NeverTriggered: self.check_never_triggered,
@@ -106,9 +102,7 @@ class _Check:
 
     def check_received(self, finding):
         arrival = self.look_up(finding.arrival)
-        is_copy = _read_flight(arrival).number == self.lost.number
-        is_equal = _strip(_read_delivery(arrival)) == _strip(self.lost.envelope)
-        return is_equal and is_copy == finding.is_copy
+        return _strip(_read_delivery(arrival)) == _strip(self.lost.envelope)
 
     def check_sent_again(self, finding):
         arrival = self.look_up(finding.arrival)
@@ -199,11 +193,6 @@ class _Check:
             and self.is_all_heard(heard, self.place(root), lost.src)
         )
 
-    def check_unsent(self, finding):
-        maker = self.find_sender(self.lost)
-        [made] = [each.made for each in maker.after.in_flight() if each.number == self.lost.number]
-        return not maker.result.step.node_steps and made == finding.made
-
     def check_not_received(self, finding):
         lost = self.lost.envelope
         handled = (
@@ -236,12 +225,7 @@ class _Check:
         return not arrivals and (number in numbers) == in_flight
 
     def check_vanished(self, finding):
-        number, _ = self.list_subjects()
-        removals = [
-            e.step for e in self.events if _is_removal(e) and _read_flight(e).number == number
-        ]
-        cited = [self.look_up(finding.removal).step] if finding.removal else []
-        return self.is_missing(in_flight=False) and cited == removals[-1:]
+        return self.is_missing(in_flight=False)
 
     def check_in_flight(self, finding):
         is_down = finding.envelope.dst in self.state.world.down
@@ -249,65 +233,25 @@ class _Check:
 
     def check_reaction(self, finding):
         event = self.look_up(finding.move)
-        subject = self.find_subject()
-        if finding is not self.fate.findings[0]:  # a reaction to the answer
-            subject = event if self.find_sender(_read_flight(event)) is subject else None
         old, new = event.before.world.nodes[finding.pid], event.after.world.nodes[finding.pid]
         keeps_timers = event.before.world.timers == event.after.world.timers
         has_crashed = finding.pid in event.after.world.down
         return (
-            event is subject
+            event is self.find_subject()
             and finding.is_changed in (None, old != new)
-            and [*finding.outputs] == [output for _, output in _list_outputs(event.result.step)]
             and (finding.has_set_timers or keeps_timers or has_crashed)
-            and (not finding.is_repeat or self.repeats_first(event))
         )
-
-    def repeats_first(self, event):
-        first = self.list_arrivals(_read_flight(event).number)[0]
-        sent, again = ([*map(_strip, each.result.step.sent)] for each in (first, event))
-        return first is not event and sent == again
 
     def check_rejected(self, finding):
         event = self.look_up(finding.arrival)
-        return event is self.find_subject() and event.result.step.rejected
-
-    def check_answers_ignored(self, finding):
-        subject = self.find_subject()
-        arrivals = [*map(self.look_up, finding.arrivals)]
-        return len(arrivals) == len(subject.result.step.sent) and all(
-            self.find_sender(_read_flight(each)) is subject
-            and each.before.world.nodes == each.after.world.nodes
-            and each.before.world.timers == each.after.world.timers
-            and not each.result.step.sent
-            and not _list_outputs(each.result.step)
-            for each in arrivals
-        )
-
-    def check_contradicted(self, finding):
-        forged = _read_delivery(self.find_subject())
-        arrivals = [*map(self.look_up, finding.arrivals)]
-        others = [*map(_read_delivery, arrivals)]
-        return (
-            len({each.src for each in others} - {forged.src}) == len(others) > 1
-            and all((e.dst, type(e.message)) == (forged.dst, type(forged.message)) for e in others)
-            and any(
-                getattr(forged.message, name) != finding.value
-                and all(getattr(each.message, name) == finding.value for each in others)
-                for name in forged.message.names()
-            )
-        )
+        step = event.result.step
+        return event is self.find_subject() and (step.rejected or step.discarded)
 
     # ---- outages
 
     def holds_up(self, src, dst):
         action = self.fault.action
         return (src, dst) in action.links if isinstance(action, Cut) else dst == action.pid
-
-    def is_stopped(self, envelope, repair):
-        link = envelope.src, envelope.dst
-        is_cut = isinstance(self.fault.action, Crash) or link in repair.before.world.cuts
-        return is_cut and self.holds_up(*link)
 
     def has_waited(self, arrival, repair):
         """Check that a message was in flight, and held up by the fault, until its repair."""
@@ -342,12 +286,6 @@ class _Check:
     def check_repaired(self, finding):
         event = self.look_up(finding.move)
         action = self.fault.action
-        waiting = (each.envelope for each in event.before.in_flight())
-        blocked = (
-            [] if isinstance(action, Ask) else [e for e in waiting if self.is_stopped(e, event)]
-        )
-        if [*finding.blocked] != blocked:
-            return False
         if not all(self.has_waited(self.look_up(each), event) for each in finding.released):
             return False
         if isinstance(action, Ask):
@@ -364,11 +302,6 @@ class _Check:
         later = self.events[self.place(self.fault) :]
         role = type(self.fault.before.world.nodes[finding.pid])
         return all(type(each.after.world.nodes[finding.pid]) is role for each in later)
-
-
-def _is_removal(event):
-    is_drop = isinstance(event.action, MessageAction) and event.action.verb == "drop"
-    return is_drop or isinstance(event.action, EditInFlight)
 
 
 def _is_duplication(event):

@@ -17,6 +17,7 @@ from playground.text.styled_text import plain_text
 from playground.views.selection import Selection
 from playground.why import explain, explain_survival
 from playground.why.run import read_run
+from playground.why.story.sequels import describe_sequel
 from playground.why.survival.fates import find_fates
 from tests.why.fate_claims import list_false_findings
 
@@ -50,6 +51,12 @@ def list_fates(session):
     return run_to_end(find_fates(session, run)).each
 
 
+def describe_fate(fate):
+    """Return what a story says of a fault's findings, if the protocol states no reasons."""
+    sequels = filter(None, (describe_sequel(fate, finding) for finding in fate.findings))
+    return "\n".join(each.opening + each.text for each in sequels)
+
+
 def read_answer(session):
     return [plain_text(row.text).strip() for row in run_to_end(explain_survival(session)).rows]
 
@@ -74,7 +81,7 @@ def classify(session):
     fates = run_to_end(explain_survival(session)).fates
     if list_false_findings(session, fates):
         return "false"
-    return fates[0].outcome if fates else "leaves a request unanswered"
+    return fates[0].outcome
 
 
 if __name__ == "__main__":

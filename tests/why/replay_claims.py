@@ -87,8 +87,5 @@ def check_comparison(found, played, twin):
         absent = found.world.down | found.world.corrupt
         compared = (each for each in ours + real if each[0] not in absent)
         return Claim("same results", all(ours[each] == real[each] for each in compared))
-    named = found.differences.items()
-    only_ours = [(pid, each.here) for pid, each in named if each.here is not None]
-    only_real = [(pid, each.there) for pid, each in named if each.there is not None]
-    is_true = all(ours[each] and not real[each] for each in only_ours)
-    return Claim("other results", is_true and all(real[e] and not ours[e] for e in only_real))
+    is_true = all(ours[each] and not real[each] for each in found.extra)
+    return Claim("other results", is_true and all(real[e] and not ours[e] for e in found.lacking))

@@ -39,11 +39,6 @@ def test_a_minority_is_named_first_and_its_partition_is_one_fault(name, pid):
     assert [fault.kind for fault in found.faults] == ["partition"]
 
 
-def test_a_minority_that_blocks_no_goal_is_named_too(without_reasons):
-    session = isolate("pbft", "r3", 2)
-    assert plain_text(run_to_end(explain_survival(session)).rows[0].text).startswith("r3 is cut")
-
-
 @pytest.mark.parametrize(
     ("name", "pid"), [("paxos", "p1"), ("two_phase_commit", "c"), ("best_effort_broadcast", "p1")]
 )

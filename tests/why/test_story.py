@@ -1,4 +1,4 @@
-"""The answer for a protocol that states its reasons."""
+"""The story of a run: its requests, its faults, and the reasons that its protocol states."""
 
 import re
 
@@ -176,11 +176,38 @@ def test_a_held_message_gets_no_forecast():
     assert "goes on live" not in answer and "w1 has 0 of the 2" in answer
 
 
-def test_the_cause_is_still_inferred_if_no_node_says_what_it_waits_for(tmp_path):
+def test_a_request_whose_only_message_is_lost_is_told_from_the_records(tmp_path):
     (path := tmp_path / "echo.py").write_text(ECHO)
     session = Session(load(str(path)))
     session.say("ask c Go")
     session.say("drop Ping c>s")
-    answer = read(session)
-    assert answer.startswith("c's Go: no answer.\n") and "c asks once" in answer
-    assert "unanswered because of its one fault" in answer
+    assert read(session).splitlines() == [
+        "c's Go: no answer.",
+        HEADING,
+        "    1  c asks once",
+        "    2  Ping from c to s is lost, and no other copy has reached s",
+        "Without the fault, the answer to c's Go would be: done.",
+        "No property is violated, and no goal is blocked.",
+    ]
+
+
+def test_a_failure_of_a_protocol_without_reasons_has_the_same_rows():
+    lines = tell("central_mutex", "ask c1 Enter; ask c2 Enter; run live 3; crash s; recover s")
+    assert lines[1:4] == [
+        "What happened:",
+        "    6  s crashes",
+        "    7  s recovers in its initial state: it keeps nothing on disk",
+    ]
+
+
+def test_a_run_without_faults_is_told_if_a_request_has_no_answer():
+    lines = tell("paxos", "ask p1 Propose value=A; run fifo 5")
+    assert lines[:2] == [
+        "p1's Propose A: no answer yet. If the run goes on live: decided A.",
+        HEADING,
+    ]
+
+
+def test_a_message_that_another_node_receives_is_not_said_to_miss_its_sender():
+    lines = tell("links", "ask p1 Transmit to=p2 body=a; duplicate m1; finish")
+    assert "but not at" not in lines[0]

@@ -10,7 +10,6 @@ from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.waiting import list_unanswered
-from playground.text.styled_text import plain_text
 from playground.why.analysis import MAX_STEPS
 from playground.why.explanation import Explanation
 from playground.why.phrases import describe_faults
@@ -35,11 +34,12 @@ from playground.why.wording import NO_FAILURE, describe_unknown
 class Survival(NamedTuple):
     """The story of a run in which nothing fails. It has no rows if there is nothing to explain.
 
-    fates  each with the row that says what became of its fault, although a long story omits some
+    sentences  for each fate, the line that says what became of its fault
     """
 
     rows: list[Row]
-    fates: list[tuple[Fate, Row]]
+    fates: Sequence[Fate] = ()
+    sentences: Sequence[str] = ()
 
     def list_fates_as_json(self) -> list[dict[str, Any]]:
         return [
@@ -48,10 +48,10 @@ class Survival(NamedTuple):
                 "kind": fate.fault.kind,
                 "text": describe_faults([fate.fault]),
                 "outcome": fate.outcome,
-                "sentence": plain_text(row.text[1:]),  # the first cell is the margin
+                "sentence": sentence,
                 "seen_at": fate.step,
             }
-            for fate, row in self.fates
+            for fate, sentence in zip(self.fates, self.sentences, strict=True)
         ]
 
 
@@ -64,13 +64,13 @@ def explain_survival(
     """
     state = session.state
     if not (state.has_faults or state.world.corrupt or list_unanswered(state) or earlier):
-        return Survival([], [])
+        return Survival([])
     forecast = yield from look_ahead(session, state)
     ending = _describe_coming_violation(session, forecast.last)
     ending = ending or make_row(verdict or describe_unknown(session) or NO_FAILURE)
     if state.step > MAX_STEPS:
         limit = make_row((f"Only a run of up to {MAX_STEPS:,} events is told.", "dim"))
-        return Survival([*describe_requests(forecast, (), ()), limit, *earlier, ending], [])
+        return Survival([*describe_requests(forecast, (), ()), limit, *earlier, ending])
     run = yield from read_run(session, state.step)
     fates = yield from find_fates(session, run)
     quotes = yield from list_quotes(run.moves)
@@ -85,7 +85,7 @@ def explain_survival(
         *earlier,
         ending,
     ]
-    return Survival(rows, [(fate, timeline.sum_up(fate)) for fate in fates.each])
+    return Survival(rows, fates.each, [*map(timeline.sum_up, fates.each)])
 
 
 def _describe_coming_violation(session: Session, settled: State) -> Row | None:

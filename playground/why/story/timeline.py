@@ -17,6 +17,7 @@ from playground.session.long_run import Slices
 from playground.session.reasons import Reason, find_wait
 from playground.session.session import Session
 from playground.text.layer_names import name_field
+from playground.text.styled_text import plain_text
 from playground.why.phrases import describe_faults, describe_move, name_nodes
 from playground.why.rows import Row, cite, make_heading
 from playground.why.run import Move, RecordedRun
@@ -84,10 +85,11 @@ class StoryTimeline:
         heading = "What happened, and why:" if self._quotes else "What happened:"
         return [make_heading(heading), *rows] if rows else []
 
-    def sum_up(self, fate: f.Fate) -> Row:
-        """Return the first row that follows from a fault, or else the row of the fault itself."""
+    def sum_up(self, fate: f.Fate) -> str:
+        """Return the first line that follows from a fault, or else that of the fault itself."""
         repairs = [self._describe_repair(each.move) for each in _list_repairs(fate)]
-        return [*self._list_sequels(fate), *repairs, self._describe_fault(fate)][0]
+        first, *_ = *self._list_sequels(fate), *repairs, self._describe_fault(fate)
+        return plain_text(first.text[1:])  # without the margin
 
     def _add(self, step: int, place: int, *rows: Row) -> None:
         """Several faults may lead to the same row."""
