@@ -19,7 +19,7 @@ def test_the_rounds_of_a_walk_are_folded_and_keep_their_numbers(cli: Cli, tmp_pa
     assert [*scenario.load(saved).scenario.end][-2:] == ["p2.output", "p3.output"]
     printed, explained = cli(*search).out, cli("why", saved).out
     assert "34 events in 4 commands" in printed and " 3-33 " in printed
-    cited = re.findall(r"^ +\d+  p.*", explained, re.MULTILINE)
+    cited = re.findall(r"^ +\d+  p\d (?:outputs|turns) .*", explained, re.MULTILINE)
     assert len(cited) == 3 and all(line in printed for line in cited)
     assert "\n✗ 34 " in printed and "\n✗ 34 " in cli("play", saved).out
 

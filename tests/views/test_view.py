@@ -197,7 +197,7 @@ def test_a_conditions_result_is_beside_it_if_it_fits() -> None:
 def test_a_refusal_names_the_condition_even_if_that_asks_a_method_of_the_node() -> None:
     session = played("synchronous/om", "tick", "forge Order c>l1 path=(c,l2) value=ATTACK")
     found = preview(session, session.state.in_flight()[-1])
-    assert found.effects == ("nothing changes",)
+    assert found.effects == ("ignores ATTACK from c: no such order is due in its round 1",)
     # paths() is a method
     assert any("(c,l2) in ((c)) is false" in plain_text(each) for each in preview_lines(found))
 
