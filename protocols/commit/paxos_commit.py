@@ -42,6 +42,7 @@ from typing import Annotated, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, commit, ever, majority, pids, ranked, stable, upon
+from playground.protocol import Waits
 from playground.protocol.commit import Begin, Decided, Granted, LocalAbort, Lock, Outcome
 from playground.protocol.commit import PrepareNow, Refuse, Voted
 from playground.protocol.demos import Demo
@@ -122,6 +123,12 @@ class Learner(Member):
     def conclude(self, outcome: Outcome) -> None:
         """Act on the outcome. Each role overrides this."""
 
+    def _explain_outcome(self, outcome: Outcome) -> None:
+        if outcome == "commit":
+            self.explain(t"commits: a majority reports prepared for every participant")
+        else:
+            self.explain(t"aborts: a majority reports aborted for some participant")
+
     def wind_down(self, outcome: Outcome, timer: Timer) -> None:
         """Cancel the timer after a commit, and keep it running after an abort so that the abort is
         resent. A commit needs no resending: every participant is prepared and will ask for the
@@ -134,6 +141,7 @@ class Learner(Member):
 
     def repeat_abort(self, timer: Timer) -> None:
         if uninformed := {*self.participants} - self.informed - {self.pid}:
+            self.explain(t"sends Abort on its timeout: it has no Ack from {uninformed:and}")
             self.send(Abort(), to=uninformed)
             self.set_timer(timer)
 
@@ -166,6 +174,7 @@ class Participant(Learner, commit.ResourceManager):
             self.set_timer(Impatience())
             self.say("prepared", self.acceptors[: majority(self.acceptors)])
         elif self.state == "working":
+            self.explain(t"aborts without waiting: its own no rules out a commit")
             self.finish("abort")
             self.say("aborted", self.acceptors[: majority(self.acceptors)])
 
@@ -177,6 +186,7 @@ class Participant(Learner, commit.ResourceManager):
     def prepare(self, src: Pid) -> None:
         """Vote, or repeat an earlier "prepared" vote, this time to all acceptors."""
         if self.state == "prepared":
+            self.explain(t"repeats its vote, now to all acceptors: {src} asks for it")
             self.say("prepared", self.acceptors)
         else:
             self.prepare_now()
@@ -188,7 +198,9 @@ class Participant(Learner, commit.ResourceManager):
         """
         if self.state == "prepared":
             self.called = (self.called + 1) % len(self.leaders)
-            self.send(Start(), to=self.leaders[self.called])
+            leader = self.leaders[self.called]
+            self.explain(t"turns to the leader {leader}: prepared, it may not decide alone")
+            self.send(Start(), to=leader)
             self.set_timer(Impatience())
         elif self.state == "aborted":
             self.repeat_abort(Impatience())
@@ -203,6 +215,8 @@ class Participant(Learner, commit.ResourceManager):
         self.finish(outcome)
 
     def conclude(self, outcome: Outcome) -> None:
+        if self.state in ("working", "prepared"):
+            self._explain_outcome(outcome)
         self.finish(outcome)
 
     def finish(self, outcome: Outcome) -> None:
@@ -218,6 +232,8 @@ class Participant(Learner, commit.ResourceManager):
 
     @upon(LocalAbort)
     def abort(self) -> None:
+        if self.state == "prepared":
+            self.explain(t"may not abort on its own: its vote prepared may already be chosen")
         self.vote = "no"
         self.prepare_now()
 
@@ -226,17 +242,27 @@ class Participant(Learner, commit.ResourceManager):
         """Grant a lock request unless this participant is prepared and still holds its locks."""
         if self.state != "prepared":
             self.output(Granted(tx))
+        else:
+            self.explain(t"grants {tx} no lock: it is prepared, and has no outcome yet")
 
     def recover(self) -> None:
         """Abort if no vote is logged. If prepared, ask a leader for the outcome."""
         if self.state == "prepared":
             self.call_leader()
         elif self.state == "working":
+            self.explain(t"aborts: its log has no vote, so it cannot have voted prepared")
             self.abort()
-        else:  # the crash may have come before the outcome was applied
+        else:
+            self.explain(t"has {self.state} by its log, and applies that again to be sure")
             self.output(Decided("commit" if self.state == "committed" else "abort"))
             if self.state == "aborted":
                 self.set_timer(Impatience())
+
+    def __waits__(self) -> Waits:
+        if self.state == "prepared":
+            yield t"waits for the outcome: prepared, it may not decide alone or unlock"
+        elif self.state == "working":
+            yield t"waits for Prepare, and sets no timer before it votes"
 
     def __pane__(self) -> Pane:
         return Pane(state=self.state, vote=self.vote)
@@ -253,8 +279,7 @@ class Acceptor(Member):
     def accept(self, src: Pid, n: Number, values: Values) -> None:
         """Phase 2b: accept the values unless a higher ballot was promised."""
         if n < self.promised:
-            if n != OWN:
-                self.send(Refused(n, self.promised), to=src)
+            self._reject(src, n)
         elif n == OWN:
             self.fresh |= values
             self.report()
@@ -264,6 +289,13 @@ class Acceptor(Member):
             self.fresh = Map()
             self.send(Accepted(n, values), to=src)
 
+    def _reject(self, src: Pid, n: Number) -> None:
+        if n == OWN:
+            self.explain(t"ignores {src}'s vote: it has promised the higher ballot {self.promised}")
+        else:
+            self.explain(t"refuses Accept {n}: it has promised the higher {self.promised}")
+            self.send(Refused(n, self.promised), to=src)
+
     def report(self) -> None:
         """Log and report the votes in one batch, once all have arrived or one is "aborted"."""
         known = Map((i, value) for i, (_, value) in self.votes.items()) | self.fresh
@@ -272,6 +304,8 @@ class Acceptor(Member):
             self.send(
                 Accepted(OWN, known), to=self.participants if self.faster else self.leaders[0]
             )
+        else:
+            self.explain(t"holds back Accepted until it has all votes, or one aborted")
 
     def write(self) -> None:
         self.votes |= {i: (OWN, value) for i, value in self.fresh.items()}
@@ -285,6 +319,7 @@ class Acceptor(Member):
             self.promised = n
             self.send(Promise(n, self.votes), to=src)
         else:
+            self.explain(t"refuses ballot {n}: it has promised the higher {self.promised}")
             self.send(Refused(n, self.promised), to=src)
 
     def __pane__(self) -> Pane:
@@ -308,6 +343,7 @@ class Leader(Learner, commit.TransactionManager):
     @upon(Start)
     def start_with(self, src: Pid) -> None:
         if self.outcome is not None:
+            self.explain(t"can tell {src} at once: it has already learned {self.outcome}")
             self.send(Decision(self.outcome), to=src)
         elif self.phase == "idle":
             self.phase = "collects"
@@ -323,7 +359,9 @@ class Leader(Learner, commit.TransactionManager):
             self.round += 1
             self.phase = "asks"
             self.promises = Map()
-            self.send(Lead((self.round, self.pid)), to=self.acceptors)
+            n = (self.round, self.pid)
+            self.explain(t"starts ballot {n} on its timeout: it has learned no outcome")
+            self.send(Lead(n), to=self.acceptors)
             self.set_timer(Timeout())
         elif self.outcome == "abort":
             self.repeat_abort(Timeout())
@@ -338,10 +376,12 @@ class Leader(Learner, commit.TransactionManager):
         self.promises |= {src: votes}
         if len(self.promises) >= majority(self.acceptors):
             self.phase = "commands"
-            self.send(
-                Accept(n, Map((i, self.suitable_value(i)) for i in self.participants)),
-                to=self.acceptors,
-            )
+            values = Map((i, self.suitable_value(i)) for i in self.participants)
+            if missing := {*self.participants}.difference(*self.promises.values()):
+                self.explain(t"proposes aborted for {missing:and}: a majority reports no vote")
+            else:
+                self.explain(t"adopts the votes that a majority reports: they may be chosen")
+            self.send(Accept(n, values), to=self.acceptors)
 
     def suitable_value(self, instance: Pid) -> Value:
         found = [votes[instance] for votes in self.promises.values() if instance in votes]
@@ -356,12 +396,22 @@ class Leader(Learner, commit.TransactionManager):
         """Announce the outcome. It need not be logged, because the acceptors hold the votes."""
         super().conclude(outcome)
         if self.outcome is None:
+            self._explain_outcome(outcome)
             self.outcome = outcome
             self.phase = "done"
             self.wind_down(outcome, Timeout())
             self.output(Decided(outcome))
             if self.heard != OWN or not self.faster:
                 self.send(Decision(outcome), to=self.participants)
+
+    def __waits__(self) -> Waits:
+        needed = majority(self.acceptors)
+        if self.phase == "collects":
+            yield t"has learned no outcome, and starts a ballot on its timeout"
+        elif self.phase == "asks":
+            yield t"has {self.promises:#} of the {needed} promises that it needs from the acceptors"
+        elif self.phase == "commands":
+            yield t"needs Accepted from {needed} of the acceptors, a majority, in one ballot"
 
     def __pane__(self) -> Pane:
         """A leader has no star, since none is elected and several may be active at once."""
@@ -403,6 +453,10 @@ class LeadingParticipant(AcceptingLeader, Participant):
 
     def recover(self) -> None:
         Participant.recover(self)
+
+    def __waits__(self) -> Waits:
+        yield from Leader.__waits__(self)
+        yield from Participant.__waits__(self)
 
     def __pane__(self) -> Pane:
         pane = super().__pane__().plus(state=self.state)
