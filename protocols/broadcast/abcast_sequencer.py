@@ -33,7 +33,7 @@ Aliases  fixed sequencer, sequencer-based total order, Amoeba
 """
 
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, System, Verdict
-from playground.protocol import broadcast, outputs, pids, showpiece, upon
+from playground.protocol import Waits, broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, label_as, tally
@@ -55,7 +55,7 @@ class Stable(Message,   label="STABLE"): view: int; place: Place
 # fmt: on
 
 
-class Process(Member):
+class Process(Member, keeps_reasons=True):
     """A process that sends its messages to the sequencer, the first member of the view."""
 
     sequencer: bool = False
@@ -68,6 +68,7 @@ class Process(Member):
 
     @upon(TakeOver)
     def take_over(self) -> None:
+        self.explain(t"acts as sequencer with no view change: numbers may clash")
         self.sequencer = True
         for item in sorted(self.open):
             self.order(self.pid, self.view, item)
@@ -80,6 +81,7 @@ class Process(Member):
         """As the sequencer, assign the next sequence number and announce it."""
         if self.sequencer and self.is_new(view, item):
             place = (len(self.log) + len(self.placed) + 1, self.pid)
+            self.explain(t"numbers {item} #{place[0]}: the sequencer alone sets the order")
             self.settle(item, place)
             self.announce(item, place)
 
@@ -92,6 +94,15 @@ class Process(Member):
         if self.is_new(view, item):
             self.settle(item, place)
 
+    def __waits__(self) -> Waits:
+        yield from super().__waits__()
+        due = len(self.log) + 1
+        if self.placed and min(self.placed.values())[0] > due:
+            yield t"holds back {self.placed:and} for lack of #{due}; nobody resends"
+        elif self.open:
+            item = min(self.open)
+            yield t"needs {item}'s number from {self.members[0]}, or a new view; nobody resends"
+
     def __pane__(self) -> Pane:
         pane = super().__pane__()
         if self.sequencer and not self.paused:
@@ -99,7 +110,7 @@ class Process(Member):
         return pane
 
 
-class Direct(Process):
+class Direct(Process, keeps_reasons=True):
     """A process that sends its messages to all; the sequencer sends only sequence numbers."""
 
     numbers: Map[tuple[Pid, int], Place] = Map()  # keyed by sender and the sender's own number
@@ -134,8 +145,15 @@ class Direct(Process):
             if place := self.numbers.get((item.sender, item.seq)):
                 self.settle(item, place)
 
+    def __waits__(self) -> Waits:
+        due = len(self.log) + 1
+        for (sender, _), place in self.numbers.items():
+            if place[0] == due and not self.paused:
+                yield t"has the Number #{due}, but not {sender}'s Data; nobody resends"
+        yield from super().__waits__()
 
-class Uniform(Process):
+
+class Uniform(Process, keeps_reasons=True):
     """A process that delivers a message only when it is stable: when all members have it."""
 
     acks: Map[Place, frozenset[Pid]] = Map()
@@ -149,6 +167,8 @@ class Uniform(Process):
         return True
 
     def is_next(self, place: Place) -> bool:
+        if place not in self.stable:
+            self.explain(t"holds back #{place[0]} until it knows that every member has it")
         return place in self.stable and super().is_next(place)
 
     @upon(Order)
@@ -165,14 +185,27 @@ class Uniform(Process):
         if view == self.view and src not in known:
             self.acks |= {place: known | {src}}
             if len(known) + 1 == len(self.members):
+                self.explain(t"declares #{place[0]} stable: it has an Ack from every member")
                 self.send(Stable(view, place), to=self.members)
 
     @upon(Stable)
     def release(self, src: Pid, view: int, place: Place) -> None:
         """Mark the message as stable, and deliver it once all earlier messages are delivered."""
         if view == self.view:
+            if place not in self.stable and src != self.pid:
+                self.explain(t"may deliver #{place[0]} in turn: {src} reports that all have it")
             self.stable |= {place}
             self.deliver()
+
+    def __waits__(self) -> Waits:
+        place = min(self.placed.values(), default=None)
+        if place and place[0] == len(self.log) + 1 and not self.paused:
+            if place[1] == self.pid:
+                missing = {*self.members} - self.acks.get(place, frozenset())
+                yield t"needs an Ack from {missing:and}, or a new view; nobody resends"
+            else:
+                yield t"holds back #{place[0]} until {place[1]} declares it stable; nobody resends"
+        yield from super().__waits__()
 
     def __pane__(self) -> Pane:
         """Count the acknowledgments of the first unstable position, or else of the last one."""
