@@ -20,6 +20,15 @@ from tests.tampering import attacks
 MAX_LENGTH = 70
 """A longer sentence does not fit on a screen of 80 columns."""
 
+ORDERED = "ask c Command value=ATTACK; tick"
+RELAYED = "run fifo 3; tick; run fifo 6"
+TWO_FACED = "corrupt c two_faced; tick"
+FLOODED = "ask p1 Propose value=A; ask p2 Propose value=B; tick"
+PLANNED = "ask A Start plan=dawn; run fifo 2"
+VOTED = "ask c Begin; run fifo 6"
+BEGUN = "ask p1 Begin"
+JOINING = "ask p4 Join; deliver Request p4>p1"
+SEQUENCED = "ask p1 Broadcast m=a; ask p1 Broadcast m=b"
 PROPOSED = "ask p1 Propose value=A"
 DUEL = f"{PROPOSED}; ask p2 Propose value=B; deliver Prepare p2>a1; deliver Prepare p1>a1"
 PREEMPTED = f"{DUEL}; deliver PrepareRefused a1>p1"
@@ -41,6 +50,130 @@ BOTH = "ask p1 Enter; ask p2 Enter; deliver Request p1>p2"
 
 # Each row has a protocol with its settings, a script, and a sentence about the last command.
 REASONS = [
+    (
+        "om",
+        f"{TWO_FACED}; {RELAYED}; tick",
+        "l3 decides ATTACK as c's order, by a majority of 2 to 1",
+    ),
+    ("om", f"{TWO_FACED}; {RELAYED}; tick", "l3 overrules the RETREAT that it holds for c"),
+    (
+        "om n=3",
+        f"{ORDERED}; run fifo 2; crash l2; tick; tick",
+        "l1 decides RETREAT as c's order: the default in a tie",
+    ),
+    ("om", "crash c; tick; tick", "l1 has counted each missing order, from c, as RETREAT"),
+    (
+        "sm",
+        f"{TWO_FACED}; run fifo 2; tick; run fifo 2; tick",
+        "l1 decides RETREAT by default: it has both orders from c",
+    ),
+    (
+        "sm",
+        f"{ORDERED}; tick; deliver Order c>l1",
+        "l1 rejects ATTACK: it needs one other signer per round, 2 by now",
+    ),
+    (
+        "sm",
+        f"{ORDERED}; corrupt l2; forge Order l2>l1 order=Signed(RETREAT, l2); deliver Order l2>l1",
+        "l1 rejects RETREAT: its first signer is l2, not the commander",
+    ),
+    (
+        "flood_set",
+        f"{FLOODED}; run fifo 6; tick; tick",
+        "p3 decides A, the smallest of {A,B}, after f+1 rounds",
+    ),
+    (
+        "flood_set",
+        f"{FLOODED}; drop Vals p1>p2; run fifo 5; tick; deliver Vals p3>p2",
+        "p2 learns A only in round 2, from p3's relay",
+    ),
+    (
+        "two_generals",
+        f"{PLANNED}; fire A Deadline",
+        "A attacks on message 2, not knowing if its reply has arrived",
+    ),
+    (
+        "two_generals",
+        f"{PLANNED}; fire B Deadline",
+        "B stays: message 3, which it needs, has not come in time",
+    ),
+    (
+        "three_phase_commit",
+        f"{VOTED}; tick",
+        "c commits: with no PreAck from p1, p2 and p3, it presumes a crash",
+    ),
+    (
+        "three_phase_commit",
+        "ask c Begin; run fifo 3; crash c; tick; tick; run fifo 4; tick",
+        "p1 aborts: it finds no precommit, and presumes silent sites crashed",
+    ),
+    (
+        "three_phase_commit termination=quorum",
+        f"{VOTED}; tick",
+        "c resends PreCommit: only a majority of PreAcks lets it commit",
+    ),
+    (
+        "paxos_commit",
+        f"crash p3; {BEGUN}; run fifo 6; fire l1 Timeout; run fifo 6",
+        "l1 proposes aborted for p3: a majority reports no vote",
+    ),
+    (
+        "paxos_commit faster=true",
+        f"{BEGUN}; run fifo 15",
+        "p2 commits: a majority reports prepared for every participant",
+    ),
+    ("omega_consensus", f"{PROPOSED}; leader p1 p2", "p1 holds back A: its Omega names p2"),
+    (
+        "omega_consensus",
+        f"{PROPOSED}; leader p1 p1; leader p1 p2",
+        "p1 stays in its ballot until that ends, whomever Omega names",
+    ),
+    (
+        "group_membership",
+        "suspect p2 p1",
+        "p2 is the leader: it suspects every earlier member of view 1",
+    ),
+    (
+        "group_membership",
+        "suspect p1 p2; suspect p1 p3",
+        "p1 may not form a new view: no majority of view 1 would stay",
+    ),
+    (
+        "abcast_sequencer",
+        f"{SEQUENCED}; drop m2; deliver Order p1>p3",
+        "p3 holds back #2: it delivers by number, and lacks #1",
+    ),
+    (
+        "abcast_sequencer uniform=true",
+        f"{SEQUENCED}; run fifo 8",
+        "p1 declares #1 stable: it has an Ack from every member",
+    ),
+    (
+        "fixed_timeout",
+        "crash p3; run live 30",
+        "p1 suspects p3, slow or crashed: no new Heartbeat came in time",
+    ),
+    (
+        "fixed_timeout retries=2",
+        "crash p3; run live 30",
+        "p1 still trusts p3: this is timeout 1 of 2 in a row",
+    ),
+    (
+        "eventually_perfect",
+        "crash p3; run live 30",
+        "p1 suspects p3, slow or crashed: no new Heartbeat within 12",
+    ),
+    (
+        "eventually_perfect",
+        "cut {p1} | {p2,p3}; run live 14; heal; run live 20",
+        "p1 trusts p2 on a new Heartbeat, and raises its timeout to 17",
+    ),
+    (
+        "ricart_agrawala",
+        f"{BOTH}; deliver Request p2>p1",
+        "p1 defers its Reply: its (1,p1) precedes (1,p2)",
+    ),
+    ("ricart_agrawala", BOTH, "p2 replies at once: (1,p1) precedes its (1,p2)"),
     ("paxos", PREEMPTED, "p1 gives up ballot (1,p1): a1 reports a promise to (1,p2)"),
     (
         "paxos",
@@ -216,6 +349,64 @@ REASONS = [
 ]
 
 WAITS = [
+    ("om", ORDERED, "l1 waits for an order from c until its round 1 ends"),
+    (
+        "flood_set",
+        "tick; tick; tick",
+        "p1 has nothing to decide: it knew no value when its last round ended",
+    ),
+    (
+        "round_synchronizer",
+        PROPOSED,
+        "p1 cannot end round 1 yet: it has no Parcel from p2 and p3",
+    ),
+    ("two_generals", PLANNED, "B needs message 3 by its deadline to attack; nobody resends"),
+    (
+        "three_phase_commit",
+        f"{VOTED}; crash p1; recover p1",
+        "p1 is in doubt, and needs a Decision, or Inquire from c, p2 and p3",
+    ),
+    (
+        "three_phase_commit termination=quorum",
+        VOTED,
+        "c has 0 of the 2 PreAcks that it needs to commit",
+    ),
+    (
+        "paxos_commit",
+        BEGUN,
+        "p1 waits for the outcome: prepared, it may not decide alone or unlock",
+    ),
+    (
+        "paxos_commit colocated=full",
+        f"{BEGUN}; fire p1 Timeout",
+        "p1 has 1 of the 2 promises that it needs from the acceptors",
+    ),
+    (
+        "omega_consensus",
+        "leader p1 p1",
+        "p1 is the leader by its Omega, but has no value to propose",
+    ),
+    (
+        "group_membership",
+        JOINING,
+        "p1 needs a Pack from p2, p3 and p4, or a suspicion; nobody resends",
+    ),
+    (
+        "group_membership",
+        "suspect p1 p2; suspect p1 p3",
+        "p1 trusts only p1, and a new view needs a majority of view 1",
+    ),
+    (
+        "abcast_sequencer uniform=true",
+        SEQUENCED,
+        "p1 needs an Ack from p2 and p3, or a new view; nobody resends",
+    ),
+    (
+        "abcast_sequencer direct=true",
+        "ask p1 Broadcast m=a; deliver Number p1>p2",
+        "p2 has the Number #1, but not p1's Data; nobody resends",
+    ),
+    ("ricart_agrawala", BOTH, "p2 needs a Reply from p1 to enter; nobody resends"),
     ("paxos", ONE_VOTE, "a1 holds A from ballot (1,p1), not knowing whether it is chosen"),
     ("paxos", PREEMPTED, "p1 waits for its timeout, to retry with a ballot above (1,p1)"),
     (
@@ -277,6 +468,30 @@ WAITS = [
 ]
 
 SWEPT = [
+    "om",
+    "om m=0",
+    "om n=5 m=2",
+    "sm",
+    "sm n=4 m=2 proof=authenticator",
+    "flood_set",
+    "flood_set opt=true",
+    "round_synchronizer",
+    "two_generals",
+    "two_generals K=4 tA=0 copies=2",
+    "three_phase_commit",
+    "three_phase_commit termination=quorum",
+    "paxos_commit",
+    "paxos_commit faster=true colocated=leader",
+    "paxos_commit colocated=full",
+    "group_membership",
+    "group_membership agreement=coordinator",
+    "abcast_sequencer",
+    "abcast_sequencer uniform=true",
+    "abcast_sequencer direct=true",
+    "fixed_timeout",
+    "fixed_timeout retries=2 tuned=true",
+    "eventually_perfect",
+    "ricart_agrawala n=3",
     "paxos",
     "paxos n=3",
     "paxos learners=1 timeout=2 backoff=true",
