@@ -85,7 +85,8 @@ class TraceRow(NamedTuple):
 class EventTrace:
     """Formats the steps of a session. A message keeps its label throughout one trace.
 
-    A step's first reason is added to its own row or the next, if that stays within `columns`.
+    A step's first reason is added to its own row or the next, if that stays within `columns`. At
+    the end of a round, the first reason of each node with an output has a row of its own.
     """
 
     def __init__(self, session: Session, columns: int = 0) -> None:
@@ -107,16 +108,25 @@ class EventTrace:
             later = range(record.number + 1, min(record.number + LOOKAHEAD + 1, steps.stop))
             upcoming = self._find_upcoming(later) if record.sent else set()
             rows = [*self._format_step(record, before, after, upcoming)]
-            self._add_reason(rows, record, before)
+            if record.pid:
+                self._add_reason(rows, record, before)
             yield record, rows
 
     def _add_reason(self, rows: list[TraceRow], record: StepRecord, before: State) -> None:
-        for reason in list_reasons(before, record.action)[:1] if record.pid else ():
+        for reason in list_reasons(before, record.action)[:1]:
             for index, (margin, facts) in enumerate(rows[:2]):
                 used = line_width(margin) + sum(line_width(fact) + len("; ") for fact in facts)
                 if used + width(reason.text) <= self._columns:
                     rows[index] = TraceRow(margin, [*facts, line(reason.text)])
                     return
+
+    def _format_round_reasons(self, record: StepRecord, before: State) -> Iterator[TraceRow]:
+        reasons = group_by(lambda each: each.pid, list_reasons(before, record.action))
+        deciders = dict.fromkeys(pid for pid, _ in record.outputs if pid in reasons)
+        for who, text in group_by_fact((pid, reasons[pid][0].text) for pid in deciders):
+            margin = self._format_margin(who)
+            if line_width(margin) + width(text) <= self._columns:
+                yield TraceRow(margin, [line(text)])
 
     def _find_upcoming(self, steps: range) -> set[int]:
         """Return the keys of the messages that these steps spell out."""
@@ -139,6 +149,8 @@ class EventTrace:
         yield TraceRow(self._format_margin(actor, _choose_mark(record), str(record.number)), facts)
         for who, effects in self._list_effects(record, after, upcoming).items():
             yield TraceRow(self._format_margin("" if who == actor else who), effects)
+        if record.verb is StepVerb.TICK and record.outputs:
+            yield from self._format_round_reasons(record, before)
         for what in record.outside:
             warning = line((f"{FAULT_MARK} outside the model: {make_visible(what)}", "warn"))
             yield TraceRow(self._format_margin(""), [warning])

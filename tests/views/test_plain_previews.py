@@ -66,8 +66,8 @@ def test_at_most_a_tenth_of_the_previews_say_nothing(name):
     [
         ("c_from_ic", "p3 would add R to entry p2."),
         ("ic_from_c", "p2 would have 1 of 12 orders."),
-        ("flood_set", "p1,p2,p3 would decide A."),
-        ("sm", "l1,l2 would decide ATTACK."),
+        ("flood_set", "Next, each of p1,p2,p3 decides A, the smallest of {A,B}, after f+1 rounds."),
+        ("sm", "Next, each of l1,l2 decides ATTACK, its only valid order from c."),
         ("heartbeat", "p1 would send Heartbeat #2 to p2,p3."),
         ("bracha_broadcast", "p1 would deliver X and have 3 of 3 readies."),
         ("ofcons_registers", "R would send Stored to p1 and set registers to p1:ballot 1 · A₁."),
@@ -75,9 +75,9 @@ def test_at_most_a_tenth_of_the_previews_say_nothing(name):
         ("state_machine", 'p1 would add "add 1" to pending.'),
         ("multi_paxos", "p2 would commit #1 A, add A to log and remove #1 A from accepted."),
         ("megastore", "r1 would send Accept #1 A (0,r1) to r2,r3 and have 1 of 3 acks."),
-        ("abcast_sequencer", "p2 would deliver a (from p1)."),
+        ("best_effort_broadcast", "p2 would deliver a (from p1)."),
         ("rowaa", "S1 would set vv to {S1:1,S2:1,S3:1}."),
-        ("two_generals", "B would set received to message 3."),
+        ("two_generals", "A would send M #3 to B and set received to message 2."),
     ],
 )
 def test_a_preview_has_the_point_of_its_step(name, preview):

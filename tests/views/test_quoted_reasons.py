@@ -6,12 +6,13 @@ from playground.catalog.catalog import load
 from playground.checking.search.counterexample import narrate_steps
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
-from playground.views.effect import describe_effect, describe_trial, try_delivery
+from playground.views.effect import describe_effect, describe_tick, describe_trial, try_delivery
 from playground.views.event_trace import EventTrace
 from playground.views.narration import narrate
 from playground.views.preview import preview
 from playground.views.requests import _explain_ignored
 from playground.views.stage.captions import describe_step
+from tests.helpers import played
 from tests.readability import caption
 from tests.tui.driver import on_screen, playing
 
@@ -165,6 +166,59 @@ def test_a_trace_quotes_a_reason_where_that_takes_no_further_line(bid, columns, 
     [(_, rows)] = EventTrace(bid(100, "deliver m1"), columns).format_steps(range(2, 3))
     facts = [[*map(plain_text, row.facts)] for row in rows]
     assert [each.count("takes 100: that beats 5") for each in facts] == quoted
+
+
+def play_om(*faults):
+    """Return OM(1) just before its last round ends."""
+    rounds = ("run fifo 3", "tick", "run fifo 6")
+    return played("om", "ask c Command value=ATTACK", *faults, "tick", *rounds)
+
+
+DECISION = "decides ATTACK as c's order, by a majority of"
+
+
+def test_nodes_that_say_the_same_share_the_reason_for_the_end_of_a_round():
+    session = play_om()
+    said = plain_text(describe_tick(session, session.state, 78))
+    assert said == f"Next, each of l1,l2,l3 {DECISION} 3 to 0."
+    session.say("tick")
+    assert caption(session, 100) == f"Round 2 ended. Each of l1,l2,l3 {DECISION} 3 to 0."
+    assert caption(session, 76) == f"Each of l1,l2,l3 {DECISION} 3 to 0."
+
+
+def test_a_node_with_other_words_is_only_counted():
+    rounds = ("tick", "run fifo 3", "tick", "drop Order l1>l3", "run fifo 5", "tick")
+    session = played("om", "ask c Command value=ATTACK", *rounds)
+    assert caption(session, 80) == f"Each of l1,l2 {DECISION} 3 to 0 (+1 more)."
+
+
+def test_a_traitor_does_not_displace_the_reason_of_the_loyal_nodes():
+    session = play_om("corrupt l3 turncoat")
+    session.say("tick")
+    assert caption(session, 76) == f"Each of l1,l2 {DECISION} 2 to 1."
+
+
+def test_no_reason_hides_that_nodes_decide_differently():
+    proposals = ("ask p1 Propose value=A", "ask p2 Propose value=B")
+    session = played("flood_set", *proposals, "tick", "tick", "tick")
+    assert caption(session, 120) == "Round 2 ended: p1 decided A; p2 decided B."
+
+
+def test_an_open_question_hides_the_reason_for_the_end_of_a_round():
+    session = play_om()
+    before = session.state
+    session.say("tick")
+    said = describe_step(session.last(), before, session.state, 100, asking=True)
+    assert plain_text(said) == "Round 2 ended: l1,l2,l3 decided ATTACK."
+
+
+def test_a_trace_has_a_row_for_the_reason_of_a_decision_at_the_end_of_a_round():
+    session = play_om()
+    session.say("tick")
+    step = session.state.step
+    [(_, rows)] = EventTrace(session, 80).format_steps(range(step, step + 1))
+    assert plain_text(rows[-1].margin).strip() == "l1,l2,l3"
+    assert [*map(plain_text, rows[-1].facts)] == [f"{DECISION} 3 to 0"]
 
 
 QUESTION = """

@@ -78,7 +78,7 @@ def test_a_split_decision_is_marked_on_the_cards_and_the_request():
     assert list_alarms(session) == {"c": "✗ Decided commit", "p2": "✗ Decided abort"}
     assert plain_text(draw_results(session.state)["p1"]) == "  Decided commit"
     assert list_outcomes(session) == [("✗", "split: commit at c,p1 · abort at p2")]
-    assert headline(session).startswith("Round 4 ended: p2 decided abort")
+    assert headline(session).startswith("Round 4 ended. p2 aborts: ")
     violation = find_violation(session.state)
     assert violation.nodes == {"c", "p2"}
     assert violation.blames("c", 11) and not violation.blames("p1", 12)
@@ -86,8 +86,8 @@ def test_a_split_decision_is_marked_on_the_cards_and_the_request():
 
 def test_the_headline_of_many_steps_is_about_the_violating_one():
     session = played("three_phase_commit", *SPLIT_COMMIT, "run live 1")
-    assert headline(session, since=9).startswith("event 18: Round 4 ended: p2 decided abort")
-    assert headline(session).startswith("p3 received Decision abort from p2, decided abort")
+    assert headline(session, since=9).startswith("event 18: Round 4 ended. p2 aborts: ")
+    assert headline(session).startswith("p3 received Decision abort from p2. It aborts")
 
 
 def test_a_bug_comes_before_a_violation_that_the_theory_predicts():
