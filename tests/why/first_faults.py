@@ -17,12 +17,12 @@ from playground.text.styled_text import plain_text
 from playground.views.selection import Selection
 from playground.why import explain, explain_survival
 from playground.why.run import read_run
-from playground.why.story.sequels import describe_sequel
+from playground.why.story.aftermath import describe_aftermath
 from playground.why.survival.fates import find_fates
 from tests.why.fate_claims import list_false_findings
 
 VERBS = ("drop", "duplicate")
-SEQUELS = ("run live 200", "finish")
+AFTERMATHS = ("run live 200", "finish")
 
 MAX_QUIET_STEPS = 30
 """How long a protocol may take to send its first message."""
@@ -53,22 +53,22 @@ def list_fates(session):
 
 def describe_fate(fate):
     """Return what a story says of a fault's findings, if the protocol states no reasons."""
-    sequels = filter(None, (describe_sequel(fate, finding) for finding in fate.findings))
-    return "\n".join(each.opening + each.text for each in sequels)
+    rows = filter(None, (describe_aftermath(fate, finding) for finding in fate.findings))
+    return "\n".join(each.opening + each.text for each in rows)
 
 
 def read_answer(session):
     return [plain_text(row.text).strip() for row in run_to_end(explain_survival(session)).rows]
 
 
-def play_first_fault(name, verb, sequel):
-    """Return the session after the fault and its sequel, or None if no message is ever sent."""
+def play_first_fault(name, verb, after):
+    """Return the session after the fault and its after, or None if no message is ever sent."""
     session = open_protocol(name)
     flight = Selection(session.state).flight
     if flight is None:
         return None
     session.say(f"{verb} {flight.name}")
-    session.say(sequel)
+    session.say(after)
     return session
 
 
@@ -85,7 +85,7 @@ def classify(session):
 
 
 if __name__ == "__main__":
-    for sequel in SEQUELS:
+    for after in AFTERMATHS:
         for verb in VERBS:
-            counts = Counter(classify(play_first_fault(name, verb, sequel)) for name in names())
-            print(f"{verb}, {sequel}: {dict(counts.most_common())}", flush=True)
+            counts = Counter(classify(play_first_fault(name, verb, after)) for name in names())
+            print(f"{verb}, {after}: {dict(counts.most_common())}", flush=True)

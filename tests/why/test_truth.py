@@ -111,7 +111,8 @@ def test_the_checker_notices_a_false_comparison():
     [fate] = list_fates(played.session)
     assert check_comparison(fate.comparison, played, twin).is_true
     assert not check_comparison(fate.comparison, played, played).is_true
-    assert not check_comparison(fate.comparison._replace(differences={}), played, twin).is_true
+    same = fate.comparison._replace(extra=[], lacking=[])
+    assert not check_comparison(same, played, twin).is_true
 
 
 def shift_first_fact(found):

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from playground.core.requests import ClientRequest
 from playground.protocol.replies import reply_rule
 from playground.values import format_time
 from playground.views.requests import format_first_reply
 from playground.why.rows import Row, make_row
-from playground.why.story.requests import name_request
+from playground.why.story.requests import date_request
 from playground.why.survival.comparison import ReplayComparison
 from playground.why.survival.fates import Fates
 
@@ -19,13 +20,20 @@ def describe_contrast(fates: Fates) -> list[Row]:
         nodes = "the running nodes" if found.world.down else "the nodes"
         until = "" if found.until is None else f" up to time {format_time(found.until)}"
         return [make_row(f"Without {without}, {nodes} would get the same results{until}.")]
-    for request, replayed in found.answers:
-        rule = reply_rule(replayed.reply) if replayed.reply else None
-        # If both answers repeat the request's command, only their slots can differ.
-        if rule and not (rule.same and request.reply):
-            name, answer = name_request(request), format_first_reply(replayed)
+    for request, twin in found.answers:
+        if _is_news(request, twin):
+            name = date_request(request, fates.each[0].fault.move.step)
+            answer = format_first_reply(twin)
             return [make_row(f"Without {without}, the answer to {name} would be: {answer}.")]
     return []
+
+
+def _is_news(request: ClientRequest, twin: ClientRequest) -> bool:
+    """Two answers that repeat their request's command can differ only in their slots."""
+    if request.reply is None:
+        return True
+    rule = reply_rule(request.reply)
+    return not (rule and rule.same) and format_first_reply(request) != format_first_reply(twin)
 
 
 def _choose_replay(fates: Fates) -> tuple[str, ReplayComparison | None]:

@@ -98,8 +98,10 @@ def _describe_coming_violation(session: Session, settled: State) -> Row | None:
 
 
 def add_story(session: Session, found: Explanation) -> Slices[None]:
-    """Tell the run up to a failure, and who waits for what. A known bug explains it better."""
-    if found.ended or found.bug or found.cycle:
+    """Tell the run up to a failure, and who waits for what. A known bug explains it better,
+    as does the cycle of a livelock without faults.
+    """
+    if found.ended or found.bug or (found.cycle and not found.faults):
         return
     if found.stalled:
         found.stated_waits = describe_final_waits((yield from look_ahead(session, session.state)))

@@ -26,6 +26,12 @@ def name_request(request: ClientRequest) -> str:
     return f"{request.pid}'s {format_value(request.input)}"
 
 
+def date_request(request: ClientRequest, first_fault: int) -> str:
+    """Name a request, with its event if it was made after the first fault."""
+    when = f" (event {request.step})" if request.step > first_fault else ""
+    return name_request(request) + when
+
+
 def describe_requests(
     forecast: Forecast, fates: Sequence[Fate], losses: Sequence[Loss]
 ) -> list[Row]:
@@ -36,11 +42,11 @@ def describe_requests(
     lost_at = {each.request.identity: each.end.step for each in losses if each.end}
     rows = []
     for request in (each for each in requests if each not in shared):
-        when = f" (event {request.step})" if request.step > first_fault else ""
         outcome = _describe_outcome(request, forecast, fates)
         if request.identity in lost_at:
             outcome = f"lost at event {lost_at[request.identity]}", "bad"
-        rows.append(make_row(f"{name_request(request)}{when}: ", outcome, ".", step=request.step))
+        name = date_request(request, first_fault)
+        rows.append(make_row(f"{name}: ", outcome, ".", step=request.step))
     rows = limit_rows([*{row.text: row for row in rows}.values()], MAX_REQUESTS)
     if shared:
         rows.append(make_row(f"{label}: {_abridge([*map(name_request, shared)])}."))

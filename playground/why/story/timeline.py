@@ -21,6 +21,7 @@ from playground.text.styled_text import plain_text
 from playground.why.phrases import describe_faults, describe_move, name_nodes
 from playground.why.rows import Row, cite, make_heading
 from playground.why.run import Move, RecordedRun
+from playground.why.story.aftermath import count_kinds, describe_aftermath, name_kinds
 from playground.why.story.losses import Loss
 from playground.why.story.outlook import (
     describe_waits,
@@ -30,7 +31,6 @@ from playground.why.story.outlook import (
 )
 from playground.why.story.quotes import Quote, choose_quotes
 from playground.why.story.requests import name_request
-from playground.why.story.sequels import count_kinds, describe_sequel, name_kinds
 from playground.why.story.turns import find_new_leader, find_result, list_timeouts
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
@@ -43,7 +43,7 @@ EDGE_FAULTS = 4
 
 MAX_FIELDS = 4
 
-BEFORE, EVENT, SEQUEL, REASON, RESULT = range(5)
+BEFORE, EVENT, AFTERMATH, REASON, RESULT = range(5)
 """The order of the rows about one step."""
 
 
@@ -64,11 +64,16 @@ class StoryTimeline:
         self._told: set[Reason] = set()  # the waits and the reasons that have been quoted
 
     def tell(self, losses: Sequence[Loss], needed: Collection[int] = ()) -> Slices[list[Row]]:
-        """Return the rows, in the order of the run. No fault at a `needed` step is left out."""
+        """Return the rows, in the order of the run. If a failure has `needed` faults, given by
+        their steps, all of them are told, and only they are followed up.
+        """
         fates, gap = self._choose_fates(needed)
+        followed = [fate for fate in fates if fate.fault.move.step in needed or not needed]
         for fate in fates:
-            self._add_fault(fate)
-        for fate in fates:
+            self._add(fate.fault.move.step, EVENT, self._describe_fault(fate))
+        for fate in followed:
+            self._add_aftermath(fate)
+        for fate in followed:
             self._add_result(fate)
         ends = {each.step for fate in fates for each in _list_repairs(fate)}
         for move in self._run.moves:
@@ -88,7 +93,7 @@ class StoryTimeline:
     def sum_up(self, fate: f.Fate) -> str:
         """Return the first line that follows from a fault, or else that of the fault itself."""
         repairs = [self._describe_repair(each.move) for each in _list_repairs(fate)]
-        first, *_ = *self._list_sequels(fate), *repairs, self._describe_fault(fate)
+        first, *_ = *self._list_aftermath(fate), *repairs, self._describe_fault(fate)
         return plain_text(first.text[1:])  # without the margin
 
     def _add(self, step: int, place: int, *rows: Row) -> None:
@@ -107,16 +112,16 @@ class StoryTimeline:
         told = [fate for fate in self._fates if fate.fault.move.step not in omitted]
         return told, range(min(omitted), self._fates[-EDGE_FAULTS].fault.move.step)
 
-    def _add_fault(self, fate: f.Fate) -> None:
-        step = fate.fault.move.step
-        self._add(step, EVENT, self._describe_fault(fate))
-        for row in self._list_sequels(fate):
-            self._add(row.step or step, SEQUEL, row)
+    def _add_aftermath(self, fate: f.Fate) -> None:
+        is_whole = self._run.last.step == self._session.state.step
+        for row in self._list_aftermath(fate):
+            if row.step or is_whole:  # else "still down" may no longer be true
+                self._add(row.step or fate.fault.move.step, AFTERMATH, row)
         for finding in fate.findings:
-            sequel = describe_sequel(fate, finding)
-            if sequel and sequel.opening and sequel.step in self._first_quotes:
-                self._told.add(self._first_quotes[sequel.step].reason)
-                self._required.add(sequel.step)
+            after = describe_aftermath(fate, finding)
+            if after and after.opening and after.step in self._first_quotes:
+                self._told.add(self._first_quotes[after.step].reason)
+                self._required.add(after.step)
 
     def _add_result(self, fate: f.Fate) -> None:
         """Say how the node that a fault has hit comes to its result, if possible in its words."""
@@ -129,22 +134,32 @@ class StoryTimeline:
         if reason and reason not in self._told:
             self._told.add(reason)
             self._add(step, REASON, cite(step, str(reason)))
-        elif not reason and (step, SEQUEL) not in self._entries:
+        elif not reason and (step, AFTERMATH) not in self._entries:
             self._add(step, REASON, cite(step, text))
 
     def _describe_fault(self, fate: f.Fate) -> Row:
         move = fate.fault.move
         if isinstance(move.action, Recover):
             return self._describe_repair(move)
-        setting = _describe_setting(fate, is_first=fate is self._fates[0])
+        setting = _describe_setting(fate)
+        if not setting and fate is self._fates[0] and self._is_finished_before(move):
+            setting = ", when every request so far has its answer"
         return cite(move.step, (describe_faults([fate.fault]), "warn"), setting)
 
-    def _list_sequels(self, fate: f.Fate) -> Iterator[Row]:
+    def _is_finished_before(self, move: Move) -> bool:
+        """Check whether a crash or a partition finds all requests answered and all goals reached."""
+        if not (isinstance(move.action, Crash | Cut) and move.before.requests):
+            return False
+        state = self._session.history.at(move.step - 1)  # a move's own states check no goals
+        is_answered = all(each.reply is not None for each in state.requests)
+        return is_answered and self._session.reached(state)
+
+    def _list_aftermath(self, fate: f.Fate) -> Iterator[Row]:
         for finding in fate.findings:
-            if sequel := describe_sequel(fate, finding):
-                quote = self._first_quotes.get(sequel.step or 0) if sequel.opening else None
-                text = str(quote.reason) if quote else sequel.text
-                yield cite(sequel.step, (sequel.opening, "dim"), text)
+            if after := describe_aftermath(fate, finding):
+                quote = self._first_quotes.get(after.step or 0) if after.opening else None
+                text = str(quote.reason) if quote else after.text
+                yield cite(after.step, (after.opening, "dim"), text)
 
     def _add_repair(self, move: Move) -> Slices[None]:
         """Add a repair, and before it the waits that would not have ended without it."""
@@ -202,20 +217,14 @@ def _list_repairs(fate: f.Fate) -> list[f.Repaired]:
     return [each for each in fate.findings if isinstance(each, f.Repaired)]
 
 
-def _describe_setting(fate: f.Fate, is_first: bool) -> str:
-    """Say what a crash interrupts, that the first fault meets idle nodes, or that a loss lasts."""
+def _describe_setting(fate: f.Fate) -> str:
+    """Say what a crash interrupts, or that a loss lasts."""
     if fate.findings and isinstance(lost := fate.findings[0], f.NotReceived):
         return f", and no other copy has reached {lost.envelope.dst}"
     move = fate.fault.move
-    world = move.before.world
-    if not isinstance(move.action, Crash | Cut) or fate.fault.kind == "crash point":
-        return ""
-    if isinstance(move.action, Crash) and (wait := find_wait(world, move.action.pid)):
-        return f" while it {wait.text}"
-    requests = move.before.requests
-    is_idle = not any(find_wait(world, pid) for pid in world.rules.pids)
-    if is_first and is_idle and requests and all(each.reply is not None for each in requests):
-        return ", when every request so far has its answer"
+    if isinstance(move.action, Crash) and fate.fault.kind != "crash point":
+        wait = find_wait(move.before.world, move.action.pid)
+        return f" while it {wait.text}" if wait else ""
     return ""
 
 

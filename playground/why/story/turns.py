@@ -17,7 +17,7 @@ from playground.views.node_view import find_pane
 from playground.why.faults import Fault
 from playground.why.phrases import describe_cause, describe_move, find_envelope, format_value
 from playground.why.run import Move, RecordedRun
-from playground.why.story.sequels import Sequel, describe_effects
+from playground.why.story.aftermath import Aftermath, describe_effects
 from playground.why.survival.run_index import list_outputs
 
 MAX_TIMEOUTS = 2
@@ -30,7 +30,7 @@ def takes_over(move: Move, pid: Pid) -> bool:
     return is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads
 
 
-def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Sequel] | None:
+def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Aftermath] | None:
     """Return the next answer or decision of the node that has crashed, or whose message is hit."""
     if envelope := find_envelope(fault):
         pid = envelope.dst
@@ -44,21 +44,21 @@ def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Sequel] | None:
         return None
     move = next(each for each in run.moves if each.step == first.step)
     text = f"{describe_cause(move, pid)}, {pid} outputs {format_value(first.output)}"
-    return pid, Sequel(move.step, text)
+    return pid, Aftermath(move.step, text)
 
 
-def find_new_leader(moves: Sequence[Move], since: int) -> Slices[list[Sequel]]:
+def find_new_leader(moves: Sequence[Move], since: int) -> Slices[list[Aftermath]]:
     """Return the last change of leader after the step `since`, if there is one."""
     for move in (each for each in reversed(moves) if each.step > since):
         yield 0
         for pid in (each.pid for each in move.result.step.node_steps):
             if takes_over(move, pid):
                 role, _, _ = find_pane(move.after.world, pid).status.partition(SEPARATOR)
-                return [Sequel(move.step, f"{pid} becomes {role or 'leader'}")]
+                return [Aftermath(move.step, f"{pid} becomes {role or 'leader'}")]
     return []
 
 
-def list_timeouts(moves: Sequence[Move], since: int, speakers: Collection[Pid]) -> list[Sequel]:
+def list_timeouts(moves: Sequence[Move], since: int, speakers: Collection[Pid]) -> list[Aftermath]:
     """Return the first timeouts of a kind that the run has only after the step `since`.
 
     The `speakers` state reasons, so they choose themselves which timeouts are worth a word.
@@ -69,16 +69,17 @@ def list_timeouts(moves: Sequence[Move], since: int, speakers: Collection[Pid]) 
             firsts.setdefault(kind, move)
     later = (move for move in firsts.values() if move.step > since)
     unexplained = [move for move in later if move.result.step.node_steps[0].pid not in speakers]
-    return [Sequel(move.step, _describe_timeout(move)) for move in unexplained[:MAX_TIMEOUTS]]
+    return [Aftermath(move.step, _describe_timeout(move)) for move in unexplained[:MAX_TIMEOUTS]]
 
 
 def _classify_timeout(move: Move) -> Hashable:
-    """Return the kinds of a timeout and of its effects, or None for any other move."""
+    """Return the kinds of a timeout and of its effects, or None for routine and other moves."""
     sent = frozenset(type(each.message) for each in move.result.step.sent)
     match move.action:
         case Fire(_, timer) if not is_choice(move.action):
-            effects = sent.union(type(output) for _, output in list_outputs(move))
-            return (type(timer.bare), effects) if effects else None
+            outputs = frozenset(type(output) for _, output in list_outputs(move))
+            is_routine = timer.bare.__periodic__ or not sent
+            return (type(timer.bare), sent, outputs) if outputs or not is_routine else None
         case Ask(_, Oracle() as report) if sent:  # a detector outputs each report anyway
             return report, sent
     return None

@@ -30,7 +30,7 @@ MESSAGE_NOUNS = {
 """By the kind of a fault, what a node reacts to."""
 
 
-class Sequel(NamedTuple):
+class Aftermath(NamedTuple):
     """A recorded fact about a fault. Without a `step`, it is about the end of the run.
 
     opening  words that tie it to the fault; with them, a node's reason may replace the `text`
@@ -41,7 +41,7 @@ class Sequel(NamedTuple):
     opening: str = ""
 
 
-def describe_sequel(fate: f.Fate, finding: f.AnyFinding) -> Sequel | None:
+def describe_aftermath(fate: f.Fate, finding: f.AnyFinding) -> Aftermath | None:
     """Return None for a finding that has no row of its own: a repair, or a loss that lasts."""
     fault, step = fate.fault, finding.step
     match finding:
@@ -50,27 +50,27 @@ def describe_sequel(fate: f.Fate, finding: f.AnyFinding) -> Sequel | None:
         case f.Received(arrival=arrival):  # which may precede the loss
             envelope = read_envelope(arrival)
             copy = f"another copy of this {name_kinds([envelope])}"
-            return Sequel(None, f"{envelope.dst} gets {copy} at event {step}")
+            return Aftermath(None, f"{envelope.dst} gets {copy} at event {step}")
         case f.SentAgain() | f.Relayed():
-            return Sequel(step, _describe_replacement(finding))
+            return Aftermath(step, _describe_replacement(finding))
         case f.OthersAnswered(absent=absent, heard=heard):
-            return Sequel(step, _describe_stand_ins(heard), f"without {absent}, ")
+            return Aftermath(step, _describe_stand_ins(heard), f"without {absent}, ")
         case f.OthersSent(heard=heard):
             assert fault.move.flight is not None
             lost = fault.move.flight.envelope
             opening = f"without {lost.src}'s {name_kinds([lost])}, "
-            return Sequel(step, _describe_stand_ins(heard), opening)
+            return Aftermath(step, _describe_stand_ins(heard), opening)
         case f.NodeReaction():
-            return Sequel(step, _describe_reaction(finding), f"on {MESSAGE_NOUNS[fault.kind]}, ")
+            return Aftermath(step, _describe_reaction(finding), f"on {MESSAGE_NOUNS[fault.kind]}, ")
         case f.Rejected() | f.InFlight() | f.Vanished():
-            return Sequel(step, _describe_miss(fault, finding))
+            return Aftermath(step, _describe_miss(fault, finding))
         case f.StillActive(blocked=blocked):
             is_news = blocked and finding is fate.findings[0]  # not after the nodes that stood in
-            return Sequel(step, _describe_active(fault, blocked)) if is_news else None
+            return Aftermath(step, _describe_active(fault, blocked)) if is_news else None
         case f.NeverTriggered(pid=pid):
             is_crash = isinstance(fault.move.action, Crash)
             rest = "has not reached this crash point" if is_crash else "itself behaves as before"
-            return Sequel(step, f"{pid} {rest}")
+            return Aftermath(step, f"{pid} {rest}")
         case _:
             assert_never(finding)
 
@@ -94,7 +94,8 @@ def describe_effects(move: Move) -> str:
 
 def _describe_replacement(finding: f.SentAgain | f.Relayed) -> str:
     envelope = read_envelope(finding.arrival)
-    src, dst, kind = envelope.src, envelope.dst, name_kinds([envelope])
+    src, dst = envelope.src, envelope.dst
+    kind = name_kinds([envelope])
     if isinstance(finding, f.Relayed):
         return f"{dst} gets the lost {kind} from {src}, which relays it"
     if finding.is_equal:
