@@ -20,8 +20,8 @@ def test_the_text_explains_the_violation_of_the_banner(cli):
 
 def test_before_the_failure_there_is_nothing_to_explain(cli):
     ran = cli("why", "rf_figure8", "--until", "4")
-    assert ran.status == 0 and ran.out.startswith("No property is violated")
-    assert "Submit y at p3 has no answer" in ran.out
+    assert ran.status == 0 and "\nNo property is violated" in ran.out
+    assert "p3's Submit y (event 16): no answer." in ran.out
     ran = cli("why", "px_happy")
     assert ran.status == 0 and ran.out.startswith("Nothing to explain")
     assert cli("why", "rf_figure8", "--until", "4", "--json").json["why"] is None
@@ -68,7 +68,7 @@ def write_broadcasts(tmp_path, fault):
 def test_a_harmless_fault_precedes_an_unpromised_property_that_fails_anyway(cli, tmp_path):
     path = write_broadcasts(tmp_path, ["crash p3"])
     lines = cli("why", path).out.splitlines()
-    assert lines[:2] == ["No promised property has failed.", "What became of the fault:"]
+    assert lines[-2] == "No promised property has failed." and "What happened:" in lines
     assert lines[-1].startswith("Failed even without faults: total_order (not promised);")
     assert cli("why", path, "--property", "total_order").out.startswith("total_order is violated")
     assert cli("why", path, "--json").json["why"]["property"] == "total_order"

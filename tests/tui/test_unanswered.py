@@ -51,8 +51,8 @@ async def test_a_crash_is_not_blamed_for_a_request_that_was_discarded_before():
         await d.command("run live 30")
         await d.command("crash p1")
         story = [plain_text(row.text) for row in run_to_end(explain_survival(d.session)).rows]
-        [line] = (line for line in story if line.startswith("p1's Confirm 1"))
-        assert "crash" not in line
+        assert any(line.startswith("p1's Confirm 1: no answer") for line in story)
+        assert not any("would be" in line for line in story)
 
 
 @on_screen

@@ -26,7 +26,7 @@ async def test_enter_goes_to_the_decisive_step_which_the_diagram_marks():
         assert d.step == 34
         d.play.gestures.commands.act_on_all(["goto 30", "crash p3"])  # another branch
         await d.press(WHY)
-        await d.until(lambda: "Submit y at p3 has no answer" in d.text())
+        await d.until(lambda: "p3's Submit y (event 16): pending" in d.text())
         assert "decisive" not in d.text()
 
 
@@ -46,7 +46,7 @@ async def test_the_fate_of_a_harmless_fault_leads_to_its_event_and_opens_again_t
         await d.command("finish")
         await d.press(WHY)
         await d.until(lambda: "without a1, p1 may" in d.text())
-        await d.press("end", *["up"] * 4, "enter")  # past the ending and event 11
+        await d.press("end", *["up"] * 5, "enter")  # past the ending and two events
         assert d.step == 6 and "p1 may propose A" in d.text()
         await d.press(WHY)
         await d.until(lambda: "without a1, p1 may" in d.text())
@@ -132,7 +132,7 @@ async def test_a_fault_precedes_an_unpromised_property_that_fails_anyway():
         await d.press("escape")
         await d.command("crash p3")
         await d.press(WHY)
-        await d.until(lambda: "What became of the fault" in d.text())
+        await d.until(lambda: "What happened" in d.text())
         assert "Failed even without faults: Total Order (not promised)" in d.text()
         await d.press("end", "up", "enter")  # the last row is the experiment's answer
         await d.until(lambda: "The facts that clash" in d.text())

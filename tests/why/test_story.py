@@ -211,3 +211,23 @@ def test_a_run_without_faults_is_told_if_a_request_has_no_answer():
 def test_a_message_that_another_node_receives_is_not_said_to_miss_its_sender():
     lines = tell("links", "ask p1 Transmit to=p2 body=a; duplicate m1; finish")
     assert "but not at" not in lines[0]
+
+
+def test_a_livelock_that_faults_cause_has_the_nodes_reasons():
+    lines = tell("paxos_commit", "ask p1 Begin; run live 2; crash a1; crash a2; finish")
+    assert HEADING in lines and find(lines, "1 of the 2 promises")
+
+
+def test_no_partition_is_said_to_last_after_it_has_healed():
+    moves = "ask c Command value=ATTACK; tick; cut {l3} | {c,l1,l2}; run live 20; heal; finish"
+    answer = read(play("om", moves))
+    assert "is violated" in answer and "still cut" not in answer
+
+
+def test_an_answer_that_reads_the_same_is_not_offered_as_another():
+    assert "would be" not in read(play("group_membership", "ask p4 Join; crash p1; finish"))
+
+
+def test_a_run_is_not_called_finished_while_a_goal_is_open():
+    answer = read(play("sm", "ask c Command value=ATTACK; tick; run fifo 2; crash l2; finish"))
+    assert "has its answer" not in answer

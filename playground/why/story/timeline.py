@@ -93,8 +93,8 @@ class StoryTimeline:
     def sum_up(self, fate: f.Fate) -> str:
         """Return the first line that follows from a fault, or else that of the fault itself."""
         repairs = [self._describe_repair(each.move) for each in _list_repairs(fate)]
-        first, *_ = *self._list_aftermath(fate), *repairs, self._describe_fault(fate)
-        return plain_text(first.text[1:])  # without the margin
+        rows = [*self._list_aftermath(fate), *repairs, self._describe_fault(fate)]
+        return plain_text(rows[0].text[1:])  # without the margin
 
     def _add(self, step: int, place: int, *rows: Row) -> None:
         """Several faults may lead to the same row."""
@@ -147,7 +147,7 @@ class StoryTimeline:
         return cite(move.step, (describe_faults([fate.fault]), "warn"), setting)
 
     def _is_finished_before(self, move: Move) -> bool:
-        """Check whether a crash or a partition finds all requests answered and all goals reached."""
+        """Check whether a crash or a partition comes after all answers and all goals."""
         if not (isinstance(move.action, Crash | Cut) and move.before.requests):
             return False
         state = self._session.history.at(move.step - 1)  # a move's own states check no goals

@@ -10,7 +10,8 @@ from collections.abc import Collection, Hashable, Sequence
 from playground.core import Ask, Crash, Fire
 from playground.nouns import SEPARATOR
 from playground.protocol import Pid
-from playground.protocol.detector import Oracle
+from playground.protocol.detector import Detector, Oracle
+from playground.protocol.execution import stack
 from playground.session.long_run import Slices
 from playground.session.transitions import is_choice
 from playground.views.node_view import find_pane
@@ -76,9 +77,10 @@ def _classify_timeout(move: Move) -> Hashable:
     """Return the kinds of a timeout and of its effects, or None for routine and other moves."""
     sent = frozenset(type(each.message) for each in move.result.step.sent)
     match move.action:
-        case Fire(_, timer) if not is_choice(move.action):
+        case Fire(pid, timer) if not is_choice(move.action):
             outputs = frozenset(type(output) for _, output in list_outputs(move))
-            is_routine = timer.bare.__periodic__ or not sent
+            owner = dict(stack(move.before.world.nodes[pid])).get(timer.path)
+            is_routine = timer.bare.__periodic__ or isinstance(owner, Detector) or not sent
             return (type(timer.bare), sent, outputs) if outputs or not is_routine else None
         case Ask(_, Oracle() as report) if sent:  # a detector outputs each report anyway
             return report, sent
