@@ -50,7 +50,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, Role, System, Timer, Verdict, always, layer, logs
-from playground.protocol import from_setup, ranked, stable, upon
+from playground.protocol import Waits, from_setup, ranked, stable, upon
 from playground.protocol.demos import Demo
 from playground.protocol.detector import PUNCTUAL, Accuse, Suspect
 from playground.protocol.display import Pane, as_list, as_log, as_pairs, expiry_label, label_as
@@ -58,6 +58,7 @@ from playground.protocol.model import TRUST, Assumption
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.roles import stack
+from protocols.replication._labels import CommandNames
 
 Epoch = Annotated[int, ranked]
 Log = Map[Slot, Command]
@@ -101,6 +102,11 @@ class Replica(Role):
     def submit(self, command: Command) -> None:
         """At the primary, append the command and send it to all backups; otherwise forward it."""
         if not self.acts():
+            name = CommandNames(command)
+            if self.primary == self.pid:
+                self.explain(t"discards {name!s}: it holds no valid lease")
+            else:
+                self.explain(t"forwards {name!s} just once, to {self.primary}, its primary")
             self.send(Forward(command), to={self.primary} - {self.pid})
         elif not logs.is_retry(command, (c for slot, c in self.log.items() if slot > self.done)):
             self.log |= {len(self.log) + 1: command}
@@ -112,6 +118,8 @@ class Replica(Role):
         """Handle a forwarded command if this replica may serve clients."""
         if self.acts():
             self.submit(command)
+        else:
+            self.explain(t"discards {CommandNames(command)!s}: it is not acting as the primary")
 
     @upon(Update)
     def update(self, src: Pid, epoch: Epoch, slot: Slot, command: Command) -> None:
@@ -121,6 +129,10 @@ class Replica(Role):
         if epoch == self.epoch and slot <= len(self.log) + 1:
             self.log |= {slot: command}
             self.send(Updated(epoch, slot), to=src)
+        elif epoch == self.epoch:
+            self.explain(t"ignores slot {slot}: it lacks slot {slot - 1}, and allows no gaps")
+        else:
+            self.explain(t"ignores {src}'s Update of epoch {epoch}: it is in epoch {self.epoch}")
 
     @upon(Updated)
     def count(self, src: Pid, epoch: Epoch, slot: Slot) -> None:
@@ -136,7 +148,15 @@ class Replica(Role):
             acked = (self.acked.get(pid, 0) for pid in self.backups())
             self.carry_out(min([len(self.log), *acked]))
         if self.done > before:
-            self.send(Done(self.epoch, self.done), to=self.backups())
+            names, backups = self._name_commits(before), self.backups()
+            if backups:
+                self.explain(t"commits {names!s}: all its backups ({backups:and}) have replied")
+            else:
+                self.explain(t"commits {names!s} alone: it has no unsuspected backup")
+            self.send(Done(self.epoch, self.done), to=backups)
+
+    def _name_commits(self, after: Slot) -> CommandNames:
+        return CommandNames(*(self.log[slot] for slot in range(after + 1, self.done + 1)))
 
     def carry_out(self, slot: Slot) -> None:
         """Output the committed entries up to `slot`, stopping at the first missing one."""
@@ -148,7 +168,10 @@ class Replica(Role):
     def hear(self, src: Pid, epoch: Epoch, slot: Slot) -> None:
         """Output the entries that the current primary has committed."""
         if epoch == self.epoch:
+            before = self.done
             self.carry_out(slot)
+            if self.done > before:
+                self.explain(t"commits {self._name_commits(before)!s}: it has Done from {src}")
 
     @upon(Suspect)
     def bury(self, who: Pid) -> None:
@@ -158,6 +181,10 @@ class Replica(Role):
             self.primary = next(pid for pid in self.replicas if pid not in self.dead)
             if self.primary == self.pid:
                 self.take_over()
+            else:
+                self.explain(t"makes {self.primary} its primary: it suspects every earlier replica")
+        elif self.primary == self.pid:
+            self.explain(t"no longer waits for {who}: it takes a suspicion for a crash")
         self.commit_what_all_have()
 
     @upon(TakeOverNow)
@@ -165,6 +192,7 @@ class Replica(Role):
         """Start a new epoch, and overwrite the backups' logs, which may differ in length."""
         # Incrementing is not enough: this replica may have missed its predecessor's epoch.
         self.epoch = max(self.epoch + 1, self.replicas.index(self.pid))
+        self.explain(t"takes over in epoch {self.epoch}: it suspects every earlier replica")
         self.acked = Map()
         self.send(TakeOver(self.epoch, self.log, self.done), to=self.backups())
 
@@ -172,10 +200,24 @@ class Replica(Role):
     def follow(self, src: Pid, epoch: Epoch, log: Log, done: Slot) -> None:
         """Adopt the epoch and log of a new primary, and acknowledge them."""
         if epoch > self.epoch:
+            self.explain(t"adopts the log of {src}: epoch {epoch} is above its own {self.epoch}")
             self.epoch, self.log = epoch, log
             self.primary = src
             self.carry_out(done)
             self.send(Updated(epoch, len(log)), to=src)
+
+    def __waits__(self) -> Waits:
+        if self.done + 1 not in self.log:
+            return
+        name = CommandNames(self.log[self.done + 1])
+        if self.primary != self.pid:
+            yield t"holds {name!s} until {self.primary}, its primary, commits it or is suspected"
+        elif silent := self._list_silent():
+            yield t"waits for {silent:and} to confirm {name!s}, sent once, or be suspected"
+
+    def _list_silent(self) -> list[Pid]:
+        """Return the backups that have not acknowledged the first uncommitted slot."""
+        return [pid for pid in self.backups() if self.acked.get(pid, 0) <= self.done]
 
     def __pane__(self) -> Pane:
         is_next = self.primary == self.pid  # with a lease, it may still have to wait
@@ -222,6 +264,8 @@ class Leased(Replica):
         if src == self.primary:
             self.promised = self.local_time() + self.term
             self.send(Promised(asked), to=src)
+        else:
+            self.explain(t"denies {src} a lease: {src} is not its primary")
 
     @upon(Promised)
     def extend(self, src: Pid, asked: Moment) -> None:
@@ -237,14 +281,27 @@ class Leased(Replica):
         """
         if who == self.primary:
             super().bury(who)
+        elif who in self.backups():
+            self.explain(t"keeps the suspect {who} as its backup: it may be alive, and take over")
 
     def take_over(self) -> None:
         """Take over only after the granted lease has expired."""
         left = self.promised - self.local_time()
         if left > 0:
+            self.explain(t"may not take over yet: the lease that it granted has not expired")
             self.set_timer(TakeOverNow(), after=left)
         else:
             super().take_over()
+
+    def __waits__(self) -> Waits:
+        if self.primary != self.pid or self.epoch > 0:
+            yield from super().__waits__()
+        elif self.dead:
+            yield t"may take over only once the lease that it granted has expired"
+        elif not self.acts():
+            yield t"may not serve without a valid lease from {self.backups():and}"
+        elif self.done < len(self.log):
+            yield t"waits for {self.backups():and}: with a lease, it may not commit alone"
 
     def __pane__(self) -> Pane:
         # A backup's promise binds it until it takes over, even once it suspects the primary.

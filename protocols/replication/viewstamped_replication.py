@@ -58,12 +58,13 @@ from typing import Annotated, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, logs, majority, pids, ranked, showpiece, stable
-from playground.protocol import upon
+from playground.protocol import Waits, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, label_as, tally
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.model import CrashGroup
 from playground.protocol.pictures import Table, picture
+from protocols.replication._labels import CommandNames
 
 View = Annotated[int, ranked]
 Log = Map[Slot, Command]
@@ -138,13 +139,18 @@ class Replica(Role):
                 self.send(Prepare(self.view, command, len(self.log), self.commit), to=self.others())
                 self.commit_what_many_have()
         elif self.status == "normal":
+            self.explain(t"forwards {CommandNames(command)!s} just once, to its view's primary")
             self.send(Forward(command), to=self.primary(self.view))
+        else:
+            self.explain(t"discards {CommandNames(command)!s}: its status is {self.status!s}")
 
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
         """Handle a forwarded command if this replica is the primary."""
         if self.leads():
             self.submit(command)
+        else:
+            self.explain(t"discards {CommandNames(command)!s}: it is not acting as the primary")
 
     @upon(Prepare)
     def prepare(self, src: Pid, view: View, command: Command, op: Slot, commit: Slot) -> None:
@@ -167,7 +173,12 @@ class Replica(Role):
         the new state arrives: an acknowledged entry may already be committed.
         """
         if self.is_news(view):
+            self.explain(t"asks {src} for the log of view {view}, which it has not entered yet")
             self.send(GetState(view), to=src)
+        elif self.status == "recovering":
+            self.explain(t"ignores {src}: it may acknowledge nothing until it has recovered")
+        elif view < self.view:
+            self.explain(t"ignores {src}'s old view {view}: it has moved on to view {self.view}")
         return self.status == "normal" and view == self.view
 
     def is_news(self, view: View) -> bool:
@@ -178,10 +189,15 @@ class Replica(Role):
     def keep_up(self, src: Pid, op: Slot, commit: Slot) -> None:
         self.restart_timers()
         if op > len(self.log):
+            self.explain(t"asks {src} for the log: its own ends before slot {op}")
             self.send(GetState(self.view), to=src)
         else:
             self.send(PrepareOK(self.view, len(self.log)), to=src)
+        before = self.commit
         self.carry_out(commit)
+        if self.commit > before:
+            names = self._name_commits(before)
+            self.explain(t"commits {names!s}: {src} reports the commit of slot {commit}")
 
     @upon(PrepareOK)
     def count(self, src: Pid, view: View, op: Slot) -> None:
@@ -192,7 +208,14 @@ class Replica(Role):
 
     def commit_what_many_have(self) -> None:
         known = sorted([len(self.log), *(self.oks.get(pid, 0) for pid in self.others())])
+        before = self.commit
         self.carry_out(known[-majority(self.replicas)])
+        if self.commit > before:
+            names = self._name_commits(before)
+            self.explain(t"commits {names!s}: with itself, a majority has slot {self.commit}")
+
+    def _name_commits(self, after: Slot) -> CommandNames:
+        return CommandNames(*(self.log[op] for op in range(after + 1, self.commit + 1)))
 
     def carry_out(self, commit: Slot) -> None:
         """Output the committed commands in order, up to the end of the local log."""
@@ -207,6 +230,10 @@ class Replica(Role):
         """Start a view change, because the primary has been silent for too long (4.2)."""
         self.set_timer(ViewTimeout())
         if self.status != "recovering" and not self.leads():
+            if self.status == "normal":
+                self.explain(t"leaves view {self.view}: it suspects the primary after a timeout")
+            else:
+                self.explain(t"gives up on view {self.view}: it has not seen it start in time")
             self.leave_for(self.view + 1)
 
     def leave_for(self, view: View) -> None:
@@ -222,10 +249,12 @@ class Replica(Role):
         send this replica's log to the new primary.
         """
         if view > self.view and self.status != "recovering":
+            self.explain(t"joins {src}'s change to view {view}, which is above its own {self.view}")
             self.leave_for(view)
         if view == self.view and self.status == "view-change" and src not in self.votes:
             self.votes |= {src}
             if len(self.votes) == self.f():
+                self.explain(t"offers its log for view {view}: a majority has joined the change")
                 self.hand_over()
 
     def hand_over(self) -> None:
@@ -241,6 +270,7 @@ class Replica(Role):
             self.changes |= {src: (normal, log, commit)}
             if len(self.changes) >= majority(self.replicas):
                 _, best, _ = max(self.changes.values(), key=self.rank)
+                self.explain(t"starts view {view} with the most recent of a majority's logs")
                 self.enter(view, best, max(commit for _, _, commit in self.changes.values()))
                 self.send(StartView(view, self.log, self.commit), to=self.others())
 
@@ -256,6 +286,10 @@ class Replica(Role):
         """
         longer = view == self.view and self.status == "normal" and len(log) > len(self.log)
         if self.is_news(view) or longer:
+            if longer:
+                self.explain(t"adopts the log of {src}: it is of the same view, and longer")
+            else:
+                self.explain(t"adopts the log of {src}: it is of view {view}, which is new to it")
             self.enter(view, log, commit)
             self.send(PrepareOK(view, len(log)), to=self.primary(view))
 
@@ -275,6 +309,7 @@ class Replica(Role):
 
     def recover(self) -> None:
         """Start the recovery protocol, and take part in nothing else until it completes."""
+        self.explain(t"asks the others for the log, and takes no part until it has it")
         self.nonce += 1
         self.status = "recovering"
         self.send(Recovery(self.nonce, self.view), to=self.others())
@@ -287,10 +322,13 @@ class Replica(Role):
         return to an earlier one.
         """
         if view > self.view and self.status != "recovering":
+            self.explain(t"changes to view {view}: the recovering {src} cannot go back from it")
             self.leave_for(view)
         if self.status == "normal":
             log = self.log if self.leads() else None
             self.send(RecoveryResponse(nonce, self.view, log, self.commit), to=src)
+        else:
+            self.explain(t"cannot help {src} recover: its own status is {self.status!s}")
 
     @upon(RecoveryResponse)
     def remember(self, src: Pid, nonce: int, view: View, log: Log | None, commit: Slot) -> None:
@@ -304,6 +342,7 @@ class Replica(Role):
         current, best, committed = self.responses.get(self.primary(latest), (0, None, 0))
         enough = len(self.responses) >= majority(self.replicas)
         if enough and best is not None and current == latest >= self.view:
+            self.explain(t"has its log back: a majority replied, with view {latest}'s primary")
             self.enter(latest, best, committed)
 
     @upon(Repeat)
@@ -317,10 +356,39 @@ class Replica(Role):
             if len(self.votes) >= self.f():
                 self.hand_over()
         elif self.leads():
-            for op in range(self.commit + 1, len(self.log) + 1):
-                self.send(Prepare(self.view, self.log[op], op, self.commit), to=self.others())
-            if self.commit == len(self.log):
-                self.send(Commit(self.view, self.commit), to=self.others())
+            self._repeat_as_primary()
+
+    def _repeat_as_primary(self) -> None:
+        for op in range(self.commit + 1, len(self.log) + 1):
+            self.explain(t"resends slot {op} on its timeout: too few backups have replied")
+            self.send(Prepare(self.view, self.log[op], op, self.commit), to=self.others())
+        if self.commit == len(self.log):
+            self.send(Commit(self.view, self.commit), to=self.others())
+
+    def __waits__(self) -> Waits:
+        needed = majority(self.replicas)
+        if self.status == "recovering" and len(self.responses) < needed:
+            yield t"has {self.responses:#} of the {needed} replies that it needs to recover its log"
+        elif self.status == "recovering":
+            yield t"needs the log of the latest view's primary to recover"
+        elif self.status == "view-change":
+            yield from self._list_view_change_waits(needed)
+        elif self.commit < len(self.log):
+            name = CommandNames(self.log[self.commit + 1])
+            if self.leads():
+                copies = 1 + sum(op > self.commit for op in self.oks.values())
+                yield t"knows of {copies} of the {needed} copies that it needs to commit {name!s}"
+            else:
+                yield t"holds {name!s}, and waits for a primary to report its commit"
+
+    def _list_view_change_waits(self, needed: int) -> Waits:
+        joined = 1 + len(self.votes)
+        if joined < needed:
+            yield t"knows of {joined} of the {needed} replicas that must join its view change"
+        elif self.primary(self.view) == self.pid:
+            yield t"has {self.changes:#} of the {needed} logs that it needs to start its view"
+        else:
+            yield t"waits for {self.primary(self.view)} to start view {self.view}"
 
     def __pane__(self) -> Pane:
         primary, needed = self.primary(self.view), majority(self.replicas)
