@@ -47,6 +47,15 @@ SPLIT = f"{CALLED}; cut {{r0,r1}} | {{r2,r3}}; run fifo 3"
 WRITTEN = "ask w1 Write value=A; run fifo 50"
 UPDATED = "ask c1 Write value=A; deliver Update c1>s1"
 BOTH = "ask p1 Enter; ask p2 Enter; deliver Request p1>p2"
+SIDES = "cut {c1,S1} | {c2,S2,S3}; ask c1 Write value=A; run fifo 2"
+LED = "leader * p1; run fifo 50"
+ADDING = f"{LED}; ask c1 Call f=add value=1"
+SUBMITTED = "ask p1 Submit command=A"
+AMNESIA = "crash p1; crash p2; recover p1; recover p2; run fifo 50"
+PUT = "ask w1 Put key=x value=A; run fifo 1"
+BOOKED = "ask s1 Book who=ann hours=(10,11); ask s2 Book who=bob hours=(10,11)"
+HELD = "ask c1 Store value=A; run fifo 2; fire c1 Act; hold Write c1>s"
+OUTLIVED = f"{HELD}; crash c1; ask c2 Read; run live 40"
 
 # Each row has a protocol with its settings, a script, and a sentence about the last command.
 REASONS = [
@@ -346,6 +355,100 @@ REASONS = [
         f"{BOTH}; run fifo 50",
         "p1 enters: first in its queue, it has a later message from all others",
     ),
+    (
+        "abd_mwmr",
+        f"{WRITTEN}; ask w2 Write value=B; run fifo 50",
+        "w2 stamps B with (2,w2), above its last and a majority's stamps",
+    ),
+    (
+        "abd_mwmr",
+        f"{WRITTEN}; crash S1; ask r1 Read; run fifo 50",
+        "r1 writes back A, the newest that a majority reports",
+    ),
+    (
+        "abd_regular",
+        f"{WRITTEN}; crash S1; ask r1 Read; run fifo 50",
+        "r1 picks A, the newest that a majority (S2 and S3) reports",
+    ),
+    (
+        "causal_store",
+        "ask p1 Put key=x value=A; ask p2 Get key=x",
+        "p2 returns none from its own store: a read asks no other replica",
+    ),
+    (
+        "causal_store",
+        "ask p1 Put key=x value=A; ask p2 Put key=x value=B; run fifo 50",
+        "p2 keeps x=B, not A: only a higher timestamp overwrites",
+    ),
+    (
+        "rowaa",
+        f"{SIDES}; fire c1 Silence",
+        "c1 has written A without S2 and S3, which it presumes crashed",
+    ),
+    (
+        "rowaa",
+        "crash S1; recover S1; ask c1 Read; run fifo 1",
+        "S1 ignores c1's read: it may have missed a write while it was down",
+    ),
+    (
+        "rowaa quorum=true",
+        f"{SIDES}; fire c1 Silence",
+        "c1 retries: without S2 and S3, too few servers are left",
+    ),
+    ("state_machine", f"{ADDING}; run fifo 1", "p1 may answer add 1 only once the log commits it"),
+    (
+        "state_machine",
+        f"{ADDING}; run fifo 9",
+        "p1 decides add 1 in slot 1 on Acks from p1 and p2, a majority",
+    ),
+    (
+        "multi_paxos omega=detectors/scripted",
+        f"{LED}; {SUBMITTED}; deliver Impose p1>p2; crash p1; leader p2 p2; run fifo 50",
+        "p2 adopts A, the highest vote for slot 1: it may be chosen",
+    ),
+    (
+        "master_lease",
+        f"{LED}; ask p2 Submit command=A",
+        "p2 forwards A just once, to p1, its leader",
+    ),
+    (
+        "primary_backup detector=detectors/scripted",
+        "suspect p2 p1",
+        "p2 takes over in epoch 1: it suspects every earlier replica",
+    ),
+    ("primary_backup n=2 lease=10", SUBMITTED, "p1 discards A: it holds no valid lease"),
+    (
+        "viewstamped_replication",
+        "fire p2 ViewTimeout; run fifo 12",
+        "p2 starts view 1 with the most recent of a majority's logs",
+    ),
+    ("viewstamped_replication", AMNESIA, "p2 cannot help p1 recover: its own status is recovering"),
+    (
+        "dynamo",
+        f"{PUT}; fire n1 Again",
+        "n1 asks n4 in place of the silent owner n2: quorums are sloppy",
+    ),
+    ("dynamo", f"{PUT}; run fifo 50", "n1 answers the write on Stored from n1 and n2, as W=2"),
+    (
+        "bayou",
+        f"{BOOKED}; fire s2 Meet; run fifo 2",
+        "s2 takes hour 10 from bob: it replays its log in a new order",
+    ),
+    (
+        "lease_service",
+        "ask h1 Acquire; ask h2 Acquire; run fifo 2",
+        "g denies h2: by its own clock, h1's term is not over",
+    ),
+    (
+        "lease_service",
+        "crash g; recover g; ask h1 Acquire; run fifo 1",
+        "g denies h1: a lease from before its restart may still be valid",
+    ),
+    (
+        "fencing",
+        f"{OUTLIVED}; release Write c1>s; deliver Write c1>s",
+        "s refuses c1's token 1: it has served the higher 2",
+    ),
 ]
 
 WAITS = [
@@ -465,6 +568,47 @@ WAITS = [
         "s1 lacks an Ack for A, and resends only if the master relinks it",
     ),
     ("lamport_mutex", BOTH, "p2 waits for a Release from p1, ahead in its queue; nobody resends"),
+    (
+        "abd_mwmr",
+        "ask w1 Write value=A",
+        "w1 has 0 of the 2 replies to its Query that make a majority",
+    ),
+    ("abd_regular", "ask r1 Read", "r1 has 0 of the 2 replies that its read needs"),
+    (
+        "causal_store",
+        "ask p1 Put key=x value=A; ask p1 Put key=y value=B; deliver Update p1>p3 key=y",
+        "p3 holds back y=B for an earlier write that only p1 can send",
+    ),
+    ("rowaa", SIDES, "c1 waits for S2 and S3: a write needs every available server"),
+    ("rowaa quorum=true", SIDES, "c1 has 1 of the 2 replies that make a majority"),
+    (
+        "state_machine",
+        f"{ADDING}; run fifo 1",
+        "p1 has 1 of the 2 Acks that it needs to decide add 1",
+    ),
+    (
+        "multi_paxos omega=detectors/scripted",
+        f"{LED}; ask p2 Submit command=A",
+        "p2 waits for a Decide for A, forwarded just once",
+    ),
+    (
+        "primary_backup",
+        SUBMITTED,
+        "p1 waits for p2 and p3 to confirm A, sent once, or be suspected",
+    ),
+    (
+        "viewstamped_replication",
+        AMNESIA,
+        "p1 has 1 of the 2 replies that it needs to recover its log",
+    ),
+    ("dynamo sloppy=false", PUT, "n1 has 1 of the W=2 acks that a write needs; only owners count"),
+    ("bayou", BOOKED, "s2 keeps bob tentative until it learns of the primary's commit"),
+    (
+        "lease_service",
+        "ask h1 Acquire",
+        "h1 waits for a grant from g, and asks again on each timeout",
+    ),
+    ("fencing", "ask c1 Store value=A", "c1 needs a lease from g before it may contact s"),
 ]
 
 SWEPT = [
@@ -512,6 +656,31 @@ SWEPT = [
     "abd_atomic skip_unanimous=true",
     "chain_replication",
     "lamport_mutex n=3",
+    "abd_mwmr",
+    "abd_mwmr servers=5 writers=2 readers=2",
+    "abd_regular",
+    "abd_regular remember=true",
+    "causal_store",
+    "causal_store n=5 clients=1",
+    "rowaa",
+    "rowaa servers=5 clients=4",
+    "rowaa quorum=true",
+    "state_machine",
+    "state_machine n=5 clients=4",
+    "multi_paxos",
+    "multi_paxos window=1 skip_first_read=true",
+    "primary_backup",
+    "primary_backup n=2 lease=10",
+    "viewstamped_replication",
+    "viewstamped_replication disk=true",
+    "dynamo",
+    "dynamo sloppy=false clocks=coordinators",
+    "bayou",
+    "bayou servers=3 clients=1",
+    "lease_service",
+    "lease_service renew=true",
+    "fencing",
+    "fencing policy=kill",
 ]
 
 
@@ -581,8 +750,9 @@ def test_reasons_change_no_run_and_fit_on_a_line(protocol, forges):
                 assert advance(before, action, Monitor((), ())).step == unheard
             world = unheard.world
             for node in world.nodes.values():  # `find_wait` would hide an error after a forgery
+                clock = world.time.local(node.pid) if world.time else None
                 for role, waits in list_waiters(node):
-                    list(waits(copy_for_display(role, None)))
+                    list(waits(copy_for_display(role, clock)))
             said |= {*list_reasons(before, action), *(find_wait(world, p) for p in world.nodes)}
     too_long = {each.text for each in said if each and len(each.text) > MAX_LENGTH}
     assert forges or too_long == set()
