@@ -93,6 +93,7 @@ class _Check:
             f.InFlight: self.check_in_flight,
             f.Vanished: self.check_vanished,
             f.Repaired: self.check_repaired,
+            f.LostAtCut: self.check_lost_at_cut,
             f.StillActive: self.check_still_active,
             f.NeverTriggered: self.check_never_triggered,
         }
@@ -274,6 +275,13 @@ class _Check:
         """Return the events from the one at which a crash or partition takes effect to `end`."""
         later = self.events[self.place(self.fault) : end]
         return later[[*map(self.is_out, later)].index(True) :]
+
+    def check_lost_at_cut(self, finding):
+        later = self.events[self.place(self.fault) :]
+        lost = [each for event in later for each in event.result.step.lost]
+        first = self.events[self.places[finding.step]].result.step.lost
+        are_lost = all(e in lost and self.holds_up(e.src, e.dst) for e in finding.envelopes)
+        return are_lost and finding.envelopes[0] in first
 
     def check_still_active(self, finding):
         in_flight = [each.envelope for each in self.state.in_flight()]

@@ -231,3 +231,18 @@ def test_an_answer_that_reads_the_same_is_not_offered_as_another():
 def test_a_run_is_not_called_finished_while_a_goal_is_open():
     answer = read(play("sm", "ask c Command value=ATTACK; tick; run fifo 2; crash l2; finish"))
     assert "has its answer" not in answer
+
+
+def test_a_partition_that_discards_messages_says_which():
+    lines = tell("rowaa", "ask c1 Write value=B; cut {S3} | {c1,c2,S1,S2}; heal; finish")
+    assert find(lines, "the partition loses WriteAll to S3") < find(lines, "presumes S3 crashed")
+
+
+def test_a_suspicion_that_is_yet_to_come_is_foreseen_although_heartbeats_never_end():
+    lines = tell("fixed_timeout", "crash p3")
+    assert find(lines, "goes on live:$") < find(lines, "suspects p3")
+
+
+def test_a_node_whose_whole_state_is_on_disk_is_not_said_to_lose_any():
+    lines = tell("abd_regular", "ask w1 Write value=A; crash S1; recover S1")
+    assert find(lines, "S1 recovers with all its state, which is on disk")

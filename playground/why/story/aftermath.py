@@ -64,6 +64,9 @@ def describe_aftermath(fate: f.Fate, finding: f.AnyFinding) -> Aftermath | None:
             return Aftermath(step, _describe_reaction(finding), f"on {MESSAGE_NOUNS[fault.kind]}, ")
         case f.Rejected() | f.InFlight() | f.Vanished():
             return Aftermath(step, _describe_miss(fault, finding))
+        case f.LostAtCut(envelopes=envelopes):
+            receivers = name_nodes(each.dst for each in envelopes)
+            return Aftermath(step, f"the partition loses {_sum_up(envelopes)} to {receivers}")
         case f.StillActive(blocked=blocked):
             is_news = blocked and finding is fate.findings[0]  # not after the nodes that stood in
             return Aftermath(step, _describe_active(fault, blocked)) if is_news else None
@@ -149,9 +152,13 @@ def _describe_miss(fault: Fault, finding: f.Rejected | f.InFlight | f.Vanished) 
     return f"{noun} never arrives"
 
 
+def _sum_up(envelopes: tuple[Envelope, ...]) -> str:
+    is_mixed = count_kinds(envelopes) > MAX_DIFFERENCES
+    return f"{len(envelopes):,} messages" if is_mixed else name_kinds(envelopes)
+
+
 def _describe_active(fault: Fault, blocked: tuple[Envelope, ...]) -> str:
-    is_mixed = count_kinds(blocked) > MAX_DIFFERENCES
-    what = f"{len(blocked):,} messages" if is_mixed else name_kinds(blocked)
+    what = _sum_up(blocked)
     if isinstance(action := fault.move.action, Crash):
         return f"{action.pid} is still down, with {what} waiting for it"
     return f"links are still cut, and hold up {what}"

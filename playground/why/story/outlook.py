@@ -19,6 +19,7 @@ from playground.why.phrases import name_nodes
 from playground.why.rows import MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.run import Move
 from playground.why.story.quotes import Quote, choose_quotes, list_quotes
+from playground.why.survival.run_index import list_outputs
 from playground.why.survival.settling import SETTLING_STEPS
 
 MAX_FORESEEN = 4
@@ -99,10 +100,12 @@ def describe_final_waits(forecast: Forecast) -> list[Row]:
 def describe_outlook(forecast: Forecast, earlier: Iterable[Quote]) -> Slices[list[Row]]:
     """Quote the new kinds of reasons that are yet to come, and the waits that remain.
 
-    Without a pending request, only the decisive reasons of a forecast that settles are news.
+    Without a pending request, only decisive reasons are news, and in a forecast that does not
+    settle only those for outputs.
     """
     is_open = any(each.pending for each in forecast.first.requests)
-    quotes = yield from list_quotes(forecast.moves if is_open or forecast.is_final else ())
+    moves = forecast.moves if is_open or forecast.is_final else filter(list_outputs, forecast.moves)
+    quotes = yield from list_quotes(moves)
     known = {each.reason.kind for each in earlier}
     quotes = [each for each in quotes if is_open or each.is_decisive]
     news = [each for each in quotes if each.reason.kind not in known or each.is_answer]

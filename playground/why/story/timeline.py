@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
-from itertools import islice
 from operator import itemgetter
 
 from playground.core import Crash, Cut, Envelope, Heal, Recover
@@ -195,8 +194,9 @@ class StoryTimeline:
         earlier = [each for each in self._quotes if each.step < first_fault]
         later = self._quotes[len(earlier) :]
         chosen = choose_quotes(later, self._required, MAX_QUOTES)
-        if len(chosen) < MAX_QUOTES:
-            chosen += islice((each for each in reversed(earlier) if each.is_decisive), 1)
+        last = next((each for each in reversed(earlier) if each.is_decisive), None)
+        if last and len(chosen) < MAX_QUOTES:
+            chosen.append(next(each for each in earlier if each.step == last.step))
         for move, reason in chosen:
             if reason not in self._told:
                 self._add(move.step, REASON, cite(move.step, str(reason)))
@@ -234,10 +234,12 @@ def _describe_memory(move: Move) -> str:
     node = move.after.world.nodes[move.action.pid]
     if node._is_program:
         return ""
-    fields = variables(node, hidden=True)
+    fields = [*variables(node, hidden=True)]
     stable = [*dict.fromkeys(name_field(name) for name, _, is_stable in fields if is_stable)]
     if not stable:
         return " in its initial state: it keeps nothing on disk"
+    if all(is_stable for _, _, is_stable in fields):
+        return " with all its state, which is on disk"
     listed = f" ({', '.join(stable)})" if len(stable) <= MAX_FIELDS else ""
     return f" with only its disk{listed}"
 
