@@ -140,7 +140,7 @@ REASONS = [
     (
         "group_membership",
         "suspect p2 p1",
-        "p2 is the leader: it suspects every earlier member of view 1",
+        "p2 acts as leader for as long as it suspects every earlier member",
     ),
     (
         "group_membership",
@@ -463,7 +463,7 @@ WAITS = [
         PROPOSED,
         "p1 cannot end round 1 yet: it has no Parcel from p2 and p3",
     ),
-    ("two_generals", PLANNED, "B needs message 3 by its deadline to attack; nobody resends"),
+    ("two_generals", PLANNED, "B lacks message 3, and may not attack without it; nobody resends"),
     (
         "three_phase_commit",
         f"{VOTED}; crash p1; recover p1",

@@ -138,7 +138,7 @@ def test_a_forgery_is_not_tied_to_an_unrelated_answer():
 
 def test_the_answer_of_another_node_is_not_taken_for_that_of_the_one_asked():
     lines = tell("two_phase_commit", "ask c Begin; crash p2; recover p2")
-    assert lines[0] == "c's Begin: decided abort at another node, but not at c."
+    assert lines[0].startswith("c's Begin: decided abort at another node, but not at c")
 
 
 def test_a_wait_that_is_yet_to_come_is_not_stated_as_present():
@@ -185,7 +185,7 @@ def test_a_request_whose_only_message_is_lost_is_told_from_the_records(tmp_path)
         "c's Go: no answer.",
         HEADING,
         "    1  c asks once",
-        "    2  Ping from c to s is lost, and no other copy has reached s",
+        "    2  Ping from c to s is lost, and no equal Ping has reached s",
         "Without the fault, the answer to c's Go would be: done.",
         "No property is violated, and no goal is blocked.",
     ]
@@ -246,3 +246,48 @@ def test_a_suspicion_that_is_yet_to_come_is_foreseen_although_heartbeats_never_e
 def test_a_node_whose_whole_state_is_on_disk_is_not_said_to_lose_any():
     lines = tell("abd_regular", "ask w1 Write value=A; crash S1; recover S1")
     assert find(lines, "S1 recovers with all its state, which is on disk")
+
+
+PROPOSALS = "; ".join(f"ask v{n} Propose value={value}" for n, value in enumerate("ABCD", 1))
+
+
+def test_another_node_s_decision_does_not_date_an_answer():
+    lines = tell("tendermint", f"{PROPOSALS}; run live 19; crash v4; finish")
+    assert "v4's Propose D: decided A at another node, but not at v4." in lines
+    assert not any("v2's" in line and "before the first fault" in line for line in lines)
+
+
+def test_a_node_that_is_about_to_learn_the_decision_is_said_to():
+    lines = tell("two_phase_commit", "ask c Begin; crash p2; recover p2")
+    assert lines[0].endswith("not at c yet. If the run goes on live, c gets an answer too.")
+
+
+def test_a_partial_heal_is_called_one():
+    lines = tell("reliable_broadcast", "cut {p1} | {p2} | {p3}; heal p1>p2; heal")
+    assert find(lines, "heals in part") < find(lines, "heals; no message was waiting")
+
+
+def test_a_traitor_is_not_among_the_nodes_with_the_same_results():
+    answer = read(play("tendermint", f"{PROPOSALS}; corrupt v1 silent; finish"))
+    assert "the loyal nodes would get the same results" in answer
+
+
+def test_a_crash_point_is_told_where_it_is_reached():
+    answer = read(lesson("rb_relay_first"))
+    assert "    2  p1 crashes in the middle of an event, as set at event 1" in answer
+
+
+def test_a_wait_that_outlasts_a_repair_is_not_put_down_to_the_fault():
+    moves = "ask A Start plan=dawn; finish; cut {A} | {B}; crash B; recover B; heal"
+    answer = read(play("two_generals", moves))
+    assert "B lacks message 3" in answer and "meanwhile" not in answer
+
+
+def test_a_first_election_is_no_change_of_leader():
+    assert "becomes" not in read(play("ring_lcr", "ask p1 Elect; duplicate m1; finish"))
+
+
+def test_a_forecast_repeats_a_rule_that_only_the_time_before_the_fault_has_seen():
+    moves = "leader * p1; ask p1 Submit command=A; finish; crash p2; ask p1 Submit command=B"
+    lines = tell("multi_paxos", moves)
+    assert find(lines, "goes on live:$") < find(lines, "decides B .* p1 and p3, a majority")

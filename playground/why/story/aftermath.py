@@ -71,9 +71,9 @@ def describe_aftermath(fate: f.Fate, finding: f.AnyFinding) -> Aftermath | None:
             is_news = blocked and finding is fate.findings[0]  # not after the nodes that stood in
             return Aftermath(step, _describe_active(fault, blocked)) if is_news else None
         case f.NeverTriggered(pid=pid):
-            is_crash = isinstance(fault.move.action, Crash)
-            rest = "has not reached this crash point" if is_crash else "itself behaves as before"
-            return Aftermath(step, f"{pid} {rest}")
+            if isinstance(fault.move.action, Crash):
+                return Aftermath(step, f"{pid} has not reached this crash point")
+            return Aftermath(step, f"{pid} keeps its code, but the adversary may send in its name")
         case _:
             assert_never(finding)
 

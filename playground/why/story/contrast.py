@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from playground.core import World
 from playground.core.requests import ClientRequest
 from playground.protocol.replies import reply_rule
 from playground.values import format_time
@@ -17,7 +18,7 @@ def describe_contrast(fates: Fates) -> list[Row]:
     if found is None:
         return []
     if not found.differences and not found.answers:
-        nodes = "the running nodes" if found.world.down else "the nodes"
+        nodes = _name_compared(found.world)
         until = "" if found.until is None else f" up to time {format_time(found.until)}"
         return [make_row(f"Without {without}, {nodes} would get the same results{until}.")]
     for request, twin in found.answers:
@@ -26,6 +27,11 @@ def describe_contrast(fates: Fates) -> list[Row]:
             answer = format_first_reply(twin)
             return [make_row(f"Without {without}, the answer to {name} would be: {answer}.")]
     return []
+
+
+def _name_compared(world: World) -> str:
+    kinds = [kind for kind, pids in (("loyal", world.corrupt), ("running", world.down)) if pids]
+    return " ".join(["the", *kinds, "nodes"])
 
 
 def _is_news(request: ClientRequest, twin: ClientRequest) -> bool:

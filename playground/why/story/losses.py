@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from playground.core import Crash
 from playground.core.requests import ClientRequest
 from playground.session.state import State
 from playground.views.requests import is_held_by_node, request_outcome
@@ -24,8 +23,8 @@ class Loss(NamedTuple):
 
     def describe_end(self) -> str:
         assert self.end is not None
-        if isinstance(self.end.action, Crash):
-            return f"it was only in {self.end.action.pid}'s memory"
+        for pid in self.end.after.world.down - self.end.before.world.down:
+            return f"it was only in {pid}'s memory"
         if self.end.flight and self.end is not self.given_up:
             return f"its last copy was in that {type(self.end.flight.envelope.message).__name__}"
         return "no node holds it from here on"

@@ -18,7 +18,7 @@ from playground.why.analysis import has_program
 from playground.why.phrases import name_nodes
 from playground.why.rows import MAX_NODES, Row, cite, limit_rows, make_heading
 from playground.why.run import Move
-from playground.why.story.quotes import Quote, choose_quotes, list_quotes
+from playground.why.story.quotes import choose_quotes, list_quotes
 from playground.why.survival.run_index import list_outputs
 from playground.why.survival.settling import SETTLING_STEPS
 
@@ -97,7 +97,7 @@ def describe_final_waits(forecast: Forecast) -> list[Row]:
     return [make_heading(heading), *describe_waits(waits)] if waits else []
 
 
-def describe_outlook(forecast: Forecast, earlier: Iterable[Quote]) -> Slices[list[Row]]:
+def describe_outlook(forecast: Forecast, quoted: Iterable[Reason]) -> Slices[list[Row]]:
     """Quote the new kinds of reasons that are yet to come, and the waits that remain.
 
     Without a pending request, only decisive reasons are news, and in a forecast that does not
@@ -106,7 +106,7 @@ def describe_outlook(forecast: Forecast, earlier: Iterable[Quote]) -> Slices[lis
     is_open = any(each.pending for each in forecast.first.requests)
     moves = forecast.moves if is_open or forecast.is_final else filter(list_outputs, forecast.moves)
     quotes = yield from list_quotes(moves)
-    known = {each.reason.kind for each in earlier}
+    known = {each.kind for each in quoted}
     quotes = [each for each in quotes if is_open or each.is_decisive]
     news = [each for each in quotes if each.reason.kind not in known or each.is_answer]
     if not news:

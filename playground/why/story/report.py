@@ -18,8 +18,10 @@ from playground.why.run import read_run
 from playground.why.story.contrast import describe_contrast
 from playground.why.story.losses import list_losses
 from playground.why.story.outlook import (
+    Forecast,
     describe_final_waits,
     describe_outlook,
+    list_final_waits,
     look_ahead,
     state_premise,
 )
@@ -75,12 +77,12 @@ def explain_survival(
     fates = yield from find_fates(session, run)
     quotes = yield from list_quotes(run.moves)
     losses = list_losses(run)
-    timeline = StoryTimeline(session, run, quotes, fates.each)
+    timeline = StoryTimeline(session, run, quotes, fates.each, list_final_waits(forecast))
     is_harmless = forecast.last.broken == state.broken  # else the results are not what matters
     rows = [
         *describe_requests(forecast, fates.each, losses),
         *(yield from timeline.tell(losses)),
-        *(yield from describe_outlook(forecast, quotes)),
+        *(yield from describe_outlook(forecast, timeline.quoted)),
         *(describe_contrast(fates) if is_harmless else ()),
         *earlier,
         ending,
@@ -103,10 +105,15 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
     """
     if found.ended or found.bug or (found.cycle and not found.faults):
         return
+    final_waits = []
     if found.stalled:
-        found.stated_waits = describe_final_waits((yield from look_ahead(session, session.state)))
+        forecast = Forecast(session.state, [])
+        if not found.is_passing:  # else the waits end, as the block does
+            forecast = yield from look_ahead(session, session.state)
+        found.stated_waits = describe_final_waits(forecast)
+        final_waits = list_final_waits(forecast)
     quotes = yield from list_quotes(found.run.moves)
     _, fates = yield from follow_faults(session, found.run)
-    timeline = StoryTimeline(session, found.run, quotes, fates)
+    timeline = StoryTimeline(session, found.run, quotes, fates, final_waits)
     needed = {fault.move.step for fault in found.culprits}
     found.story = yield from timeline.tell(list_losses(found.run), needed)

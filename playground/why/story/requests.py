@@ -60,7 +60,8 @@ def _choose_shared(
     requests: Sequence[ClientRequest], state: State, first_fault: int
 ) -> tuple[str, list[ClientRequest]]:
     """Successes share a labelled row if they precede the faults, or if the requests are many."""
-    shared = [each for each in requests if request_outcome(each, state).fate == "succeeded"]
+    succeeded = (each for each in requests if request_outcome(each, state).fate == "succeeded")
+    shared = [each for each in succeeded if not _is_answered_elsewhere(each)]
     label = "Answered"
     if len(requests) <= MAX_REQUESTS and first_fault <= state.step:
         shared = [each for each in shared if _find_answer_step(each) < first_fault]
@@ -74,17 +75,31 @@ def _abridge(names: list[str]) -> str:
 
 
 def _find_answer_step(request: ClientRequest) -> int:
-    return min(each.step for each in request.replies.values())
+    own = request.replies.get(request.pid)
+    return own.step if own else min(each.step for each in request.replies.values())
+
+
+def _is_answered_elsewhere(request: ClientRequest) -> bool:
+    """Check whether other nodes have an answer that the request's own node still lacks."""
+    rule = reply_rule(request.reply) if request.reply else None
+    is_lacking = request.pid not in request.replies and not is_answered_remotely(request.input)
+    return bool(rule and rule.anywhere and is_lacking)
 
 
 def _describe_outcome(request: ClientRequest, forecast: Forecast, fates: Sequence[Fate]) -> Cell:
     state = forecast.first
     outcome = request_outcome(request, state)
-    if outcome.fate == "succeeded":
-        return _describe_answer(request, fates)
     later = next(
         (each for each in forecast.last.requests if each.identity == request.identity), None
     )
+    if outcome.fate == "succeeded":
+        answer, tag = _describe_answer(request, fates)
+        if _is_answered_elsewhere(request) and later and request.pid in later.replies:
+            return (
+                f"{answer} yet. {state_premise(state.world)}, {request.pid} gets an answer too",
+                tag,
+            )
+        return answer, tag
     if outcome.fate == "pending" and later and later.reply is not None:
         answer, _ = _describe_answer(later, fates)
         return f"no answer yet. {state_premise(state.world)}: {answer}", "warn"
@@ -115,8 +130,6 @@ def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:
         is_earlier = fault.move.step < _find_answer_step(request)
         if forgery and is_earlier and is_carried_by(request, forgery.message):
             return f"{answer}; the forgery of event {fault.move.step} has the same command", ""
-    rule = reply_rule(request.reply) if request.reply else None
-    is_elsewhere = request.pid not in request.replies and not is_answered_remotely(request.input)
-    if rule and rule.anywhere and is_elsewhere:
+    if _is_answered_elsewhere(request):
         return f"{answer} at another node, but not at {request.pid}", ""
     return answer, "good"

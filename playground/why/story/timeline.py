@@ -30,7 +30,7 @@ from playground.why.story.outlook import (
 )
 from playground.why.story.quotes import Quote, choose_quotes
 from playground.why.story.requests import name_request
-from playground.why.story.turns import find_new_leader, find_result, list_timeouts
+from playground.why.story.turns import find_downfall, find_new_leader, find_result, list_timeouts
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
 
@@ -48,19 +48,25 @@ BEFORE, EVENT, AFTERMATH, REASON, RESULT = range(5)
 
 class StoryTimeline:
     def __init__(
-        self, session: Session, run: RecordedRun, quotes: Sequence[Quote], fates: Sequence[f.Fate]
+        self,
+        session: Session,
+        run: RecordedRun,
+        quotes: Sequence[Quote],
+        fates: Sequence[f.Fate],
+        final_waits: Sequence[Reason],
     ) -> None:
         self._session = session
         self._run = run
         self._quotes = quotes
         self._fates = fates
+        self._final_waits = final_waits
         self._first_quotes = {each.step: each for each in reversed(quotes)}
         self._released = defaultdict[int, list[Envelope]](list)  # by the step of their repair
         for end in (each for fate in fates for each in _list_repairs(fate)):
             self._released[end.move.step] += map(read_envelope, end.released)
         self._entries: dict[tuple[int, int], list[Row]] = {}
         self._required: set[int] = set()  # the steps whose reasons are quoted in any case
-        self._told: set[Reason] = set()  # the waits and the reasons that have been quoted
+        self.quoted: set[Reason] = set()  # the waits and the reasons that have a row
 
     def tell(self, losses: Sequence[Loss], needed: Collection[int] = ()) -> Slices[list[Row]]:
         """Return the rows, in the order of the run. If a failure has `needed` faults, given by
@@ -69,7 +75,7 @@ class StoryTimeline:
         fates, gap = self._choose_fates(needed)
         followed = [fate for fate in fates if fate.fault.move.step in needed or not needed]
         for fate in fates:
-            self._add(fate.fault.move.step, EVENT, self._describe_fault(fate))
+            self._add_fault(fate)
         for fate in followed:
             self._add_aftermath(fate)
         for fate in followed:
@@ -111,15 +117,20 @@ class StoryTimeline:
         told = [fate for fate in self._fates if fate.fault.move.step not in omitted]
         return told, range(min(omitted), self._fates[-EDGE_FAULTS].fault.move.step)
 
+    def _add_fault(self, fate: f.Fate) -> None:
+        """A crash in the middle of an event is placed at that event, whenever it was ordered."""
+        self._add(find_downfall(self._run, fate.fault).step, EVENT, self._describe_fault(fate))
+
     def _add_aftermath(self, fate: f.Fate) -> None:
+        step = find_downfall(self._run, fate.fault).step
         is_whole = self._run.last.step == self._session.state.step
         for row in self._list_aftermath(fate):
             if row.step or is_whole:  # else "still down" may no longer be true
-                self._add(row.step or fate.fault.move.step, AFTERMATH, row)
+                self._add(row.step or step, AFTERMATH, row)
         for finding in fate.findings:
             after = describe_aftermath(fate, finding)
             if after and after.opening and after.step in self._first_quotes:
-                self._told.add(self._first_quotes[after.step].reason)
+                self.quoted.add(self._first_quotes[after.step].reason)
                 self._required.add(after.step)
 
     def _add_result(self, fate: f.Fate) -> None:
@@ -130,8 +141,8 @@ class StoryTimeline:
         assert step is not None
         own = (each.reason for each in self._quotes if (each.step, each.reason.pid) == (step, pid))
         reason = next(own, None)
-        if reason and reason not in self._told:
-            self._told.add(reason)
+        if reason and reason not in self.quoted:
+            self.quoted.add(reason)
             self._add(step, REASON, cite(step, str(reason)))
         elif not reason and (step, AFTERMATH) not in self._entries:
             self._add(step, REASON, cite(step, text))
@@ -140,6 +151,11 @@ class StoryTimeline:
         move = fate.fault.move
         if isinstance(move.action, Recover):
             return self._describe_repair(move)
+        if (downfall := find_downfall(self._run, fate.fault)).step > move.step:
+            text = describe_move(move), "warn"
+            return cite(downfall.step, text, f", as set at event {move.step}")._replace(
+                also=(move.step,)
+            )
         setting = _describe_setting(fate)
         if not setting and fate is self._fates[0] and self._is_finished_before(move):
             setting = ", when every request so far has its answer"
@@ -161,7 +177,7 @@ class StoryTimeline:
                 yield cite(after.step, (after.opening, "dim"), text)
 
     def _add_repair(self, move: Move) -> Slices[None]:
-        """Add a repair, and before it the waits that would not have ended without it."""
+        """Add a repair, and before it the waits that end with it, but not without it."""
         self._add(move.step, EVENT, self._describe_repair(move))
         self._required.add(move.step)
         before = move.before.world
@@ -172,14 +188,16 @@ class StoryTimeline:
         present = list_lasting_waits(forecast)
         # A tally that would still grow says less than the one at which the node would be stuck.
         stuck = [final.get((each.pid, each.kind), each) for each in present]
-        waits = [each for each in stuck if each not in self._told]
-        self._told.update(waits)
-        opening = "meanwhile, " if set(waits) <= set(present) else "without a repair, "
+        unended = {(each.pid, each.kind) for each in self._final_waits}
+        ended = (each for each in stuck if (each.pid, each.kind) not in unended)
+        waits = [each for each in ended if each not in self.quoted]
+        self.quoted.update(waits)
+        opening = "meanwhile, " if set(waits) <= set(present) else "had this lasted, in the end "
         for row in describe_waits(waits, opening):  # it leads to the state before the repair
             self._add(move.step, BEFORE, row._replace(step=move.step - 1))
 
     def _describe_repair(self, move: Move) -> Row:
-        details = _describe_memory(move) + _describe_release(self._released[move.step])
+        details = _describe_memory(move) + _describe_release(move, self._released[move.step])
         tag = "warn" if isinstance(move.action, Recover) and move.action.amnesia else "good"
         return cite(move.step, (describe_move(move), tag), details)
 
@@ -198,7 +216,8 @@ class StoryTimeline:
         if last and len(chosen) < MAX_QUOTES:
             chosen.append(next(each for each in earlier if each.step == last.step))
         for move, reason in chosen:
-            if reason not in self._told:
+            if reason not in self.quoted:
+                self.quoted.add(reason)
                 self._add(move.step, REASON, cite(move.step, str(reason)))
 
     def _add_turns(self, first_fault: int) -> Slices[None]:
@@ -220,7 +239,7 @@ def _list_repairs(fate: f.Fate) -> list[f.Repaired]:
 def _describe_setting(fate: f.Fate) -> str:
     """Say what a crash interrupts, or that a loss lasts."""
     if fate.findings and isinstance(lost := fate.findings[0], f.NotReceived):
-        return f", and no other copy has reached {lost.envelope.dst}"
+        return f", and no equal {name_kinds([lost.envelope])} has reached {lost.envelope.dst}"
     move = fate.fault.move
     if isinstance(move.action, Crash) and fate.fault.kind != "crash point":
         wait = find_wait(move.before.world, move.action.pid)
@@ -244,8 +263,11 @@ def _describe_memory(move: Move) -> str:
     return f" with only its disk{listed}"
 
 
-def _describe_release(envelopes: Sequence[Envelope]) -> str:
+def _describe_release(move: Move, envelopes: Sequence[Envelope]) -> str:
     """Name the messages that had waited for a repair, and that have changed a node since."""
+    links = {(each.envelope.src, each.envelope.dst) for each in move.before.flights.values()}
+    if isinstance(move.action, Heal) and links.isdisjoint(move.before.world.cuts):
+        return "; no message was waiting for that"
     if not envelopes:
         return ""
     verb = "reach" if count_kinds(envelopes) > 1 else "reaches"

@@ -15,7 +15,7 @@ from playground.protocol.execution import stack
 from playground.session.long_run import Slices
 from playground.session.transitions import is_choice
 from playground.views.node_view import find_pane
-from playground.why.faults import Fault
+from playground.why.faults import Fault, find_crash
 from playground.why.phrases import describe_cause, describe_move, find_envelope, format_value
 from playground.why.run import Move, RecordedRun
 from playground.why.story.aftermath import Aftermath, describe_effects
@@ -31,6 +31,13 @@ def takes_over(move: Move, pid: Pid) -> bool:
     return is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads
 
 
+def find_downfall(run: RecordedRun, fault: Fault) -> Move:
+    """Return the move in which a crash point is reached, or else the fault's own move."""
+    if fault.kind == "crash" and isinstance(crash := fault.move.action, Crash):
+        return run.moves[find_crash(run, fault.position, crash.pid) or fault.position]
+    return fault.move
+
+
 def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Aftermath] | None:
     """Return the next answer or decision of the node that has crashed, or whose message is hit."""
     if envelope := find_envelope(fault):
@@ -40,7 +47,8 @@ def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Aftermath] | None:
     else:
         return None
     results = [run.last.decisions.get(pid), *(each.replies.get(pid) for each in run.last.requests)]
-    later = (each for each in results if each and each.step > fault.move.step)
+    since = max(fault.move.step, find_downfall(run, fault).step)
+    later = (each for each in results if each and each.step > since)
     if (first := min(later, key=lambda each: each.step, default=None)) is None:
         return None
     move = next(each for each in run.moves if each.step == first.step)
@@ -49,11 +57,14 @@ def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Aftermath] | None:
 
 
 def find_new_leader(moves: Sequence[Move], since: int) -> Slices[list[Aftermath]]:
-    """Return the last change of leader after the step `since`, if there is one."""
-    for move in (each for each in reversed(moves) if each.step > since):
+    """Return the last step after `since` in which a node replaces those that led until then."""
+    later = [each for each in moves if each.step >= since]
+    world = later[0].before.world
+    leaders = {pid for pid in world.rules.pids if find_pane(world, pid).leads}
+    for move in reversed(later) if leaders else ():
         yield 0
         for pid in (each.pid for each in move.result.step.node_steps):
-            if takes_over(move, pid):
+            if pid not in leaders and takes_over(move, pid):
                 role, _, _ = find_pane(move.after.world, pid).status.partition(SEPARATOR)
                 return [Aftermath(move.step, f"{pid} becomes {role or 'leader'}")]
     return []
