@@ -67,7 +67,7 @@ async def test_a_blocked_goal_is_explained_in_a_lecture_on_a_small_screen():
     async with playing("ra_crash", size=(80, 24), until=99) as d:
         await d.press("L", WHY)
         await d.until(lambda: d.where == "PickScreen")
-        assert "p1 waits for Reply from p3" in d.text()
+        assert "p1 needs a Reply from p3 to enter" in d.text()
 
 
 @on_screen

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from playground.core.requests import ClientRequest
 from playground.session.state import State
-from playground.views.requests import is_held_by_node, request_outcome
+from playground.views.requests import is_carried_by, is_held_by_node, request_outcome
 from playground.why.run import Move, RecordedRun
 
 
@@ -27,6 +27,10 @@ class Loss(NamedTuple):
             return f"it was only in {pid}'s memory"
         if self.end.flight and self.end is not self.given_up:
             return f"its last copy was in that {type(self.end.flight.envelope.message).__name__}"
+        for each in self.end.result.step.lost:
+            if is_carried_by(self.request, each.message):
+                kind = type(each.message).__name__
+                return f"its last copy was in the {kind} that never reaches {each.dst}"
         return "no node holds it from here on"
 
 

@@ -95,10 +95,7 @@ def _describe_outcome(request: ClientRequest, forecast: Forecast, fates: Sequenc
     if outcome.fate == "succeeded":
         answer, tag = _describe_answer(request, fates)
         if _is_answered_elsewhere(request) and later and request.pid in later.replies:
-            return (
-                f"{answer} yet. {state_premise(state.world)}, {request.pid} gets an answer too",
-                tag,
-            )
+            answer += f" yet. {state_premise(state.world)}, {request.pid} gets an answer too"
         return answer, tag
     if outcome.fate == "pending" and later and later.reply is not None:
         answer, _ = _describe_answer(later, fates)
