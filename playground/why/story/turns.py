@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Sequence
 
-from playground.core import Ask, Crash, Fire
+from playground.core import Ask, Crash, Fire, World
 from playground.nouns import SEPARATOR
 from playground.protocol import Pid
 from playground.protocol.detector import Detector, Oracle
@@ -57,17 +57,21 @@ def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Aftermath] | None:
 
 
 def find_new_leader(moves: Sequence[Move], since: int) -> Slices[list[Aftermath]]:
-    """Return the last step after `since` in which a node replaces those that led until then."""
+    """Return the step in which the present leader has replaced that of the step `since`."""
     later = [each for each in moves if each.step >= since]
-    world = later[0].before.world
-    leaders = {pid for pid in world.rules.pids if find_pane(world, pid).leads}
-    for move in reversed(later) if leaders else ():
+    former = _list_leaders(later[0].before.world)
+    new = _list_leaders(later[-1].after.world) - former
+    for move in reversed(later) if former and new else ():
         yield 0
-        for pid in (each.pid for each in move.result.step.node_steps):
-            if pid not in leaders and takes_over(move, pid):
+        for pid in new.intersection(each.pid for each in move.result.step.node_steps):
+            if takes_over(move, pid):
                 role, _, _ = find_pane(move.after.world, pid).status.partition(SEPARATOR)
                 return [Aftermath(move.step, f"{pid} becomes {role or 'leader'}")]
     return []
+
+
+def _list_leaders(world: World) -> set[Pid]:
+    return {pid for pid in world.rules.pids if find_pane(world, pid).leads}
 
 
 def list_timeouts(moves: Sequence[Move], since: int, speakers: Collection[Pid]) -> list[Aftermath]:
