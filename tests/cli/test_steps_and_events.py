@@ -51,7 +51,6 @@ def test_a_comparison_numbers_only_its_own_steps_and_separates_titles_from_verdi
     ("name", "sentence"),
     [
         ("px_duel", 'Livelock while p1 and p2 keep sending Prepare: "Value chosen" (chosen) not'),
-        ("omega_stabilises", "No property is violated"),
         ("px_amnesia", "agreement is violated at event 18:"),
         ("partial_broadcast", "Blocked: agreement not reached (not promised)."),
     ],

@@ -173,7 +173,7 @@ async def test_a_users_protocol_has_its_experiment_on_the_screen_and_its_page(tm
         ("consensus_commit", [], "Prepare to commit"),
         ("to_broadcast", [], "p2.1=b"),
         ("kafka", ["crash b3", 4], "ctl is told by the failure detector to suspect b3"),
-        ("fencing", [2], "lease until 10."),
+        ("fencing", [2], "lease   until 10 "),
         ("pbft", [13, "drop Commit *>*", 16], "r0 would have 3 of 3 votes for view 1."),
     ],
 )

@@ -394,11 +394,11 @@ async def test_in_ascii_every_screen_is_ascii(name, size, until):
 async def test_the_sentence_neither_answers_an_open_question_nor_ignores_marks():
     async with playing("ml_expired_write", (80, 24), until=1) as d:
         await d.press("space")
-        assert d.play.narrator.open and " would " not in d.pane("stage")
+        assert d.play.narrator.open and "If it arrives" not in d.pane("stage")
         await d.press("space")
-        assert " would refuse" in d.pane("stage")
+        assert "If it arrives, p2 refuses" in d.pane("stage")
         await d.press("asterisk")
-        assert " would " not in d.pane("stage") and "the marked message" in d.pane("stage")
+        assert "If it arrives" not in d.pane("stage") and "the marked message" in d.pane("stage")
 
 
 @on_screen

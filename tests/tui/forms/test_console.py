@@ -84,7 +84,8 @@ def test_a_rejected_forgery_names_the_failing_condition() -> None:
     form = build_console(session, {"src": "l1"})
     assert form.fields[0].value == NOTHING_LABEL
     values = chosen(form, l2=form.fields[0].choices[1])
-    assert "l2  ✗ would change nothing." in plain_text(console_notes(session, form, values)[0])
+    note = plain_text(console_notes(session, form, values)[0])
+    assert note.startswith("l2  ✗ If it arrives, l2 ignores ATTACK from l1: no such order is due")
 
 
 def test_a_message_of_a_layer_goes_to_all_who_have_that_layer() -> None:
