@@ -60,11 +60,15 @@ class TypedAhead(App[int]):
         where = self.focused or self.screen
         self._receivers = where.ancestors_with_self
         try:
-            await super().on_event(
-                to_latin_key(event, where) if isinstance(event, events.Key) else event
-            )
+            if isinstance(event, events.Key):
+                event = self.translate_key(to_latin_key(event, where))
+            await super().on_event(event)
         finally:  # the next key must not wait for one whose action has raised
             self._await_effects()
+
+    def translate_key(self, event: events.Key) -> events.Key:
+        """Return the key that a press stands for, now that it is its turn."""
+        return event
 
     def _await_effects(self) -> None:
         self._check_timer = asyncio.get_running_loop().call_later(CHECK_DELAY, self._start_check)

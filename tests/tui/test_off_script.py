@@ -58,7 +58,7 @@ async def test_a_comparison_offers_the_way_back_instead_of_its_next_step():
         assert "B to script" in d.pane("keys") and "space" not in d.pane("keys")
 
 
-@pytest.mark.parametrize("key", "xdfcp")
+@pytest.mark.parametrize("key", "xdf")
 @pytest.mark.parametrize("before", [(), ("L",)])
 @on_screen
 async def test_a_fault_key_opens_the_lane_with_a_message_selected(before, key):

@@ -75,9 +75,9 @@ async def test_each_other_key_of_the_play_screen_says_so(screen):
 
 
 @on_screen
-async def test_the_key_for_healing_begins_a_command_for_all_lanes():
+async def test_the_key_for_time_begins_a_command_for_all_lanes():
     async with starting(Playground(lanes=open_comparison("cap_tour"))) as d:
-        await d.press("P")
-        assert d.app.focused.value == "heal "
+        await d.press("n")
+        assert d.app.focused.value == "advance "
         await d.press("escape", "S")
         assert d.notices().endswith("not available in a comparison; enter opens the selected lane")

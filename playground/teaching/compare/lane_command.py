@@ -25,6 +25,7 @@ from playground.session.long_run import (
     run_in_slices,
 )
 from playground.session.session import Session
+from playground.session.waves import plan_wave
 from playground.teaching.compare.summaries import is_divided_register
 from playground.text.errors import BadInput
 
@@ -38,6 +39,7 @@ class LaneTurn:
     refused    why each lane refused any others
     raised     those of these reasons that are exceptions in the protocol's code, with their lanes
     cut_short  whether the turn was stopped early
+    summary    for a what-if, the commands in words; its `heading` is what can be replayed
     """
 
     heading: str
@@ -47,6 +49,7 @@ class LaneTurn:
     refused: dict[str, list[str]] = field(default_factory=dict)
     raised: list[tuple[str, str]] = field(default_factory=list)
     cut_short: bool = False
+    summary: str = ""
 
     @property
     def complete(self) -> bool:
@@ -59,23 +62,28 @@ def take_turn(
     sessions: Mapping[str, Session],
     lines: Mapping[str, Sequence[str]],
     scripted: bool,
+    summary: str = "",
+    settles: bool = False,
 ) -> LongTask[LaneTurn]:
     """Return a task that executes each lane's `lines`, which must be expanded and valid.
 
     If a lane refuses a command, that is recorded and the others continue. Stopping the task ends a
-    run after the same number of steps in every lane.
+    run after the same number of steps in every lane. If the turn `settles`, the lanes that have had
+    a command then play on until their nodes no longer change.
     """
     commands = {name: [*map(parse, lines[name])] for name in sessions}
     total = sum(estimate_steps(command) for own in commands.values() for command in own)
     turn = LaneTurn(heading, scripted, {name: s.state.step for name, s in sessions.items()})
-    return LongTask(heading, total, _TurnRunner(sessions, turn).play(commands))
+    turn.summary = summary
+    return LongTask(heading, total, _TurnRunner(sessions, turn, settles).play(commands))
 
 
 class _TurnRunner:
     """The state of a command or script step that is being executed in all lanes."""
 
-    def __init__(self, sessions: Mapping[str, Session], turn: LaneTurn) -> None:
+    def __init__(self, sessions: Mapping[str, Session], turn: LaneTurn, settles: bool) -> None:
         self._sessions = sessions
+        self._settles = settles
         self._turn = turn
         self._done = 0
         turn.lines = {name: [] for name in sessions}
@@ -97,6 +105,12 @@ class _TurnRunner:
         try:
             for row in zip_longest(*commands.values()):
                 yield from self._execute_row(dict(zip(commands, row, strict=True)))
+            if self._settles:
+                moved = {
+                    name: run for name, run in self._sessions.items() if self._turn.lines[name]
+                }
+                waves = {name: plan_wave(run, settles=True) for name, run in moved.items()}
+                yield from self._execute_row(waves)
         except Cancelled:
             self._turn.cut_short = True
         finally:

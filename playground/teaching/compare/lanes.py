@@ -29,12 +29,14 @@ from playground.session.playback.waivers import find_waived
 from playground.session.session import Session
 from playground.session.waves import plan_wave
 from playground.teaching.compare.costs import format_cost, list_measures
+from playground.teaching.compare.counterparts import ScriptedLane
 from playground.teaching.compare.lane_command import LaneTurn, take_turn
 from playground.teaching.compare.summaries import (
     ComparisonRow,
     LaneSummary,
     summarize,
 )
+from playground.teaching.compare.what_if import WhatIf, parse_what_if, plan_what_if
 from playground.text.errors import BadInput, describe_unknown, locate_errors
 
 HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})
@@ -93,6 +95,13 @@ class SideBySide:
             lane.name: [parse(each) for line in written for each in self._expand_line(lane, line)]
             for lane in self.lanes
         }
+
+    @cached_property
+    def scripted_lanes(self) -> list[ScriptedLane]:
+        return [
+            ScriptedLane(self.sessions[lane.name], lane.words, self.scripted[lane.name])
+            for lane in self.lanes
+        ]
 
     def has_partition(self, turns: int | None = None) -> bool:
         """Check whether the script has a partition, or one of the first `turns` has left one."""
@@ -163,6 +172,8 @@ class SideBySide:
             waves = {name: plan_wave(each, settles) for name, each in self.sessions.items()}
             runs = {name: [str(wave)] if wave else [] for name, wave in waves.items()}
             return take_turn(line, self.sessions, runs, scripted=False)
+        if line is not None and (what_if := parse_what_if(line)):
+            return self._begin_what_if(what_if)
         if line is None:
             written = self.comparison.step[self.position].do
             heading = f"step {self.numbering.label(self.position + 1)} of the script"
@@ -174,6 +185,15 @@ class SideBySide:
             for lane in self.lanes
         }
         return take_turn(heading, self.sessions, commands, scripted=line is None)
+
+    def _begin_what_if(self, what_if: WhatIf) -> LongTask[LaneTurn]:
+        plan = plan_what_if(what_if, self.scripted_lanes)
+        lines: dict[str, list[str]] = {name: [] for name in self.sessions}
+        for index, command in plan.commands.items():
+            lines[self.lanes[index].name].append(command)
+        return take_turn(
+            str(what_if), self.sessions, lines, False, plan.summary, settles=plan.settles
+        )
 
     def finish(self, turning: LongTask[LaneTurn]) -> ComparisonRow:
         """Run a task to completion, unless it was stopped, and return its row.

@@ -6,7 +6,8 @@ from playground.catalog.catalog import ProtocolFile
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Question
 from playground.teaching.compare.joined_turns import JoinedTurns
-from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.lane_command import LaneTurn
+from playground.teaching.compare.lanes import PLAY_ON, SideBySide
 from playground.text.english import format_count, join_words
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible
@@ -58,6 +59,11 @@ class ComparisonNarrator(RulesNarrator):
     def _describe_last_turn(self) -> Line:
         lanes = self._lanes
         turn = lanes.turns[-1]
+        cause = next((each for each in reversed(lanes.turns) if each.heading != PLAY_ON), turn)
+        if cause.summary:  # the question stays in view while the lanes play on
+            summary = (make_visible(cause.summary), "strong")
+            later = "" if cause is turn else f" · {PLAY_ON}"
+            return line((f"in {_name_lanes(cause)}: ", "dim"), summary, (later, "dim"))
         commands = lanes.comparison.step[lanes.position - 1].do if turn.complete else []
         done = " · ".join(commands)
         if not done or "$" in done:  # a $word means something else in each lane
@@ -96,3 +102,12 @@ class ComparisonNarrator(RulesNarrator):
         if not position or self.withheld:
             return None, 0
         return self._lanes.comparison.step[position - 1].ask, position
+
+
+def _name_lanes(turn: LaneTurn) -> str:
+    """Name the lanes that have taken part in a what-if, as in "lanes 1 and 2"."""
+    took_part = (lines or turn.refused[name] for name, lines in turn.lines.items())
+    numbers = [str(number) for number, each in enumerate(took_part, 1) if each]
+    if len(numbers) == len(turn.lines):
+        return "all lanes"
+    return f"lanes {join_words(numbers)}" if len(numbers) > 1 else f"lane {join_words(numbers)}"

@@ -15,6 +15,7 @@ from playground.catalog.comparison import ComparisonStep, Lane
 from playground.notation.commands import AskCommand
 from playground.teaching.compare.costs import list_measures
 from playground.teaching.compare.joined_turns import JoinedTurns
+from playground.teaching.compare.lane_command import LaneTurn
 from playground.teaching.compare.lane_table import fit_title
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.overview.rows import LaneRow, describe_lane
@@ -120,15 +121,20 @@ def take_standing(
         taken = [lane._replace(since=lane.run.start.step) for lane in taken]
     checked = _list_checked(lanes, step)
     is_still = all(lane.run.state is lane.run.before for lane in taken)
-    if previous and is_still and not checked:  # it only comments on the step before
+    # A step may only comment on the one before, and a typed command is a question about it.
+    if previous and (is_still or is_typed) and not checked:
         checked = [*previous.checked]
+    if is_typed:
+        names_nodes = _names_nodes_after(lanes.turns[count - 1], previous, taken)
+    else:
+        names_nodes = _names_nodes(step, taken)
     return Standing(
         taken,
         previous,
         fields=_find_chosen_fields(lanes.comparison.step[:position]),
         checked=checked,
         costs=_list_costs(step) if count else (),
-        names_nodes=is_typed or _names_nodes(step, taken),
+        names_nodes=names_nodes,
         is_typed=is_typed,
         has_partition=lanes.has_partition(count),
     )
@@ -212,6 +218,15 @@ def _list_costs(step: ComparisonStep) -> list[str]:
     measures = list_measures(step)
     is_silent = bool(step.do) and not (step.say.strip() or step.ask)
     return ["total"] if is_silent and not measures else measures
+
+
+def _names_nodes_after(
+    typed: LaneTurn, previous: Standing | None, lanes: Sequence[LaneStanding]
+) -> bool:
+    """Keep the look of the nodes after a command, unless the user has typed the name of one."""
+    if previous and previous.names_nodes:
+        return True
+    return not typed.summary and _names_nodes(ComparisonStep(do=[typed.heading]), lanes)
 
 
 def _names_nodes(step: ComparisonStep, lanes: Sequence[LaneStanding]) -> bool:

@@ -13,8 +13,10 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
+from playground.core import World
 from playground.protocol import Pid
 from playground.session.verbs import StepVerb
+from playground.teaching.compare.counterparts import pair_servers
 from playground.teaching.compare.overview.answers import LaneAnswer, list_answers
 from playground.teaching.compare.overview.chips import ValueChip, choose_rows, list_chips, name_idle
 from playground.teaching.compare.overview.marks import is_answered_between, list_marks
@@ -64,7 +66,7 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
     answers = list_answers(lane, asking)
     if partition.split:
         numbered = {f"side {n}": side for n, side in enumerate(partition.sides, 1)}
-        sides = _align(numbered, standing.lanes[0])
+        sides = _align(numbered, lane.run.state.world, standing.lanes[0].run.state.world)
     else:
         sides = {"": partition.sides[0]}
     boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in sides.items()]
@@ -75,21 +77,22 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
     return LaneRow(index + 1, lane.run.title, marks, boxes)
 
 
-def _align(sides: Sides, first: LaneStanding) -> Sides:
-    """Order the sides so that each stands below the side of the `first` lane with the same nodes.
+def _align(sides: Sides, world: World, first: World) -> Sides:
+    """Order a world's sides so that each stands below the side of the `first` lane with the same
+    nodes, or else with the servers at the same positions.
 
     If they do not correspond one to one, their order stays.
     """
-    above = partition_of(first.run.state.world).sides
-    # For each side, the positions of the sides above with which it shares a node.
-    places = {
-        label: [n for n, other in enumerate(above) if not {*side}.isdisjoint(other)]
-        for label, side in sides.items()
-    }
-    is_one_to_one = sorted(places.values()) == [[n] for n in range(len(sides))]
-    if not is_one_to_one:
-        return sides
-    return {label: sides[label] for label in sorted(sides, key=places.__getitem__)}
+    above = partition_of(first).sides
+    for paired in ({pid: pid for pid in world.nodes}, pair_servers(world, first)):
+        # For each side, the positions of the sides above with which it shares a node.
+        places = {
+            label: [n for n, other in enumerate(above) if {*map(paired.get, side)} & {*other}]
+            for label, side in sides.items()
+        }
+        if sorted(places.values()) == [[n] for n in range(len(sides))]:
+            return {label: sides[label] for label in sorted(sides, key=places.__getitem__)}
+    return sides
 
 
 def _fill_box(

@@ -226,7 +226,7 @@ class Standing(NamedTuple):
     fields         the fields that the script has chosen, if any
     checked        the fields that the step checks in any lane
     costs          the measures of cost that the step checks
-    names_nodes    its narration names a node, or it is a typed command
+    names_nodes    its narration or its command names a node
     is_typed       it is a typed command, which no slide shows
     has_partition  a lane has had a partition, or the script has one
     """
