@@ -42,6 +42,12 @@ def list_expected_failures(
     return _find_names(properties, keys)
 
 
+def list_checked_properties(properties: Sequence[Property], scenario: Scenario) -> set[str]:
+    """Return the names of the properties about which a scenario has any expectation."""
+    tables = [scenario.end, *(step.expect for step in scenario.step)]
+    return _find_names(properties, {key for table in tables for key in table})
+
+
 def find_waived(
     properties: Sequence[Property],
     model: Model,

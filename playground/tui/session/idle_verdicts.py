@@ -8,16 +8,18 @@ Only one computation is alive at a time.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from time import perf_counter
 
 from textual.screen import Screen
 
+from playground.core import Crash
 from playground.core.requests import RequestIdentity
 from playground.session.outlook import Outlook, foresee_from, has_pending_request
-from playground.session.playback.waivers import list_expected_failures
+from playground.session.playback.waivers import list_checked_properties, list_expected_failures
 from playground.session.state import State
+from playground.session.transitions import CrashInStep
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
@@ -37,6 +39,9 @@ PAUSE_SECONDS = 0.001
 A key that arrives during a slice waits for its end, so a slice is much shorter than a key's work.
 Textual shortens each pause by half a millisecond, so that one of that length would be none.
 """
+
+MAIN_PROPERTIES = 2
+"""A protocol declares its promises first, and then the lemmas that a class has not met."""
 
 
 class IdleVerdicts:
@@ -80,6 +85,20 @@ class IdleVerdicts:
         if asking:
             return hide_goals(rows, played[:-1]), []
         return rows, self.list_notes()
+
+    def select_projected(self, rows: Sequence[PropertyRow]) -> list[PropertyRow]:
+        """Leave out what tells a class nothing: further properties that hold and that the lesson
+        does not check, and goals that hold only because nothing was asked or a node has crashed.
+        """
+        script = self._opened.playback
+        properties = self._session.properties
+        checked = list_checked_properties(properties, script.scenario) if script else ()
+        holding = [row.name for row in rows if row.word == "holds"]
+        omitted = {name for name in holding[MAIN_PROPERTIES:] if name not in checked}
+        for name, since in self._state.goals.items():
+            if not since or isinstance(self._session.history.action(since), Crash | CrashInStep):
+                omitted.add(name)
+        return [row for row in rows if row.name not in omitted]
 
     def list_notes(self) -> list[Cell]:
         return list_notes(self._state, self._outlook)
