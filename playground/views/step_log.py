@@ -21,7 +21,7 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from playground.core import Forge, World
+from playground.core import Fire, Forge, World
 from playground.core.network import Link
 from playground.protocol import Output, Pid
 from playground.session.branch import Branch
@@ -75,6 +75,8 @@ class DiagramStep(NamedTuple):
     late       whether a later message to its receiver overtook this one, or its round had ended
     tampering  how its message was tampered with, in this step or before
     kept       for a crash in the previous step, the outputs of that step that still happened
+    is_quiet   a delivery, a timeout or the passing of time, without a change, an output or a fault
+    is_idle    see `is_idle_timeout`
     """
 
     record: StepRecord
@@ -88,6 +90,8 @@ class DiagramStep(NamedTuple):
     late: bool = False
     tampering: Tampering | None = None
     kept: list[tuple[Pid, Output]] | None = None
+    is_quiet: bool = False
+    is_idle: bool = False
 
 
 class StepLog:
@@ -238,6 +242,8 @@ class StepLog:
                 _find_payload(record, flight, before.world),
                 flight,
                 kept=kept,
+                is_quiet=_is_quiet(record, before, result.state) and not (flight and flight.made),
+                is_idle=is_idle_timeout(record, before, result.state),
             )
             before = result.state
 
@@ -307,6 +313,24 @@ class StepLog:
             for entry in self._walk(len(vectors) + 1, step):
                 vectors.add(entry.record, entry.cause)
         return vectors[step]
+
+
+def _is_quiet(record: StepRecord, before: State, after: State) -> bool:
+    if record.verb not in (StepVerb.DELIVER, StepVerb.FIRE, StepVerb.ADVANCE):
+        return False
+    is_news = record.outputs or record.broken or record.outside
+    has_fault = record.mishap not in (None, "ignored") or record.src in before.world.corrupt
+    return not (is_news or has_fault) and before.world.nodes == after.world.nodes
+
+
+def is_idle_timeout(record: StepRecord, before: State, after: State) -> bool:
+    """Check whether a timer has only set itself again, like the election timer of a leader."""
+    action = record.action
+    if not isinstance(action, Fire) or record.sent or before.world.timers != after.world.timers:
+        return False
+    others = before.world.timers - {(action.pid, action.timer)}
+    are_kept = all(before.clock.running.get(key) == after.clock.running.get(key) for key in others)
+    return are_kept and _is_quiet(record, before, after)
 
 
 def _find_payload(
