@@ -7,47 +7,14 @@ import pytest
 
 from benchmarks.stage import list_frames
 from playground.catalog import catalog
-from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
-from playground.views.hues import Hues
-from playground.views.node_view import node_view
-from playground.views.selection import Selection
-from playground.views.stage.layout import FLIGHT_ROWS, MIN_PAST_ROWS, StageLayout
+from playground.views.stage.layout import FLIGHT_ROWS, MIN_PAST_ROWS
 from playground.views.stage.motion import Motion
-from playground.views.stage.past import StagePast
-from playground.views.stage.scene import Look, Scene
 from playground.views.step_log import StepLog
 from tests.sweeps import sweep
+from tests.views.stage.drawing import ROWS, draw, history, play, text
 
-ROWS = 27
 PROPOSE = "ask p1 Propose value=A"
-
-
-def play(name, *commands, **setup):
-    session = Session(catalog.load(name), setup)
-    for command in commands:
-        session.say(command)
-    return session
-
-
-def draw(session, since=None, columns=120, **settings):
-    state, past = session.state, StagePast(StepLog(session))
-    past.follow(state.step if since is None else since)
-    vars(past).update(settings)
-    views = [node_view(pid, None, state) for pid in state.world.rules.pids]
-    scene = Scene(Selection(state), views, Hues(), Look(history=True), past)
-    return StageLayout(scene, columns, ROWS, 8).draw(ROWS)
-
-
-def text(drawing):
-    return [plain_text(cells) for cells in drawing.lines()]
-
-
-def history(session, **settings):
-    """Return the rows of the past without their lines and spaces."""
-    drawing = draw(session, **settings)
-    rows = text(drawing)
-    return [" ".join(re.sub("[─╌┄═│┊]", " ", rows[each.y]).split()) for each in drawing.past]
 
 
 def now_row(drawing):
@@ -140,7 +107,10 @@ def test_conflicting_decisions_are_crossed_and_the_wall_begins_at_the_cut():
 def test_the_now_line_descends_until_four_rows_remain_and_more_sends_lift_it():
     session = play("raft")
     assert now_row(draw(session)) == 9
-    session.say("run live 60")
+    session.say("run live 20")
+    for value in "BCD":
+        session.say(f"ask p1 Submit command={value}")
+        session.say("run live 10")
     assert now_row(draw(session)) == ROWS - 1 - FLIGHT_ROWS
     for term in range(30):
         session.say(f"forge Vote p1>p2 term={term} granted=true")
@@ -148,7 +118,8 @@ def test_the_now_line_descends_until_four_rows_remain_and_more_sends_lift_it():
 
 
 def test_a_proof_that_has_scrolled_away_is_brought_into_view():
-    session = play("raft", "run live 90")
+    requests = [f"ask p1 Submit command=c{n}" for n in range(12)]
+    session = play("raft", "run live 20", *requests, "run live 90")
     shown = "\n".join(text(draw(session, proof=5)))
     assert "»  5" in shown and re.search(r"↓ \d+ later events", shown)
 
@@ -190,7 +161,9 @@ def test_every_row_shows_exactly_its_steps_and_the_regions_stay_put(name):
         assert all("…" in label for label, _ in frame.list_ambiguous())
         for y, steps, _ in drawing.past:
             events = [log[n].record for n in steps]
-            if events[0].verb == "deliver" and rows[y].split()[0].strip("✗").isdigit():
+            if "idle events" in rows[y]:
+                assert not any(event.changes or event.outputs or event.broken for event in events)
+            elif events[0].verb == "deliver" and rows[y].split()[0].strip("✗").isdigit():
                 links = {(event.src, event.dst) for event in events}
                 senders, receivers = map(set, zip(*links, strict=True))
                 assert len(links) == len(events) == len(senders) * len(receivers)
