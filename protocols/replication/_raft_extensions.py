@@ -232,7 +232,9 @@ class PreVoting(LeadershipTransfer):
         if self.state == "leader" and not self.is_majority({self.pid, *self.answered}):
             self.explain(t"steps down: no majority has replied since its last timeout")
             self.state, self.leader = "follower", None
-        elif self.state != "leader" and self.may_campaign():
+        elif self.state == "leader":
+            self.explain(t"stays leader: a majority has replied since its last timeout")
+        elif self.may_campaign():
             self.explain(t"asks for pre-votes on its timeout, without raising its term")
             self.state, self.leader, self.votes = "pre-candidate", None, frozenset({self.pid})
             self.send(PreVote(self.term + 1, *self.last()), to=self.others())
