@@ -1,5 +1,9 @@
 """A user's command is undone as a whole, and is not divided in a saved scenario."""
 
+import json
+
+import pytest
+
 from playground.catalog.scenario import load
 from playground.session.journal import journal
 from playground.session.playback.playback import Playback
@@ -30,3 +34,22 @@ async def test_a_run_and_an_action_on_marked_messages_are_one_command_each(home)
         assert journal.resume(d.play.opened.journal.path).session.ends() == d.session.ends()
         await d.press("U")
         assert d.step == 8
+
+
+@pytest.mark.parametrize("keys", [(), ("L",)])
+@pytest.mark.parametrize(
+    ("commands", "headline"),
+    [
+        (["crash a1", "finish"], "a1 crashed. Later, p1 reported Decided A."),
+        (["finish"], "p1 got the request Propose A"),
+    ],
+)
+@on_screen
+async def test_a_step_without_narration_leads_with_its_fault_or_request(
+    home, keys, commands, headline
+):
+    do = json.dumps(["ask p1 Propose value=A", *commands])
+    (home / "s.toml").write_text(f'title = "T"\nprotocol = "paxos"\n[[step]]\ndo = {do}\n')
+    async with playing(str(home / "s.toml"), until=1) as d:
+        await d.press(*keys)
+        assert headline in d.text()
