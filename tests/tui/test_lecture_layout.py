@@ -194,3 +194,14 @@ def test_a_rehearsal_leaves_the_run_alone_and_gives_up_a_long_or_failing_script(
     path.write_text(f"title = 'T'\nprotocol = 'consensus/paxos'\nlesson = 'L'\n{steps}")
     script = Playback(scenario.load(path))
     assert len(rehearse(script)) == states and script.session.state.step == 0
+
+
+@on_screen
+async def test_only_a_click_on_the_narration_goes_forward():
+    async with playing(size=(100, 30), until=4) as d:
+        await d.press("L")
+        await d.click_at(0, 1)
+        await d.click("preempted")
+        assert "4 of 11" in d.text()
+        await d.click("arrive first")
+        assert "5 of 11" in d.text()
