@@ -73,7 +73,7 @@ async def test_cards_stay_in_place_through_steps_questions_and_selecting(size):
     async with playing(size=size) as d:
         await d.press("L")
         places = set()
-        for key in ("space", "space", "down", "space", "H", "space", "H", "x", "x", "space"):
+        for key in ("space", "space", "down", "space", "H", "space", "H", "down", "space"):
             await d.press(key)
             stage = d.app.screen.stage_panes.stage
             places.add((stage.region.y, *stage.drawing.doors.items()))
@@ -196,6 +196,45 @@ def test_a_rehearsal_leaves_the_run_alone_and_gives_up_a_long_or_failing_script(
     assert len(rehearse(script)) == states and script.session.state.step == 0
 
 
+@pytest.mark.parametrize("size", [(80, 24), *SIZES])
+@pytest.mark.parametrize("name", ["px_duel", "om1_n4_commander"])
+@on_screen
+async def test_a_selection_moves_nothing_on_the_stage_and_covers_no_target(name, size):
+    async with playing(name, size) as d:
+        await d.press("L")
+        screen = d.app.screen
+        stage = screen.stage_panes.stage
+        for _ in turn_pages(screen):
+            places = []
+            for selecting in (True, False):
+                screen.selecting = selecting
+                screen.redraw()
+                await d.pilot.pause()
+                drawing = stage.drawing
+                rows = stage.region.height - stage.caption_rows
+                assert all(spot.rows.stop <= rows for spot in drawing.spots)
+                places.append((drawing.spots, drawing.past))
+            assert places[0] == places[1]
+
+
+@pytest.mark.parametrize("keys", ["L", "LW"])
+@on_screen
+async def test_a_second_click_hits_the_same_message(keys):
+    async with playing(size=(80, 24), until=4) as d:
+        await d.press(*keys)
+        place = d.find("(1,p2) B", 1)
+        for _ in range(2):
+            await d.click_at(*place)
+            assert "p2 → a2" in d.pane("stage") and d.step == 14
+
+
+@on_screen
+async def test_a_caption_displaces_the_narration_before_the_choices():
+    async with playing(size=(80, 24), until=8) as d:
+        await d.press("L", "down")
+        assert "in flight" in d.pane("stage") and "[3] no, this can go on forever" in d.text()
+
+
 @on_screen
 async def test_only_a_click_on_the_narration_goes_forward():
     async with playing(size=(100, 30), until=4) as d:
@@ -205,3 +244,15 @@ async def test_only_a_click_on_the_narration_goes_forward():
         assert "4 of 11" in d.text()
         await d.click("arrive first")
         assert "5 of 11" in d.text()
+
+
+@on_screen
+async def test_off_the_script_the_cards_grow_into_the_narrations_rows():
+    async with playing(size=(100, 30), until=4) as d:
+        await d.press("L")
+        place = d.find("a2 acceptor")
+        assert "▾" in d.pane("stage")
+        await d.command("crash a1")
+        for _ in range(3):
+            assert "▾" not in d.pane("stage") and d.find("a2 acceptor") == place
+            await d.press("pagedown")

@@ -77,8 +77,8 @@ class Surface:
                 self._chars[y][x] = char
                 self._tags[y][x] = tag
 
-    def is_blank(self, y: int) -> bool:
-        return y < self.rows and not "".join(self._chars[y]).strip()
+    def is_blank(self, y: int, ignored: str = " ") -> bool:
+        return y < self.rows and not "".join(self._chars[y]).strip(ignored)
 
     def lines(self, chips: Iterable[Chip] = ()) -> list[Line]:
         """Return the rows with `chips` on top, leaving the surface unchanged."""
@@ -198,6 +198,12 @@ class StageDrawing:
 
     def lines(self) -> list[Line]:
         return self.surface.lines(self.chips)
+
+    def count_used_rows(self) -> int:
+        """Return the height without the last rows that have only lifelines and walls."""
+        rows = range(self.surface.rows)
+        ends = (y + 1 for y in rows if not self.surface.is_blank(y, ignored=" │┊║"))
+        return max([*ends, *(spot.rows.stop for spot in self.spots)], default=0)
 
     def find_target(self, x: int, y: int) -> Target | None:
         """Return the topmost target at a position."""
