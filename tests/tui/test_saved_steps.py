@@ -40,7 +40,7 @@ async def test_a_run_and_an_action_on_marked_messages_are_one_command_each(home)
 @pytest.mark.parametrize(
     ("commands", "headline"),
     [
-        (["crash a1", "finish"], "a1 crashed. Later, p1 reported Decided A."),
+        (["crash a1", "finish"], "a1 crashed. Later, a3 reported Decided A."),
         (["finish"], "p1 got the request Propose A"),
     ],
 )
