@@ -9,7 +9,7 @@ Only one computation is alive at a time.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import partial
+from functools import cached_property, partial
 from time import perf_counter
 
 from textual.screen import Screen
@@ -90,15 +90,19 @@ class IdleVerdicts:
         """Leave out what tells a class nothing: further properties that hold and that the lesson
         does not check, and goals that hold only because nothing was asked or a node has crashed.
         """
-        script = self._opened.playback
-        properties = self._session.properties
-        checked = list_checked_properties(properties, script.scenario) if script else ()
         holding = [row.name for row in rows if row.word == "holds"]
-        omitted = {name for name in holding[MAIN_PROPERTIES:] if name not in checked}
+        omitted = {name for name in holding[MAIN_PROPERTIES:] if name not in self._checked}
         for name, since in self._state.goals.items():
             if not since or isinstance(self._session.history.action(since), Crash | CrashInStep):
                 omitted.add(name)
         return [row for row in rows if row.name not in omitted]
+
+    @cached_property
+    def _checked(self) -> set[str]:
+        """The properties that the lesson checks, except lemmas."""
+        script = self._opened.playback
+        promises = [each for each in self._session.properties if not each.lemma]
+        return list_checked_properties(promises, script.scenario) if script else set()
 
     def list_notes(self) -> list[Cell]:
         return list_notes(self._state, self._outlook)
