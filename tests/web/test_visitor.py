@@ -281,6 +281,8 @@ async def test_a_reload_resumes_a_run_in_its_course_and_as_a_lecture(browser: Br
 async def test_a_reload_resumes_a_comparison_off_its_script(browser: Browser) -> None:
     async with browser.visiting("?open=coordinator_dies&until=1") as d:
         await d.command("crash p1")
+        await d.press("c", "enter")  # a what-if in all lanes
+        assert d.app.screen.side_by_side.turns[-1].summary
         before = d.app.screen.side_by_side.sessions
     async with browser.reloading() as d:
         after = d.app.screen.side_by_side.sessions
