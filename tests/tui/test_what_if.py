@@ -186,6 +186,24 @@ async def test_a_clicked_server_crashes_in_all_lanes_and_a_write_shows_the_trade
 
 
 @on_screen
+async def test_a_double_click_on_crash_does_not_recover_the_node():
+    async with comparing("cap_tour", 4) as d:
+        await d.press("L")
+        await d.click("S4")
+        await d.click("c crash S4", times=2)
+        assert list_down(d) == [["S4"], ["p4"], ["S4"], ["p4"]]
+
+
+@on_screen
+async def test_a_wave_is_summed_up_by_its_last_event_that_has_an_effect():
+    async with playing(size=SIZE, until=5) as d:
+        await d.press("L")
+        await d.command("crash p1")
+        await d.press("pagedown", "pagedown")
+        assert d.session.state.decisions and "changed nothing" not in d.prose("narration")
+
+
+@on_screen
 async def test_without_a_clicked_node_a_key_asks_for_one():
     async with comparing("cap_tour", 4) as d:
         await d.press("L", "c")
@@ -218,7 +236,7 @@ async def test_followers_see_a_what_if_in_all_lanes():
         await d.press("L")
         await d.click("S3")
         await d.press("p", "<", "pagedown")
-        await d.until(lambda: d.where == "CompareLecture" and "play on" in d.prose("narration"))
+        await d.until(lambda: d.where == "CompareLecture" and "played on 1 time" in d.text())
         table = d.pane("table")
         assert "side 3" in table and "read → C" in table
         here = read_last()

@@ -76,7 +76,7 @@ def plan_what_if(asked: WhatIf, lanes: Sequence[ScriptedLane]) -> LaneCommands:
     }
     summary = f"{asked.verb} {_name_nodes(nodes.values())}"
     if len(commands) < len(lanes):
-        summary += "; the others have no such node"
+        summary += "; the others have no counterpart"
     return LaneCommands(commands, summary)
 
 
@@ -106,7 +106,7 @@ def _plan_requests(
     commands = {index: str(request) for index, request in requests.items() if request}
     side = f"on the side of {_name_nodes(nodes.values())}"
     if not commands:
-        raise BadInput(f"no client is running {side}")
+        raise BadInput(f"no client is running {side}; choose a node on another side")
     summary = f"write {value} {side}" if is_write else f"read {side}"
     if len(commands) < len(lanes):
         summary += "; the others have no client there"

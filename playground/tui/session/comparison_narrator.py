@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
+
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Question
@@ -59,10 +61,12 @@ class ComparisonNarrator(RulesNarrator):
     def _describe_last_turn(self) -> Line:
         lanes = self._lanes
         turn = lanes.turns[-1]
-        cause = next((each for each in reversed(lanes.turns) if each.heading != PLAY_ON), turn)
+        presses = sum(1 for _ in takewhile(lambda each: each.heading == PLAY_ON, lanes.turns[::-1]))
+        cause = lanes.turns[-1 - presses] if presses < len(lanes.turns) else turn
         if cause.summary:  # the question stays in view while the lanes play on
             summary = (make_visible(cause.summary), "strong")
-            later = "" if cause is turn else f" · {PLAY_ON}"
+            # The count shows that a press has arrived, even if it changes nothing in view.
+            later = f" · played on {format_count(presses, 'time')}" if presses else ""
             return line((f"in {_name_lanes(cause)}: ", "dim"), summary, (later, "dim"))
         commands = lanes.comparison.step[lanes.position - 1].do if turn.complete else []
         done = " · ".join(commands)

@@ -116,6 +116,7 @@ class Buttons(ScreenBar):
     def __init__(self, *, id: str) -> None:
         super().__init__(id=id)
         self._spots: list[tuple[int, int, str]] = []  # each button's start, end and action
+        self._last_action = ""  # the action of the last click
 
     def row(
         self, buttons: Sequence[tuple[Sequence[Cell], str]], between: str, indent: int = 1
@@ -138,7 +139,10 @@ class Buttons(ScreenBar):
     def on_click(self, event: events.Click) -> None:
         event.stop()
         for start, end, action in self._spots:
-            if action and start <= event.x < end:
+            # The first click of two may have put another button, even its opposite, in this place.
+            is_replaced = event.chain > 1 and action != self._last_action
+            if action and start <= event.x < end and not is_replaced:
+                self._last_action = action
                 self.post_message(self.Pressed(action))
 
 

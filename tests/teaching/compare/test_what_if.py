@@ -52,7 +52,7 @@ def test_counterparts(name, lane, pid, expected):
 def test_a_lane_without_a_counterpart_stays_as_it_is():
     lanes = play("coordinator_dies", 1)
     assert ask(lanes, "crash a1 in lane 3") == ["", "", "crash a1"]
-    assert lanes.turns[-1].summary == "crash a1; the others have no such node"
+    assert lanes.turns[-1].summary == "crash a1; the others have no counterpart"
 
 
 def test_each_write_has_a_new_value_and_a_read_is_answered_on_its_side():
