@@ -229,11 +229,8 @@ class PreVoting(LeadershipTransfer):
         """Request pre-votes.  On a leader, step down unless a majority has responded."""
         self.set_election_timer()
         self.heir = None
-        if self.state == "leader" and not self.is_majority({self.pid, *self.answered}):
-            self.explain(t"steps down: no majority has replied since its last timeout")
-            self.state, self.leader = "follower", None
-        elif self.state == "leader":
-            self.explain(t"stays leader: a majority has replied since its last timeout")
+        if self.state == "leader":
+            self.check_quorum()
         elif self.may_campaign():
             self.explain(t"asks for pre-votes on its timeout, without raising its term")
             self.state, self.leader, self.votes = "pre-candidate", None, frozenset({self.pid})
@@ -241,6 +238,14 @@ class PreVoting(LeadershipTransfer):
             self.campaign_if_pre_voted()
         self.heard, self.answered = False, frozenset()
         self.serve()
+
+    def check_quorum(self) -> None:
+        """Step down unless a majority has responded since the last timeout."""
+        if self.is_majority({self.pid, *self.answered}):
+            self.explain(t"stays leader: a majority has replied since its last timeout")
+        else:
+            self.explain(t"steps down: no majority has replied since its last timeout")
+            self.state, self.leader = "follower", None
 
     def has_active_leader(self) -> bool:
         """Return whether this server leads, or has had recent contact with a leader."""

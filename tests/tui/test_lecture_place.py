@@ -91,9 +91,16 @@ async def test_a_lecture_without_a_move_goes_on_in_a_proper_journal(home):
 
 @on_screen
 async def test_the_copy_of_a_lane_leaves_the_place_in_the_comparison(home):
-    await lecture(write_course(home), "N", "space", "space", "c", "c", "enter")
+    await lecture(write_course(home), "N", "space", "space", "f", "f", "enter")
     async with resuming() as d:
         assert d.where == "CompareLecture" and "diverged" not in d.text()
+
+
+@on_screen
+async def test_a_what_if_in_all_lanes_is_resumed(home):
+    await lecture(write_course(home), "N", "space", "space", "c", "enter")
+    async with resuming() as d:
+        assert "in all lanes: crash S1 or p1" in d.text()
 
 
 @on_screen

@@ -50,8 +50,10 @@ LOW_TROUBLE_ROWS = 2
 class PropertyBar(ScreenBar):
     """A click opens the verdict page, or explains the clicked term."""
 
-    def __init__(self) -> None:
+    def __init__(self, counts_others: bool = True) -> None:
+        """It may count the properties that hold and find no room, which tells a class nothing."""
         super().__init__(id="verdicts")
+        self._counts_others = counts_others
         self._rows: Sequence[PropertyRow] = ()
         self._outside: Sequence[str] = ()
         self._valence = ""
@@ -184,18 +186,15 @@ class PropertyBar(ScreenBar):
         return [((pad(elide(text, columns), columns), "alarm"),) for text in texts]
 
     def _draw_properties(self, columns: int) -> Line:
-        """Return the safety properties, the goals and the valence. The goals get room second,
-        after the first property.
-        """
+        """Return the safety properties, the goals and the valence. The goals get room first."""
         if not self._rows:  # the protocol has no properties, or only goals that a question hides
             return line((" no properties to show", "dim"))
         room = columns - 1  # after the left margin
         safe = [row for row in self._rows if not (row.goal or row.waived)]
-        named = [line(CHECK_MARK, make_visible(row.caption)) for row in safe]
-        goals = self._fit_goals(room - _measure(named[:1]))
-        while named and _measure([*named, *goals]) > room:
-            named.pop()
-        entries = [*named, *goals]
+        reserved = len(f"✓ {len(safe)} properties hold  ") if safe else 0
+        goals = self._fit_goals(room - reserved)
+        fit = _fit_safe if self._counts_others else _name_safe
+        entries = [*fit(safe, room - _measure(goals)), *goals]
         return line(" ", *(cell for entry in entries for cell in (*entry, GAP)))
 
     def _fit_goals(self, columns: int) -> list[Line]:
@@ -246,6 +245,30 @@ def _fit_verdict(group: Sequence[PropertyRow], columns: int) -> list[Line]:
     rows = wrap(line((make_visible(verdict.format_claim()), group[0].tag)), columns - 3)
     margins = chain([f" {verdict.sign} "], repeat("   "))
     return [line((margin, group[0].tag), *row) for margin, row in zip(margins, rows, strict=False)]
+
+
+def _fit_safe(rows: Sequence[PropertyRow], columns: int) -> list[Line]:
+    """Name as many properties that hold as fit, and count the others."""
+    entries: list[Line] = []
+    for index, row in enumerate(rows):
+        entry = CHECK_MARK, (make_visible(row.caption), "")
+        later = len(rows) - index - 1
+        # A name is shown only if there is still room to count those after it.
+        reserved = len(f"✓ {later} more hold  ") if later else 0
+        columns -= _measure([entry])
+        if columns < reserved:
+            count = f"{later + 1} more hold" if entries else f"{later + 1} properties hold"
+            return [*entries, (CHECK_MARK, (count, ""))]
+        entries.append(entry)
+    return entries
+
+
+def _name_safe(rows: Sequence[PropertyRow], columns: int) -> list[Line]:
+    """Name as many properties that hold as fit."""
+    entries = [line(CHECK_MARK, make_visible(row.caption)) for row in rows]
+    while entries and _measure(entries) > columns:
+        entries.pop()
+    return entries
 
 
 def _measure(entries: Iterable[Line]) -> int:
