@@ -105,6 +105,8 @@ class Frame(NamedTuple):
             moment = log[steps[-1]]
             if moment.payload and moment.record.verb in ("deliver", "drop"):
                 text = "  ".join(plain_text(lines[each.y]) for each in own)
+                if "idle events" in text:  # that row lists kinds, and labels no message
+                    continue
                 if (start := text.find(f" {type(moment.payload.message).__name__[:4]}")) >= 0:
                     yield LABEL_END.split(text[start + 1 :])[0].strip(), moment.payload
 
