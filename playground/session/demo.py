@@ -13,6 +13,7 @@ from playground.notation.grammar import parse
 from playground.notation.node_names import name_text
 from playground.protocol import Model
 from playground.protocol.demos import Demo
+from playground.session.live import propose_action
 from playground.session.schedule import enabled_timers
 from playground.session.session import Session
 from playground.session.spelling import spell_event
@@ -31,6 +32,27 @@ def start_free_play(
 ) -> Session:
     """Return a session for the screen that follows no script. Raises BadInput."""
     return Session(protocol, setup, model, frozenset(demo_of(protocol).waived))
+
+
+def find_next_action(session: Session) -> SessionAction | None:
+    return propose_action(session.schedule(c.RunCommand("live", 1)), session.state)
+
+
+def choose_command(
+    session: Session, demo: Demo, action: SessionAction | None, steps: int = 1
+) -> c.Command | str | None:
+    """Return what the demo adds before the next `action`, or else a run of at most `steps` steps.
+
+    Only a cue is a string.
+    """
+    if added := find_cue(session, demo) or find_addition(session, demo, action):
+        return added
+    if action is None:
+        return None
+    if demo.delays:  # it may add something before any step
+        return c.RunCommand("live", 1)
+    steps_to_cues = (at - session.state.step for at in demo.cues if at > session.state.step)
+    return c.RunCommand("live", min([steps, *steps_to_cues]))
 
 
 def find_cue(session: Session, demo: Demo) -> str | None:

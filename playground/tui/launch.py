@@ -14,7 +14,7 @@ from playground.catalog.parts import Until
 from playground.config import Config
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
-from playground.tui.app import Playground, open_comparison, resume_latest
+from playground.tui.app import Playground, open_comparison
 from playground.tui.keys.keymap import keymap
 from playground.tui.keys.keynames import needs_kitty_protocol
 from playground.tui.lazy import lazy_import
@@ -23,6 +23,7 @@ from playground.tui.textual_internals import configure_terminal_input
 from playground.tui.themes import themes
 
 if TYPE_CHECKING:
+    from playground.session.journal import journal
     from playground.session.journal.journal import ResumedSession
     from playground.session.long_run import LongTask
     from playground.teaching.lecture import place as lecture_place
@@ -30,6 +31,7 @@ if TYPE_CHECKING:
     from playground.tui.screens import audience, course, menu, notes
     from playground.tui.session import earlier_attempts, open_session
 else:
+    journal = lazy_import("playground.session.journal.journal")
     lecture_place = lazy_import("playground.teaching.lecture.place")
     course = lazy_import("playground.tui.screens.course")
     menu = lazy_import("playground.tui.screens.menu")
@@ -77,7 +79,7 @@ def run(
     elif resume and (here := lecture_place.find_resumable()):
         app = Playground(config=config, returning=here)
     elif resume:
-        app = _make_resumed_app(resume_latest(), config)
+        app = _make_resumed_app(journal.begin_resume_latest(), config)
     elif name and until is None and not setup:
         app = Playground(opened=earlier_attempts.open_or_resume(name, None), config=config)
     else:

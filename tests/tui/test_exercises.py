@@ -6,8 +6,8 @@ import re
 import pytest
 
 from playground.catalog import scenarios
+from playground.session.journal.journal import begin_resume_latest
 from playground.text.errors import BadInput
-from playground.tui.app import resume_latest
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
 from tests.tui.driver import on_screen, playing
@@ -171,7 +171,7 @@ async def test_exercises_without_commands_wait_recover_from_detours_and_resume(u
         assert "space starts the script" in d.text()
         await d.press("space", "x")
         assert "3 of 15" in d.text()
-    task = resume_latest()
+    task = begin_resume_latest()
     task.finish()
     resumed = OpenSession.from_journal(task)
     resumed.close()

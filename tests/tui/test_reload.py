@@ -9,8 +9,9 @@ import pytest
 
 from playground.catalog.modules import reload_edited
 from playground.cli import scaffold
+from playground.session.journal.journal import begin_resume_latest
 from playground.session.journal.reload import moves_of, reload
-from playground.tui.app import Playground, open_comparison, resume_latest
+from playground.tui.app import Playground, open_comparison
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
 
@@ -48,7 +49,7 @@ def test_an_unedited_run_keeps_its_branches_bookmarks_and_script():
     lines = ["drop m7", "bookmark lost", "run fifo 9", "undo 4", "replay m1", "goto 14", "step"]
     old = played("px_duel", *lines, "undo 3")
     new = reloaded(old)
-    for each in (new, resume_latest().finish()):
+    for each in (new, begin_resume_latest().finish()):
         assert each.session.world == old.session.world
         assert each.session.history.mark().tips == old.session.history.mark().tips
         assert each.session.history.bookmarks["lost"][1] == 15
@@ -122,7 +123,7 @@ async def test_a_run_that_stopped_replaying_returns_once_the_code_is_fixed(sourc
         await d.press("E")
         assert why in d.text() and d.step < 3
         edit(source, broken, "self.send(Reply(text.upper()), to=src)")
-        assert resume_latest().finish().session.state.step == 3
+        assert begin_resume_latest().finish().session.state.step == 3
         await d.press("escape", "u", "f5")
         assert d.session.world.nodes["c1"].result == "HELLO C1"
 

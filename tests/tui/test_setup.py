@@ -6,8 +6,9 @@ from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.given_settings import flatten_setup
 from playground.cli.opening import open_screen
 from playground.folders import data_folder
+from playground.session.journal.journal import begin_resume_latest
 from playground.text.errors import BadInput
-from playground.tui.app import Playground, resume_latest
+from playground.tui.app import Playground
 from playground.tui.forms.setup_form import read_setup, setup_form
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
@@ -52,7 +53,7 @@ def test_a_set_up_survives_saving_and_resuming(tmp_path):
     opened.session.say("run fifo 10")
     path = opened.begin_save(str(tmp_path / "five")).finish()
     opened.close()
-    assert resume_latest().finish().session.world.nodes == opened.session.world.nodes
+    assert begin_resume_latest().finish().session.world.nodes == opened.session.world.nodes
     assert scenario.load(path).scenario.setup == opened.session.setup
 
 
@@ -71,7 +72,7 @@ async def test_a_replaced_run_can_be_continued_from_the_menu():
         await d.type("earlier")
         await d.press("enter")
         assert d.session.world.down == {"p2"}
-    assert resume_latest().finish().session.world.down == {"p2"}
+    assert begin_resume_latest().finish().session.world.down == {"p2"}
 
 
 @on_screen

@@ -20,10 +20,8 @@ from textual.screen import ModalScreen
 from playground.core import Fire
 from playground.notation import commands as c
 from playground.protocol.demos import Demo
-from playground.session.demo import demo_of, find_addition, find_cue
-from playground.session.live import propose_action
+from playground.session.demo import choose_command, demo_of, find_addition, find_next_action
 from playground.session.state import State
-from playground.session.transitions import SessionAction
 from playground.text.english import format_count
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.part import GesturePart, PlayView
@@ -85,24 +83,11 @@ class AutoRun(GesturePart):
 
     def step(self) -> None:
         """Take one step of the live schedule, or report why none is possible."""
-        command = self._next_command(self._next_action(), 1)
+        command = choose_command(self.session, self._demo, find_next_action(self.session))
         if command is None:
             self._commands.explain_idle()
         else:
             self.report(self._execute(command))
-
-    def _next_command(self, action: SessionAction | None, steps: int) -> c.Command | str | None:
-        """Return what the demo adds before `action`, or else a run of at most `steps` steps."""
-        session = self.session
-        demo = self._demo
-        if added := find_cue(session, demo) or find_addition(session, demo, action):
-            return added
-        if action is None:
-            return None
-        if demo.delays:  # it may add something before any step
-            return c.RunCommand("live", 1)
-        steps_to_cues = (at - session.state.step for at in demo.cues if at > session.state.step)
-        return c.RunCommand("live", min([steps, *steps_to_cues]))
 
     def _execute(self, command: c.Command | str, continues: bool = False) -> str | None:
         """Execute a command or a cue. A cue is announced, since nobody asked for it."""
@@ -113,9 +98,6 @@ class AutoRun(GesturePart):
             self._demo = replace(self._demo, cues={})
         self.play.notice(f"the demo {'skips' if wrong else 'adds'} `{command}`", wrong=False)
         return None
-
-    def _next_action(self) -> SessionAction | None:
-        return propose_action(self.session.schedule(c.RunCommand("live", 1)), self.session.state)
 
     def action_run(self) -> None:
         """Start the run, or pause it."""
@@ -154,9 +136,9 @@ class AutoRun(GesturePart):
         if not self.moving or backed_up or isinstance(app.screen, ModalScreen):
             return
         steps = max(1, SPEEDS[self._speed] // MAX_FRAME_RATE)
-        action = self._next_action()
+        action = find_next_action(self.session)
         self._wait = max(0, self._wait - steps)
-        command = self._next_command(action, steps)
+        command = choose_command(self.session, self._demo, action, steps)
         wakes_idle_nodes = action is None and command is not None
         if self._wait and (isinstance(action, Fire) or wakes_idle_nodes):
             return
@@ -183,7 +165,7 @@ class AutoRun(GesturePart):
         self._reached = self.session.state
         added_wait = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
         self._wait = min(self._wait + added_wait, LONGEST_WAIT * steps)  # a tick takes off `steps`
-        if self._demo.recurring and self._next_action() is None:
+        if self._demo.recurring and find_next_action(self.session) is None:
             self._wait = RECURRING_WAIT * steps
         if wrong or len(self._reached.list_alarms()) > len(before.list_alarms()):
             self.pause()

@@ -210,7 +210,7 @@ class SearchGestures(GesturePart):
             self.play.notice(error.sentence)
             return
         self.play.narrator.trail = trail
-        self._commands.join_steps(trail.first)  # the whole trace counts as one command
+        self.opened.join_steps(trail.first)  # the whole trace counts as one command
         # The session is now at the end of the trace.
         if surplus := trail.last - trail.first - int(where):
             session.do(c.UndoCommand(surplus))

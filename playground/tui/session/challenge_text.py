@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from playground.text.styled_text import Line, line, make_visible
+from playground.tui import host
 from playground.tui.keys.actions import key_of
 from playground.tui.session.narration_text import conclusion_lines
 from playground.tui.session.par_search import ParSearch
@@ -39,6 +40,14 @@ def setback_line(reason: str = "") -> Line:
         (f"{key_of('return')} ", "key"),
         "starts over.",
     )
+
+
+def success_line() -> Line:
+    """Return the keys that lead on from a solution."""
+    save = line((f"{key_of('save')} ", "key"), "saves your solution, ")
+    again = line((f"{key_of('return')} ", "key"), "starts over")
+    menu = line(", ", (f"{key_of('menu')} ", "key"), "opens the menu")
+    return line(*save, *again, *(() if "menu" in host.current.hidden else menu), ".")
 
 
 def claim_line(has_claimed: bool, is_right: bool | None) -> Line:

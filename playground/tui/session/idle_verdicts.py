@@ -17,15 +17,14 @@ from textual.screen import Screen
 from playground.core import Crash
 from playground.core.requests import RequestIdentity
 from playground.session.outlook import Outlook, foresee_from, has_pending_request
-from playground.session.playback.waivers import list_checked_properties, list_expected_failures
+from playground.session.playback.waivers import list_checked_properties
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
-from playground.views.open_question import hide_goals
-from playground.views.progress import defer_to_script, find_forgotten, list_notes, list_rows
+from playground.views.progress import find_forgotten, list_notes, list_rows
 from playground.views.property_rows import PropertyRow
 from playground.views.violation import lead_with_violation
 
@@ -76,15 +75,8 @@ class IdleVerdicts:
 
     def list_shown(self, asking: bool) -> tuple[list[PropertyRow], list[Cell]]:
         """Return the verdicts and the notes for the bar, which are fewer while `asking`."""
-        rows = self.list_rows()
-        script = self._opened.playback
-        played = script.scenario.step[: script.position] if script else ()
-        if self._opened.script_is_next:
-            tables = [step.expect for step in played[-1:]]
-            rows = defer_to_script(rows, list_expected_failures(self._session.properties, tables))
-        if asking:
-            return hide_goals(rows, played[:-1]), []
-        return rows, self.list_notes()
+        rows = self._opened.select_shown(self.list_rows(), asking)
+        return rows, [] if asking else self.list_notes()
 
     def select_projected(self, rows: Sequence[PropertyRow]) -> list[PropertyRow]:
         """Leave out what tells a class nothing: further properties that hold and that the lesson

@@ -27,6 +27,7 @@ MAX_FILES = 200
 
 class VisitorHost(Host):
     hidden = frozenset({"quit", "reload", "narrate", "notes"})
+    reload_advice = "reload the page"
 
     def __init__(self, page: WebPage, listed: Sequence[str], shared: Sequence[str]) -> None:
         """`shared` are the lecturer's files, of which the menu shows those that are `listed`."""
