@@ -28,6 +28,7 @@ class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     ascii: Annotated[bool, msgspec.Meta(description="draw with ASCII signs only")] = False
     keys: Annotated[dict[str, Any], msgspec.Meta(description="action = comma-separated keys")] = {}
     details: Annotated[bool, msgspec.Meta(description="start with the details open")] = False
+    plain: Annotated[bool, msgspec.Meta(description="play line by line, not on the screen")] = False
 
     @property
     def wants_ascii(self) -> bool:

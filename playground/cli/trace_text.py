@@ -9,7 +9,8 @@ from playground.cli.out import print_text
 from playground.cli.styled_out import StyledPrinter
 from playground.session.session import Session
 from playground.views.event_trace import EventTrace
-from playground.views.narration import narrate
+from playground.views.spoken.events import tell_event
+from playground.views.spoken.signs import spell_signs
 
 
 class TracePrinter:
@@ -45,7 +46,8 @@ class TracePrinter:
             elif record.outside:
                 style = "warn"
             prefix = f"{record.number}. "
-            print_text(prefix + narrate(record, before), style, indent=2, hang=len(prefix))
+            sentences = spell_signs(tell_event(record, before))
+            print_text(prefix + sentences, style, indent=2, hang=len(prefix))
             pause(self._speed)
 
 

@@ -22,12 +22,12 @@ _SPELLINGS = str.maketrans(
     {"→": "->", "←": "<-", "…": "...", "·": "|", "≤": "<=", "≥": ">=", "≠": "!=", "✓": "ok"}
 )
 
-_SUBSCRIPT = re.compile("[₀-₉₋]+")
+SUBSCRIPT = re.compile("[₀-₉₋]+")
 
 
 def spell_in_ascii(text: str) -> str:
     """Replace signs in running text, where a replacement may be longer: "A_7 -> B_8"."""
-    return to_ascii(_SUBSCRIPT.sub(r"_\g<0>", text).translate(_SPELLINGS))
+    return to_ascii(SUBSCRIPT.sub(r"_\g<0>", text).translate(_SPELLINGS))
 
 
 def spell_on_lifelines(text: str) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.scenario import parse
-from playground.cli.play_text import _describe_verdicts
+from playground.cli.play_text import describe_verdicts
 from playground.session.verdicts import run_to_end
 from playground.teaching.grading.challenge import Task
 from playground.views.progress import judge_rows
@@ -39,7 +39,7 @@ def read_bar(session):
 def test_only_a_replay_excuses_a_violation(lines, verdict):
     session = played("paxos", *lines, setup=BUGGY)
     assert read_bar(session) == LEFT
-    assert verdict in next(_describe_verdicts(session))[0]
+    assert verdict in next(describe_verdicts(session))[0]
     assert read_bar(session) == verdict
     for each in (session, played("paxos", *lines, setup=BUGGY)):
         assert explain(each).blame.clause() == verdict
@@ -58,7 +58,7 @@ def test_a_verdict_outlasts_later_events_but_not_its_branch():
 def test_a_replay_that_is_too_long_excuses_nothing(monkeypatch):
     monkeypatch.setattr(analysis, "LOOKAHEAD_WORK", 0)
     session = played("paxos", *PREPARED, *HARMFUL)
-    assert LEFT in next(_describe_verdicts(session))[0]
+    assert LEFT in next(describe_verdicts(session))[0]
     assert explain(session).blame.clause() == EXCUSED
     monkeypatch.setattr(replay, "MAX_REPLAYED_STEPS", 0)
     found = explain(session)

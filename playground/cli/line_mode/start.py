@@ -1,0 +1,120 @@
+"""Opens a run for the line mode, and feeds it the lines from a terminal or a pipe."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import closing, suppress
+from typing import Any
+
+from playground.catalog import comparisons, courses
+from playground.catalog.parts import Until
+from playground.cli.line_mode.moves import Moves
+from playground.cli.line_mode.reports import Reports, say
+from playground.cli.line_mode.words import Quit, Words
+from playground.cli.out import EXIT_OK, print_text
+from playground.session.journal.journal import begin_resume_latest
+from playground.shell import quote
+from playground.text.errors import BadInput
+from playground.tui import host
+from playground.tui.action_ids import ActionId
+from playground.tui.session.earlier_attempts import open_or_resume
+from playground.tui.session.narrator import ScriptNarrator
+from playground.tui.session.open_session import OpenSession
+
+PROMPT = "> "
+
+ACTION_WORDS = {
+    "return": "back",  # aloud, "return" would be the key
+    "hold": "release",  # advice names this key only for a held message
+    "again": "goto 0",
+    "properties": "state",
+    "command": "",
+}
+"""What to type for those actions of the screen whose id is not the word."""
+
+
+class LineHost(host.Host):
+    """Makes the narrator name words to type where the screen names keys."""
+
+    hidden = frozenset({"menu", "app.following"})
+    reload_advice = "open it by its name"
+
+    def name_action(self, id: ActionId) -> str | None:
+        return ACTION_WORDS.get(id, id)
+
+
+def run(name: str | None, resume: bool, until: Until | None, setup: dict[str, Any]) -> int:
+    """Play until the input ends. Raises BadInput, in a pipe also for the first bad command."""
+    host.current = LineHost()
+    is_typed = sys.stdin is not None and sys.stdin.isatty()
+    opened = _resume(is_typed) if resume else _open(name, until, setup, is_typed)
+    if opened.playback and opened.playback.scenario.exercise:
+        raise BadInput("a tutorial teaches the screen's keys; try playground --plain tpc_happy")
+    narrator = ScriptNarrator(opened)
+    narrator.par.is_pending = False  # only the screen searches for it
+    if not is_typed:  # a script's run and answers are not the user's progress
+        opened.journal.disable()
+        narrator.origin = None
+    reports = Reports(opened, narrator)
+    words = Words(opened, reports, Moves(opened, narrator, reports, is_typed))
+    with closing(opened), suppress(Quit, EOFError):
+        reports.introduce()
+        if is_typed:
+            _read_terminal(words, opened, narrator)
+        else:
+            _read_pipe(words)
+    return EXIT_OK
+
+
+def _resume(is_typed: bool) -> OpenSession:
+    if not is_typed:
+        raise BadInput("a session can only be resumed on a terminal")
+    task = begin_resume_latest()
+    task.finish()
+    return OpenSession.from_journal(task)
+
+
+def _open(
+    name: str | None, until: Until | None, setup: dict[str, Any], is_typed: bool
+) -> OpenSession:
+    if name is None:
+        example = "playground --plain tpc_happy; playground list shows the names"
+        raise BadInput(f"the line mode has no menu, so give a name, as in {example}")
+    if comparisons.exists(name):
+        instead = f"playground play --verbose {quote(name)}"
+        raise BadInput(f"a comparison can't be played line by line; {instead} prints it")
+    if courses.exists(name):
+        instead = f"playground course --text {quote(name)}"
+        raise BadInput(f"a course can't be played line by line; {instead} prints it")
+    if is_typed and until is None and not setup:
+        return open_or_resume(name, None)
+    return OpenSession.open(name, until, setup)
+
+
+def _read_terminal(words: Words, opened: OpenSession, narrator: ScriptNarrator) -> None:
+    with suppress(ImportError):  # Windows edits lines without it
+        import readline  # noqa: F401 - it gives `input` a history
+    while True:
+        try:
+            words.execute(input(PROMPT))
+        except BadInput as error:
+            print_text(f"Error: {error.brief}")
+        except UnicodeError:
+            print_text(f"Error: the line is not in the terminal's encoding, {sys.stdin.encoding}")
+        narrator.record_progress()
+        if opened.journal.error:
+            say('This run is not being recorded; "save" keeps it.')
+
+
+def _read_pipe(words: Words) -> None:
+    for number, data in enumerate(sys.stdin.buffer if sys.stdin else (), 1):
+        try:
+            typed = data.decode("utf-8-sig").strip()
+            if not typed.startswith("#"):
+                print_text(PROMPT + (typed or "next"))
+                words.execute(typed)
+        except UnicodeDecodeError:
+            raise BadInput(f"line {number} is not in UTF-8") from None
+        except BadInput as error:
+            raise BadInput(f"line {number}: {error}") from None
+        sys.stdout.flush()  # another program may wait for the answer

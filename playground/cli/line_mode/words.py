@@ -1,0 +1,103 @@
+"""The words that the line mode knows besides the notation, and its help."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import islice
+from typing import NamedTuple
+
+from playground.cli.line_mode.moves import Moves
+from playground.cli.line_mode.reports import Reports, say
+from playground.cli.out import print_text
+from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
+from playground.notation.grammar import COMMAND_WORDS, parse
+from playground.text.errors import BadInput, nearest_name
+from playground.tui.forms.suggest import completions
+from playground.tui.session.open_session import OpenSession
+
+MAX_EXAMPLES = 10
+
+SHORT_FORMS = {"": "next", "!": "why", "?": "help", "run": "run live 100"}
+"""Whole lines that stand for others. Lessons and experiments name them."""
+
+
+class Quit(Exception):
+    """The user leaves the line mode."""
+
+
+class Word(NamedTuple):
+    """`act` gets the rest of the line if the word `has_argument`."""
+
+    act: Callable[..., None]
+    help: str
+    has_argument: bool = True
+
+
+class Words:
+    def __init__(self, opened: OpenSession, reports: Reports, moves: Moves) -> None:
+        self._opened = opened
+        self._moves = moves
+        self._words = {
+            "next": Word(moves.go_on, "or an empty line: go on by one step", False),
+            "answer": Word(moves.answer, "tells the answer; a number picks a choice"),
+            "messages": Word(reports.list_messages, '"messages m3" tells what m3 would do'),
+            "state": Word(reports.tell_state, '"state p1" tells all that p1 holds'),
+            "events": Word(reports.list_events, 'the last ones; "events 5 9" tells 5 to 9'),
+            "picture": Word(reports.read_picture, "the protocol's picture, row by row", False),
+            "look": Word(reports.look, "the current step or task again", False),
+            "goal": Word(reports.tell_goal, "a challenge's goal, and all verdicts", False),
+            "rules": Word(reports.tell_rules, "the protocol's rules", False),
+            "why": Word(reports.explain, "explains a failure, or what became of the faults"),
+            "attacks": Word(moves.list_attacks, 'ready-made forgeries; "attacks m3": edits of m3'),
+            "attack": Word(moves.attack, '"attack 1" sends the first of them'),
+            "until": Word(moves.run_until, '"until p1 decided" runs until that holds'),
+            "back": Word(moves.go_back, "returns to the script, or restarts a challenge", False),
+            "impossible": Word(moves.claim, "claims that no run reaches the goal", False),
+            "save": Word(moves.save, 'saves the run or solution, as in "save mine.toml"'),
+            "help": Word(self._help, '"help forge" has examples from this run'),
+            "quit": Word(self._quit, "ends the line mode", False),
+        }
+
+    def execute(self, line: str) -> None:
+        """Execute a line. Lessons write commands after the screen's colon. Raises BadInput."""
+        typed = line.strip().removeprefix(":").strip()
+        typed = SHORT_FORMS.get(typed, f"answer {typed}" if typed.isdecimal() else typed)
+        name, *rest = typed.split(maxsplit=1)
+        word = self._words.get(name)
+        if word is None:
+            self._refuse_unknown(name)
+            self._moves.execute([parse(typed)])
+        elif word.has_argument:
+            word.act("".join(rest))
+        elif rest:
+            raise BadInput(f"{name} takes nothing after it")
+        else:
+            word.act()
+
+    def _refuse_unknown(self, name: str) -> None:
+        """Raise BadInput where the notation's own error would not fit the line mode."""
+        if any(name == example.split()[0] for example, _ in SCREEN_HELP):
+            raise BadInput(f"{name} does not work in the line mode")
+        if (closest := nearest_name(name, [*self._words, *COMMAND_WORDS])) in self._words:
+            raise BadInput(f"unknown command {name!r}; did you mean {closest}?")
+
+    def _help(self, name: str) -> None:
+        if name in COMMAND_WORDS:
+            examples = islice(
+                dict.fromkeys(completions(self._opened.session, f"{name} ")), MAX_EXAMPLES
+            )
+            forms = [
+                f'"{text}": {does}.' for text, does in NOTATION_HELP if text.split()[0] == name
+            ]
+            for each in (*forms, *(f"In this run: {example}" for example in examples)):
+                print_text(each)
+        elif name in self._words:
+            say(f"{name}: {self._words[name].help}.")
+        else:
+            say(f"Commands that change the run: {', '.join(COMMAND_WORDS)}.")
+            say(*(f"{name}: {word.help}." for name, word in self._words.items()))
+
+    def _quit(self) -> None:
+        if self._opened.journal.writing:
+            say('"playground --plain --resume" continues this run.')
+        raise Quit

@@ -1,0 +1,126 @@
+"""Tells an event in two sentences: what happens, and what its node does then.
+
+A stated reason takes the place of the node's changes. A message has all its fields where it
+arrives or is tampered with, and only its label where it is sent.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import groupby, pairwise
+
+from playground.protocol import Pid
+from playground.session.reasons import Reason, list_reasons
+from playground.session.schedule import why_not_deliverable
+from playground.session.state import InFlightMessage, State
+from playground.session.step_record import StepRecord, VariableChange
+from playground.session.verbs import INJECTING_VERBS
+from playground.text.english import format_count, join_words
+from playground.text.signatures import format_abridged
+from playground.views.event_text import event_text
+from playground.views.grouping import group_by, list_nodes_by_fact
+from playground.views.narration import (
+    MAX_LISTED_IDS,
+    describe_action,
+    describe_breaches,
+    describe_event,
+    describe_notes,
+)
+from playground.views.spoken.signs import spell_value
+
+MAX_CHANGES = 3
+"""The most fields of a node that one event names."""
+
+MAX_VALUE_LENGTH = 40
+"""The length above which a field's new value is left out."""
+
+
+def tell_event(record: StepRecord, before: State, has_reasons: bool = True) -> str:
+    reasons = list_reasons(before, record.action) if has_reasons else []
+    notes = describe_notes(record) if record.note or not reasons else []
+    if record.pid:
+        effect = _list_effects(record, record.pid, reasons)
+        effects = [f"It {effect}."] if effect else []
+    else:
+        effects = [*_tell_round(record, reasons)]
+    return " ".join([describe_action(record), *notes, *effects, *describe_breaches(record)])
+
+
+def _tell_round(record: StepRecord, reasons: Sequence[Reason]) -> Iterator[str]:
+    """Tell an event of several nodes, with one sentence for those that do the same."""
+    pids = dict.fromkeys([*(each.pid for each in reasons), *(pid for pid, _ in record.outputs)])
+    effects = ((pid, _list_effects(record, pid, reasons)) for pid in pids)
+    for effect, nodes in list_nodes_by_fact(effects).items():
+        yield f"{'Each of ' if len(nodes) > 1 else ''}{join_words(nodes)} {effect}."
+    if record.verb not in INJECTING_VERBS:
+        for kind, flights in group_by(lambda f: type(f.envelope.message), record.sent).items():
+            senders = [*dict.fromkeys(f.envelope.src for f in flights)]
+            sends = "sends" if len(senders) == 1 else "send"
+            count = format_count(len(flights), f"{kind.__name__} message")
+            yield f"{join_words(senders)} {sends} {count}: {_name_all(flights)}."
+
+
+def _list_effects(record: StepRecord, pid: Pid, reasons: Sequence[Reason]) -> str:
+    """Say what a node does in an event, without naming it."""
+    stated = [each.text for each in reasons if each.pid == pid]
+    facts = []
+    if record.pid:  # a round has too many changes and sends
+        changes = [] if stated else [each for each in record.changes if each.pid == pid]
+        facts += [*_tell_changes(changes), *_tell_sends(record.sent, has_labels=not stated)]
+    if outputs := [spell_value(event_text(each)) for at, each in record.outputs if at == pid]:
+        facts.append(f"outputs {join_words(outputs)}")
+    return "; it ".join([*stated, *([", and ".join(facts)] if facts else [])])
+
+
+def _tell_changes(changes: Sequence[VariableChange]) -> Iterator[str]:
+    settings = []
+    others = []
+    for change in changes[:MAX_CHANGES]:
+        value = "" if change.difference else spell_value(format_abridged(change.new))
+        if 0 < len(value) <= MAX_VALUE_LENGTH:
+            settings.append(f"{change.field} to {value}")
+        else:
+            others.append(change.field)
+    if rest := changes[MAX_CHANGES:]:
+        others.append(rest[0].field if len(rest) == 1 else f"{len(rest)} more fields")
+    if settings:
+        yield f"sets {join_words(settings)}"
+    if others:
+        yield f"changes {join_words(others)}"
+
+
+def _tell_sends(sent: Sequence[InFlightMessage], has_labels: bool) -> Iterator[str]:
+    for kind, flights in group_by(lambda f: type(f.envelope.message), sent).items():
+        message = flights[0].envelope.message
+        is_uniform = all(f.envelope.message == message for f in flights)
+        what = spell_value(event_text(message)) if has_labels and is_uniform else kind.__name__
+        receivers = join_words(dict.fromkeys(f.envelope.dst for f in flights))
+        yield f"sends {what} to {receivers} as {_name_all(flights)}"
+
+
+def tell_flights(state: State, flights: Sequence[InFlightMessage]) -> Iterator[str]:
+    """Yield a sentence for each message in flight, or for the copies of one broadcast."""
+
+    def find_shared(flight: InFlightMessage) -> tuple[object, ...]:
+        e = flight.envelope
+        return e.src, e.message, flight.origin, str(why_not_deliverable(state, flight) or "")
+
+    for (src, _, origin, obstacle), group in groupby(flights, find_shared):
+        alike = [*group]
+        made = f" ({origin})" if origin else ""
+        link = f"from {src} to {join_words(f.envelope.dst for f in alike)}"
+        waits = f" Not deliverable now: {obstacle}." if obstacle else ""
+        what = describe_event(alike[0].envelope.message)
+        yield f"{_name_all(alike)}{made} {link}: {what}.{waits}"
+
+
+def count_flights(state: State) -> str:
+    count = len(state.flights)
+    return f"{format_count(count, 'message')} in flight." if count else "No message in flight."
+
+
+def _name_all(flights: Sequence[InFlightMessage]) -> str:
+    is_range = all(b.number == a.number + 1 for a, b in pairwise(flights))
+    if is_range and len(flights) > MAX_LISTED_IDS:
+        return f"{flights[0].name} through {flights[-1].name}"
+    return join_words(flight.name for flight in flights)
