@@ -10,7 +10,6 @@ from playground.cli.styled_out import StyledPrinter
 from playground.session.session import Session
 from playground.views.event_trace import EventTrace
 from playground.views.spoken.events import tell_event
-from playground.views.spoken.signs import spell_signs
 
 
 class TracePrinter:
@@ -46,8 +45,7 @@ class TracePrinter:
             elif record.outside:
                 style = "warn"
             prefix = f"{record.number}. "
-            sentences = spell_signs(tell_event(record, before))
-            print_text(prefix + sentences, style, indent=2, hang=len(prefix))
+            print_text(prefix + tell_event(record, before), style, indent=2, hang=len(prefix))
             pause(self._speed)
 
 

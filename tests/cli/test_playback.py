@@ -11,7 +11,7 @@ from tests.cli.samples import ACTS
 
 LINES = [
     "p1 gets the request Propose with value A.",
-    "The message from p1 to a1 is duplicated as m1': Prepare with n (1, p1).",
+    "The network makes a duplicate, m1', of the message from p1 to a1: Prepare with n (1, p1).",
     "Message m1 from p1 to a1 is held: Prepare with n (1, p1).",
     "Message m1' from p1 to a1 is lost: Prepare with n (1, p1).",
     "The message from p1 to a2 is edited and becomes m4: Prepare with n (9, p2). "
@@ -103,3 +103,14 @@ def test_a_bug_that_the_scenario_does_not_speak_of_fails_it(
     ran = cli("play", file, *until)
     assert ran.status == status and "persists (chosen_stays), BUG" in ran.out
     assert cli("play", file, *until, "--json").json["verdict"] == ("fail" if status else "pass")
+
+
+def test_verbose_ends_with_the_messages_in_flight_and_the_goal(cli: Cli) -> None:
+    assert cli("play", "one_forged_yes", "--verbose").out.splitlines()[-7:-1] == [
+        "  2 messages in flight.",
+        "  m1 from p1 to p2: Request with time 1.",
+        "  m2 from p2 to p1: Request with time 1.",
+        "Goal: violate Mutual Exclusion.",
+        "Allowed: deliveries, forgeries 1; no inputs.",
+        "Par, the fewest moves known: 3.",
+    ]

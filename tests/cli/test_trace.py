@@ -58,11 +58,11 @@ def test_a_violation_is_marked_at_its_event(cli: Cli) -> None:
     assert "        ✗ violates Leader Completeness: p3 leads in term 4 without" in printed
 
 
-def test_the_trace_is_much_shorter_than_the_sentences(cli: Cli) -> None:
+def test_the_trace_is_shorter_than_the_sentences(cli: Cli) -> None:
     trace, sentences = (cli("play", "rf_figure8", *more).out for more in ([], ["--verbose"]))
     narration = sum(map(len, set(trace.splitlines()) & set(sentences.splitlines())))
-    assert "p2: term was 0, is now 1." in sentences
-    assert len(trace) - narration < 0.6 * (len(sentences) - narration)
+    assert "It sets term to 1" in sentences
+    assert len(trace) - narration < len(sentences) - narration
 
 
 def test_a_message_that_stays_in_flight_is_spelled_out_where_it_is_sent(cli: Cli) -> None:

@@ -8,7 +8,7 @@ from pathlib import Path
 from playground.attacks.forger import Forger
 from playground.attacks.ready import search_attacks
 from playground.attacks.trials import describe_attack
-from playground.cli.line_mode.reports import UNLIMITED_COLUMNS, Reports, say, say_notice
+from playground.cli.line_mode.reports import UNLIMITED_COLUMNS, Reporter, say, say_notice
 from playground.cli.out import print_text
 from playground.files.encodings import try_read_text
 from playground.notation import commands as c
@@ -32,12 +32,12 @@ class Moves:
     """`may_ask` says that a person types the lines, and can answer a question on a file."""
 
     def __init__(
-        self, opened: OpenSession, narrator: ScriptNarrator, reports: Reports, may_ask: bool
+        self, opened: OpenSession, narrator: ScriptNarrator, reporter: Reporter, may_ask: bool
     ) -> None:
         self._opened = opened
         self._session = opened.session
         self._narrator = narrator
-        self._reports = reports
+        self._reporter = reporter
         self._may_ask = may_ask
         self._attacks: tuple[State | None, list[str]] = None, []  # as listed in that state
         self._saved: dict[Path, str] = {}  # what this session wrote to each file
@@ -48,8 +48,8 @@ class Moves:
         for command in commands:
             self._session.do(self._opened.check_allowed(command))
             if isinstance(command, c.NavigationCommand):
-                self._reports.tell_place()
-                self._reports.tell_news()
+                self._reporter.tell_place()
+                self._reporter.tell_news()
                 return
         if self._session.state.step > first:
             self._opened.join_steps(first)
@@ -57,7 +57,7 @@ class Moves:
             self._explain_idle()
         else:
             say("Done.")
-        self._reports.tell_news(first)
+        self._reporter.tell_news(first)
 
     def _explain_idle(self) -> None:
         say_notice(f"nothing happens; {self._opened.why_idle()}")
@@ -69,7 +69,7 @@ class Moves:
                 self._run_event()
             case "more":
                 narrator.tell_more()
-                self._reports.tell_news()
+                self._reporter.tell_news()
             case "no hint":
                 say_notice(narrator.hints.explain_lack(narrator.solved))
             case "step":
@@ -100,18 +100,18 @@ class Moves:
         try:
             self._narrator.record(opened.finish(opened.begin()))
         except BadInput as error:
-            self._reports.tell_events(first)  # the commands before the failed one
+            self._reporter.tell_events(first)  # the commands before the failed one
             raise BadInput(opened.explain_failed_step(error.brief)) from None
         if self._session.state.step > first:
             opened.join_steps(opened.step_start(first, position))
-        self._reports.tell_news(first, is_new_step=True)
+        self._reporter.tell_news(first, is_new_step=True)
         if not opened.is_continued_off_script:  # else the expectations are about another run
             say(*(each.describe_failure() for each in opened.end() if not each.ok))
 
     def answer(self, number: str) -> None:
         narrator = self._narrator
         if self._opened.demo.answer and not number:
-            self._reports.answer_experiment()
+            self._reporter.answer_experiment()
             return
         if narrator.question is None or not narrator.open:
             raise BadInput("no question is open")
@@ -120,7 +120,7 @@ class Moves:
             say_notice(narrator.record_error)
         else:
             narrator.reveal()
-        self._reports.tell_news()
+        self._reporter.tell_news()
 
     def go_back(self) -> None:
         script = self._opened.playback
@@ -133,12 +133,12 @@ class Moves:
 
     def claim(self) -> None:
         self._opened.claim_impossible()
-        self._reports.tell_news()
+        self._reporter.tell_news()
 
     def list_attacks(self, selector: str) -> None:
         if not self._opened.solvers_allowed:
             raise BadInput(f"{SOLVERS_OFF}; help forge has the form of each message")
-        flight = self._reports.find_flights(selector)[0] if selector else None
+        flight = self._reporter.find_flights(selector)[0] if selector else None
         forger = Forger(self._session, flight)
         found = run_to_end(search_attacks(forger, flight.envelope if flight else None))
         possible = [attack for attack in found if attack.trial]

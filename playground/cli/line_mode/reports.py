@@ -16,6 +16,7 @@ from playground.text.english import add_full_stop, capitalise, join_words
 from playground.text.errors import BadInput
 from playground.text.markdown import style_prose
 from playground.text.styled_text import Line, line
+from playground.text.verdict import STUCK
 from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.session.narration_text import question_lines
 from playground.tui.session.narrator import ScriptNarrator
@@ -48,13 +49,18 @@ def say(*paragraphs: Line | str) -> None:
     out = StyledPrinter()
     for paragraph in paragraphs:
         cells = line(paragraph) if isinstance(paragraph, str) else paragraph
-        text = "".join(_quote(text) if tag == "key" else text for text, tag in cells)
+        text = "".join(_spell_cell(text, tag) for text, tag in cells)
         if text.strip():
             out.print_row(line(spell_signs(text.strip())))
 
 
-def _quote(text: str) -> str:
-    return text.replace(text.strip(), f'"{text.strip()}"', 1)
+def _spell_cell(text: str, tag: str) -> str:
+    """Put the meaning of a style into punctuation."""
+    words = text.strip()
+    if tag in ("key", "code") and words:
+        return text.replace(words, f'"{words}"', 1)
+    is_label = tag == "dim" and text.endswith(" ") and words[-1:].isalpha()
+    return f"{text.rstrip()}: " if is_label else text
 
 
 def say_notice(notice: str) -> None:
@@ -63,7 +69,7 @@ def say_notice(notice: str) -> None:
         say(add_full_stop(capitalise(notice.replace("`", '"'))))
 
 
-class Reports:
+class Reporter:
     def __init__(self, opened: OpenSession, narrator: ScriptNarrator) -> None:
         self._opened = opened
         self._session = opened.session
@@ -76,7 +82,8 @@ class Reports:
         say(add_full_stop(opened.title))
         say_notice(opened.notice)
         say_notice(opened.warning)
-        say('An empty line goes on, and "help" lists the commands.')
+        does = "gives a hint" if self._narrator.has_hint else "goes on"
+        say(f'An empty line {does}, and "help" lists the commands.')
         roles = list_nodes_by_fact((view.pid, view.full_role) for view in self._list_nodes())
         say(f"Nodes: {'; '.join(f'{role} {join_words(pids)}' for role, pids in roles.items())}.")
         if traitors := sorted(self._session.world.corrupt):
@@ -85,7 +92,7 @@ class Reports:
 
     def look(self) -> None:
         self._page = []
-        self._verdicts = {}
+        self._verdicts = {row.name: row.word for row in self._judge() if not row.has_failed}
         self.tell_place()
         self.tell_news(is_new_step=True)
         if experiment := self._opened.demo.experiment:
@@ -99,7 +106,7 @@ class Reports:
         say(f"{place} {count_flights(self._session.state)}")
 
     def tell_news(self, first: int | None = None, is_new_step: bool = False) -> None:
-        """Say the new narration, the events after `first`, new verdicts, and then any question."""
+        """Say the events after `first`, and what is new in the verdicts and the narration."""
         narrator = self._narrator
         page = narrator.page()
         drawn = question_lines(narrator)
@@ -109,11 +116,13 @@ class Reports:
         if is_new_step and script and script.position and not script.scenario.challenge:
             say(f"Step {narrator.place}.")
             self._page = []
-        say(*(each for each in opening if each not in self._page))
+        if is_new_step:  # it announces its events, while a grade follows from them
+            say(*(each for each in opening if each not in self._page))
+            self._page += opening
         if first is not None:
             self.tell_events(first)
         self._tell_new_verdicts()
-        say(*(each for each in prompt if each not in self._page))
+        say(*(each for each in (*opening, *prompt) if each not in self._page))
         self._page = [*opening, *prompt]
 
     def _ask(self) -> Iterator[Line]:
@@ -131,9 +140,11 @@ class Reports:
     def _tell_new_verdicts(self) -> None:
         """Tell each failure and reached goal once, and when a stuck goal is open again."""
         rows = self._judge()
-        usual = {row.name: "open" if row.goal else "holds" for row in rows}
-        known = usual | self._verdicts
-        new = [row for row in rows if row.word not in (known[row.name], "holds") and row.is_news]
+        known = self._verdicts
+        changed = [row for row in rows if row.word != known.get(row.name) and row.is_news]
+        violated = [row for row in changed if row.is_alarm][:1]  # the events name them all
+        goals = [row for row in changed if row.goal]
+        new = [*violated, *(x for x in goals if x.word != "open" or known.get(x.name) in STUCK)]
         self._verdicts |= {row.name: row.word for row in rows}
         say(*(sentence for sentence, _ in describe_verdicts(self._session, rows=new)))
 
@@ -146,12 +157,11 @@ class Reports:
         say(f'Events {first + 1} to {state.step} happen; "events" tells them.')
         for step in dict.fromkeys(each.step for each in state.broken if each.step > first):
             self._tell_each(range(step, step + 1))
-        told = ((pid, state.told.get(pid)) for pid in state.world.rules.pids)
-        outputs = (
-            (pid, event_text(last.output)) for pid, last in told if last and last.step > first
-        )
-        for output, pids in list_nodes_by_fact(outputs).items():
-            say(f"Last output of {join_words(pids)}: {spell_value(output)}.")
+        pids = (pid for pid in state.world.rules.pids if pid in state.told)
+        recent = (pid for pid in pids if state.told[pid].step > first)
+        outputs = ((pid, event_text(state.told[pid].output)) for pid in recent)
+        for output, nodes in list_nodes_by_fact(outputs).items():
+            say(f"Last output of {join_words(nodes)}: {spell_value(output)}.")
         say(count_flights(state))
 
     def _tell_each(self, steps: range) -> None:

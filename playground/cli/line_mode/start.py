@@ -9,7 +9,7 @@ from typing import Any
 from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli.line_mode.moves import Moves
-from playground.cli.line_mode.reports import Reports, say
+from playground.cli.line_mode.reports import Reporter, say
 from playground.cli.line_mode.words import Quit, Words
 from playground.cli.out import EXIT_OK, print_text
 from playground.session.journal.journal import begin_resume_latest
@@ -45,7 +45,17 @@ class LineHost(host.Host):
 
 def run(name: str | None, resume: bool, until: Until | None, setup: dict[str, Any]) -> int:
     """Play until the input ends. Raises BadInput, in a pipe also for the first bad command."""
+    previous = host.current
     host.current = LineHost()
+    try:
+        with suppress(Quit, EOFError):
+            _play(name, resume, until, setup)
+    finally:
+        host.current = previous
+    return EXIT_OK
+
+
+def _play(name: str | None, resume: bool, until: Until | None, setup: dict[str, Any]) -> None:
     is_typed = sys.stdin is not None and sys.stdin.isatty()
     opened = _resume(is_typed) if resume else _open(name, until, setup, is_typed)
     if opened.playback and opened.playback.scenario.exercise:
@@ -55,15 +65,14 @@ def run(name: str | None, resume: bool, until: Until | None, setup: dict[str, An
     if not is_typed:  # a script's run and answers are not the user's progress
         opened.journal.disable()
         narrator.origin = None
-    reports = Reports(opened, narrator)
-    words = Words(opened, reports, Moves(opened, narrator, reports, is_typed))
-    with closing(opened), suppress(Quit, EOFError):
-        reports.introduce()
+    reporter = Reporter(opened, narrator)
+    words = Words(opened, reporter, Moves(opened, narrator, reporter, is_typed))
+    with closing(opened):
+        reporter.introduce()
         if is_typed:
             _read_terminal(words, opened, narrator)
         else:
             _read_pipe(words)
-    return EXIT_OK
 
 
 def _resume(is_typed: bool) -> OpenSession:

@@ -7,7 +7,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from playground.cli.line_mode.moves import Moves
-from playground.cli.line_mode.reports import Reports, say
+from playground.cli.line_mode.reports import Reporter, say
 from playground.cli.out import print_text
 from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.notation.grammar import COMMAND_WORDS, parse
@@ -34,27 +34,27 @@ class Word(NamedTuple):
 
 
 class Words:
-    def __init__(self, opened: OpenSession, reports: Reports, moves: Moves) -> None:
+    def __init__(self, opened: OpenSession, reporter: Reporter, moves: Moves) -> None:
         self._opened = opened
         self._moves = moves
         self._words = {
-            "next": Word(moves.go_on, "or an empty line: go on by one step", False),
+            "next": Word(moves.go_on, "plays the next step or event, as an empty line does", False),
             "answer": Word(moves.answer, "tells the answer; a number picks a choice"),
-            "messages": Word(reports.list_messages, '"messages m3" tells what m3 would do'),
-            "state": Word(reports.tell_state, '"state p1" tells all that p1 holds'),
-            "events": Word(reports.list_events, 'the last ones; "events 5 9" tells 5 to 9'),
-            "picture": Word(reports.read_picture, "the protocol's picture, row by row", False),
-            "look": Word(reports.look, "the current step or task again", False),
-            "goal": Word(reports.tell_goal, "a challenge's goal, and all verdicts", False),
-            "rules": Word(reports.tell_rules, "the protocol's rules", False),
-            "why": Word(reports.explain, "explains a failure, or what became of the faults"),
+            "messages": Word(reporter.list_messages, 'those in flight; "messages m3" previews m3'),
+            "state": Word(reporter.tell_state, 'of each node; "state p1" tells all of p1'),
+            "events": Word(reporter.list_events, 'of the last move; "events 5 9" tells 5 to 9'),
+            "picture": Word(reporter.read_picture, "the protocol's picture, row by row", False),
+            "look": Word(reporter.look, "the current step or task again", False),
+            "goal": Word(reporter.tell_goal, "a challenge's goal, and all verdicts", False),
+            "rules": Word(reporter.tell_rules, "the protocol's rules", False),
+            "why": Word(reporter.explain, "explains a failure, or what became of the faults"),
             "attacks": Word(moves.list_attacks, 'ready-made forgeries; "attacks m3": edits of m3'),
             "attack": Word(moves.attack, '"attack 1" sends the first of them'),
             "until": Word(moves.run_until, '"until p1 decided" runs until that holds'),
             "back": Word(moves.go_back, "returns to the script, or restarts a challenge", False),
             "impossible": Word(moves.claim, "claims that no run reaches the goal", False),
             "save": Word(moves.save, 'saves the run or solution, as in "save mine.toml"'),
-            "help": Word(self._help, '"help forge" has examples from this run'),
+            "help": Word(self._help, '"help forge" explains that command, with examples'),
             "quit": Word(self._quit, "ends the line mode", False),
         }
 
@@ -83,19 +83,21 @@ class Words:
 
     def _help(self, name: str) -> None:
         if name in COMMAND_WORDS:
-            examples = islice(
-                dict.fromkeys(completions(self._opened.session, f"{name} ")), MAX_EXAMPLES
-            )
-            forms = [
-                f'"{text}": {does}.' for text, does in NOTATION_HELP if text.split()[0] == name
-            ]
-            for each in (*forms, *(f"In this run: {example}" for example in examples)):
-                print_text(each)
+            self._explain_command(name)
         elif name in self._words:
             say(f"{name}: {self._words[name].help}.")
         else:
             say(f"Commands that change the run: {', '.join(COMMAND_WORDS)}.")
             say(*(f"{name}: {word.help}." for name, word in self._words.items()))
+
+    def _explain_command(self, verb: str) -> None:
+        """Print the forms of a command, and examples as they must be typed."""
+        for form, does in NOTATION_HELP:
+            if form.split()[0] == verb:
+                print_text(f'"{form}": {does}.')
+        examples = dict.fromkeys(completions(self._opened.session, f"{verb} "))
+        for example in islice(examples, MAX_EXAMPLES):
+            print_text(f"In this run: {example}")
 
     def _quit(self) -> None:
         if self._opened.journal.writing:

@@ -14,7 +14,7 @@ from playground.session.reasons import Reason, list_reasons
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage, State
 from playground.session.step_record import StepRecord, VariableChange
-from playground.session.verbs import INJECTING_VERBS
+from playground.session.verbs import INJECTING_VERBS, StepVerb
 from playground.text.english import format_count, join_words
 from playground.text.signatures import format_abridged
 from playground.views.event_text import event_text
@@ -26,7 +26,7 @@ from playground.views.narration import (
     describe_event,
     describe_notes,
 )
-from playground.views.spoken.signs import spell_value
+from playground.views.spoken.signs import spell_signs, spell_value
 
 MAX_CHANGES = 3
 """The most fields of a node that one event names."""
@@ -40,10 +40,12 @@ def tell_event(record: StepRecord, before: State, has_reasons: bool = True) -> s
     notes = describe_notes(record) if record.note or not reasons else []
     if record.pid:
         effect = _list_effects(record, record.pid, reasons)
-        effects = [f"It {effect}."] if effect else []
+        subject = "It" if record.verb is StepVerb.DELIVER and not record.note else record.pid
+        effects = [f"{subject} {effect}."] if effect else []
     else:
         effects = [*_tell_round(record, reasons)]
-    return " ".join([describe_action(record), *notes, *effects, *describe_breaches(record)])
+    sentences = [describe_action(record), *notes, *effects, *describe_breaches(record)]
+    return spell_signs(" ".join(sentences))
 
 
 def _tell_round(record: StepRecord, reasons: Sequence[Reason]) -> Iterator[str]:
@@ -63,30 +65,33 @@ def _tell_round(record: StepRecord, reasons: Sequence[Reason]) -> Iterator[str]:
 def _list_effects(record: StepRecord, pid: Pid, reasons: Sequence[Reason]) -> str:
     """Say what a node does in an event, without naming it."""
     stated = [each.text for each in reasons if each.pid == pid]
-    facts = []
-    if record.pid:  # a round has too many changes and sends
-        changes = [] if stated else [each for each in record.changes if each.pid == pid]
-        facts += [*_tell_changes(changes), *_tell_sends(record.sent, has_labels=not stated)]
+    facts: list[str] = []
+    if record.pid and not stated:  # a round has too many changes and sends
+        facts += _tell_changes([each for each in record.changes if each.pid == pid])
     if outputs := [spell_value(event_text(each)) for at, each in record.outputs if at == pid]:
         facts.append(f"outputs {join_words(outputs)}")
-    return "; it ".join([*stated, *([", and ".join(facts)] if facts else [])])
+    if record.pid and record.sent:
+        facts.append(f"sends {'; and '.join(_tell_sends(record.sent, has_labels=not stated))}")
+    if len(facts) > 1:  # they may have lists of their own, so the last comma matters
+        facts = [f"{', '.join(facts[:-1])}, and {facts[-1]}"]
+    return "; it ".join([*stated, *facts])
 
 
 def _tell_changes(changes: Sequence[VariableChange]) -> Iterator[str]:
-    settings = []
-    others = []
-    for change in changes[:MAX_CHANGES]:
-        value = "" if change.difference else spell_value(format_abridged(change.new))
-        if 0 < len(value) <= MAX_VALUE_LENGTH:
-            settings.append(f"{change.field} to {value}")
-        else:
-            others.append(change.field)
+    phrases = [*map(_phrase_change, changes[:MAX_CHANGES])]
     if rest := changes[MAX_CHANGES:]:
-        others.append(rest[0].field if len(rest) == 1 else f"{len(rest)} more fields")
-    if settings:
-        yield f"sets {join_words(settings)}"
-    if others:
-        yield f"changes {join_words(others)}"
+        phrases.append(("changes", format_count(len(rest), "more field")))
+    for verb, alike in group_by(lambda phrase: phrase[0], phrases).items():
+        yield f"{verb} {join_words(what for _, what in alike)}"
+
+
+def _phrase_change(change: VariableChange) -> tuple[str, str]:
+    """Return a verb and its object."""
+    if not change.difference and len(value := format_abridged(change.new)) <= MAX_VALUE_LENGTH:
+        return "sets", f"{change.field} to {spell_value(value)}"
+    if not change.removed and 0 < len(change.added) <= MAX_VALUE_LENGTH:
+        return "adds", f"{spell_value(change.added)} to {change.field}"
+    return "changes", change.field
 
 
 def _tell_sends(sent: Sequence[InFlightMessage], has_labels: bool) -> Iterator[str]:
@@ -95,7 +100,7 @@ def _tell_sends(sent: Sequence[InFlightMessage], has_labels: bool) -> Iterator[s
         is_uniform = all(f.envelope.message == message for f in flights)
         what = spell_value(event_text(message)) if has_labels and is_uniform else kind.__name__
         receivers = join_words(dict.fromkeys(f.envelope.dst for f in flights))
-        yield f"sends {what} to {receivers} as {_name_all(flights)}"
+        yield f"{_name_all(flights)} to {receivers}: {what}"
 
 
 def tell_flights(state: State, flights: Sequence[InFlightMessage]) -> Iterator[str]:
@@ -111,7 +116,7 @@ def tell_flights(state: State, flights: Sequence[InFlightMessage]) -> Iterator[s
         link = f"from {src} to {join_words(f.envelope.dst for f in alike)}"
         waits = f" Not deliverable now: {obstacle}." if obstacle else ""
         what = describe_event(alike[0].envelope.message)
-        yield f"{_name_all(alike)}{made} {link}: {what}.{waits}"
+        yield spell_signs(f"{_name_all(alike)}{made} {link}: {what}.{waits}")
 
 
 def count_flights(state: State) -> str:

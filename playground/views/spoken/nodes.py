@@ -32,7 +32,8 @@ def tell_timers(view: NodeView) -> str:
 
 
 def _introduce(view: NodeView) -> str:
-    facts = [view.pid, view.full_role, spell_value(view.status), view.cut, view.clock]
+    role = "" if view.status.lower().startswith(view.full_role) else view.full_role
+    facts = [view.pid, role, spell_value(view.status), view.cut, view.clock]
     if not view.up:
         facts.append("down")
     if view.corrupt:

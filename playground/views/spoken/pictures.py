@@ -21,27 +21,32 @@ def read_pictures(session: Session, asking: bool = False) -> Iterator[str]:
         drawing = draw_state(picture, session.state)
         drawing = hide_conclusions(drawing) if asking else drawing
         yield f"Picture: {add_full_stop(' '.join(picture.doc.split()) or picture.name)}"
+        note = text_of(drawing.note)
         match drawing:
             case Table():
                 rows = [*_read_table(drawing)]
             case Timeline():
                 rows = [*_read_timeline(drawing)]
+                note = _name_results(note)
             case Network():
                 rows = [*_read_network(drawing)]
         yield from rows or ["Nothing so far."]
-        if note := _read(drawing.note):
-            yield add_full_stop(f"Note: {note}")
+        if note:
+            yield add_full_stop(f"Note: {spell_value(note)}")
 
 
 def _read_table(table: Table) -> Iterator[str]:
     """Yield each row's cells that are not blank, after their headings."""
     for name, *cells in table.rows:
         corner, *headings = table.head
+        if all(map(str.isdecimal, headings)):  # the corner names the columns, as in "slot 1"
+            headings = [f"{corner} {heading}".strip() for heading in headings]
+            corner = ""
         pairs = zip(headings, map(_read, cells), strict=True)
-        filled = "; ".join(
-            f"{heading}, {cell}".removeprefix(", ") for heading, cell in pairs if cell
-        )
-        yield f"{corner} {_read(name)}: {filled or 'blank'}.".lstrip()
+        filled = [f"{heading}, {cell}" if heading else cell for heading, cell in pairs if cell]
+        is_phrase = " " in text_of(name)  # such as "to l1" below "from"
+        row = _read(name) if is_phrase else f"{corner} {_read(name)}".strip()
+        yield f"{row}: {'; '.join(filled) or 'blank'}."
 
 
 def _read_timeline(timeline: Timeline) -> Iterator[str]:
@@ -52,8 +57,13 @@ def _read_timeline(timeline: Timeline) -> Iterator[str]:
 def _read_bar(bar: Bar) -> str:
     """A bar's ends are positions on the timeline, which only order it among the others."""
     span = f"since {bar.start}" if bar.end is None else f"from {bar.start} to {bar.end}"
-    text = add_symbol(spell_value(bar.text.replace(" → ", " returns ")), bar.mark)
+    text = add_symbol(spell_value(_name_results(bar.text)), bar.mark)
     return f"{text}, {span}".removeprefix(", ")
+
+
+def _name_results(text: str) -> str:
+    """In a timeline, an arrow points to the result of an operation."""
+    return text.replace(" → ", " returning ")
 
 
 def _read_network(network: Network) -> Iterator[str]:
