@@ -12,6 +12,8 @@ _RULES = (
     (r"(?:^|(?<=\. ))[✓✗★·] ", ""),  # the sentence after such a mark says the same
     (r" · ", ", "),
     (r" ?→ ?", " to "),
+    (r"←", "left arrow"),
+    (r"└─", "branches off"),
     (r"✓", "(ok)"),
     (r"✗", "(wrong)"),
     (r"☠", "(traitor)"),
