@@ -58,7 +58,7 @@ def test_a_course_is_printed_in_full_sentences_on_request(
     path = tmp_path / "c.toml"
     path.write_text('title = "C"\n[[part]]\nminutes = 1\nplay = "rf_split_vote"\n')
     assert run(["course", str(path), "--verbose"]) == 0
-    assert "sets term to 1" in capfd.readouterr().out
+    assert "stands for election: its timer ran out" in capfd.readouterr().out
 
 
 def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> None:

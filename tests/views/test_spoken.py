@@ -44,9 +44,16 @@ def test_prose_keeps_its_colons_and_dashes():
 def test_an_event_names_its_node_once_and_at_most_three_fields():
     assert tell(Session(load("paxos")), "ask p1 Propose value=A") == (
         "p1 gets the request Propose with value A. "
-        "p1 sets round to 1, value to A and n to (1, p1), changes 1 more field, "
+        "p1 sets round to 1, value to A and n to (1, p1), changes phase, "
         "and sends m1, m2 and m3 to a1, a2 and a3: Prepare (1,p1)."
     )
+
+
+def test_a_crashed_node_loses_its_volatile_fields():
+    session = Session(load("paxos"))
+    for line in ("ask p1 Propose value=A", "finish"):
+        session.say(line)
+    assert tell(session, "crash a1") == "a1 crashes. a1 loses what it held in learned."
 
 
 @pytest.mark.parametrize("fault", ["duplicate m2", "replay m2", "edit m2 n=(7,p1)"])
@@ -73,6 +80,7 @@ def test_a_broadcast_in_flight_is_one_sentence_unless_its_copies_differ():
     [
         ("px_happy", "ballot (1,p1): value, A (ok); a1, accepted"),
         ("rf_happy", "p2: slot 1, no-op"),
+        ("nk_fork", "fork 1: height 0, branches off; height 1, A1"),
         ("new_then_old", "w1: write A, since 0."),
     ],
 )

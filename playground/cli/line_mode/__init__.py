@@ -7,4 +7,5 @@ behave as they do there.
     words      what each line does, and the help
     moves      the words that change the run
     reports    the words that only describe it, and what is said after a move
+    voice      prints the sentences
 """

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 
 from playground.attacks.forger import Forger
 from playground.attacks.ready import search_attacks
 from playground.attacks.trials import describe_attack
-from playground.cli.line_mode.reports import UNLIMITED_COLUMNS, Reporter, say, say_notice
-from playground.cli.out import print_text
+from playground.cli.line_mode.reports import UNLIMITED_COLUMNS, Reporter
+from playground.cli.line_mode.voice import recite, say, say_notice
 from playground.files.encodings import try_read_text
 from playground.notation import commands as c
 from playground.notation.grammar import parse
@@ -19,7 +20,8 @@ from playground.session.playback.save import file_of
 from playground.session.playback.until import look_ahead
 from playground.session.state import State
 from playground.session.verdicts import run_to_end
-from playground.text.english import capitalise
+from playground.session.waiting import NothingToDo
+from playground.text.english import capitalise, join_words
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
 from playground.tui.session.continuation import choose_continuation
@@ -45,19 +47,26 @@ class Moves:
     def execute(self, commands: Iterable[c.Command]) -> None:
         """Execute commands as one move, and tell what has happened."""
         first = self._session.state.step
+        next_key = self._session.state.keys  # which a forged message will get
         for command in commands:
-            self._session.do(self._opened.check_allowed(command))
+            with suppress(NothingToDo):  # it is explained below
+                self._session.do(self._opened.check_allowed(command))
             if isinstance(command, c.NavigationCommand):
                 self._reporter.tell_place()
                 self._reporter.tell_news()
                 return
         if self._session.state.step > first:
             self._opened.join_steps(first)
-        elif isinstance(command, c.ScheduleCommand):
+        elif isinstance(command, c.ScheduleCommand) and find_next_action(self._session) is None:
             self._explain_idle()
+        elif isinstance(command, c.ScheduleCommand):
+            say('Nothing happens; "next" goes on.')
         else:
             say("Done.")
         self._reporter.tell_news(first)
+        forged = self._session.state.flights.get(next_key)
+        if forged and isinstance(command, c.ForgeCommand | c.EditCommand):
+            say(f'{forged.name} is in flight; "deliver {forged.name}" delivers it.')
 
     def _explain_idle(self) -> None:
         say_notice(f"nothing happens; {self._opened.why_idle()}")
@@ -85,7 +94,7 @@ class Moves:
         if isinstance(command, str) and session.refusal(command):  # as in an edited protocol
             command = choose_command(session, Demo(), action)
         if isinstance(command, str):
-            say(f'The demo adds "{command}".')
+            recite(f'The demo adds "{command}".')
             command = parse(command)
         if command is None:
             self._explain_idle()
@@ -133,6 +142,7 @@ class Moves:
 
     def claim(self) -> None:
         self._opened.claim_impossible()
+        say("You claim that no run reaches the goal.")
         self._reporter.tell_news()
 
     def list_attacks(self, selector: str) -> None:
@@ -145,7 +155,9 @@ class Moves:
         self._attacks = self._session.state, [forger.spell(attack.draft) for attack in possible]
         for number, attack in enumerate(possible, 1):
             effect = describe_attack(forger, attack, UNLIMITED_COLUMNS)
-            say(line(f"Attack {number}: {attack.name}. ", *effect))
+            sender, receivers = forger.endpoints(attack.draft)
+            link = f"from {sender} to {join_words(receivers)}"
+            say(line(f"Attack {number}, {link}: {attack.name}. ", *effect))
         if possible:
             say('"attack 1" sends the first.')
         else:
@@ -157,7 +169,7 @@ class Moves:
             raise BadInput("first list the ready-made forgeries, with attacks")
         lines = attacks[_read_choice(number, len(attacks)) - 1].splitlines()
         for each in lines:
-            print_text(f"Command: {each}")
+            recite(f"Command: {each}")
         self.execute(map(parse, lines))
 
     def save(self, name: str) -> None:
@@ -166,11 +178,11 @@ class Moves:
             raise BadInput(f"{path} exists, so nothing was saved; choose another name")
         self._opened.begin_save(str(path)).finish()
         self._saved[path] = try_read_text(path)
-        print_text(capitalise(warn_if_unsolved(self._opened, path)) or f"Saved {path}")
+        recite(capitalise(warn_if_unsolved(self._opened, path)) or f"Saved {path}")
 
     def _confirm(self, path: Path) -> bool:
         if self._may_ask:
-            print_text(f"Replace {path}?")
+            recite(f"Replace {path}?")
         return self._may_ask and input("y or n: ").strip().lower() in ("y", "yes")
 
 

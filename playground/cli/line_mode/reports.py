@@ -6,13 +6,13 @@ import re
 from collections.abc import Iterator
 
 from playground.catalog.experiments import quote_rules
+from playground.cli.line_mode.voice import recite, say, say_notice
 from playground.cli.play_text import describe_verdicts
-from playground.cli.styled_out import StyledPrinter
 from playground.notation import commands as c
 from playground.notation.grammar import parse
 from playground.session.state import InFlightMessage
 from playground.session.verdicts import run_to_end
-from playground.text.english import add_full_stop, capitalise, join_words
+from playground.text.english import add_full_stop, join_words
 from playground.text.errors import BadInput
 from playground.text.markdown import style_prose
 from playground.text.styled_text import Line, line
@@ -21,6 +21,7 @@ from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.session.narration_text import question_lines
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import SOLVERS_OFF, OpenSession
+from playground.values import replace
 from playground.views.effect import describe_effect
 from playground.views.event_text import event_text
 from playground.views.grouping import list_nodes_by_fact
@@ -32,7 +33,7 @@ from playground.views.property_rows import PropertyRow
 from playground.views.spoken.events import count_flights, tell_event, tell_flights
 from playground.views.spoken.nodes import summarize_node, tell_node, tell_timers
 from playground.views.spoken.pictures import read_pictures
-from playground.views.spoken.signs import spell_signs, spell_value
+from playground.views.spoken.signs import spell_value
 from playground.why import answer_why, describe_no_failure
 from playground.why.analysis import settle_blames
 from playground.why.rows import MARGIN
@@ -42,31 +43,6 @@ MAX_TOLD_EVENTS = 8
 
 UNLIMITED_COLUMNS = 1000
 """The room for sentences that the screen shortens to fit."""
-
-
-def say(*paragraphs: Line | str) -> None:
-    """Print each paragraph as one line, without styles and signs. Words to type are quoted."""
-    out = StyledPrinter()
-    for paragraph in paragraphs:
-        cells = line(paragraph) if isinstance(paragraph, str) else paragraph
-        text = "".join(_spell_cell(text, tag) for text, tag in cells)
-        if text.strip():
-            out.print_row(line(spell_signs(text.strip())))
-
-
-def _spell_cell(text: str, tag: str) -> str:
-    """Put the meaning of a style into punctuation."""
-    words = text.strip()
-    if tag in ("key", "code") and words:
-        return text.replace(words, f'"{words}"', 1)
-    is_label = tag == "dim" and text.endswith(" ") and words[-1:].isalpha()
-    return f"{text.rstrip()}: " if is_label else text
-
-
-def say_notice(notice: str) -> None:
-    """Say one of the screen's notices, which are no sentences and have keys in backticks."""
-    if notice:
-        say(add_full_stop(capitalise(notice.replace("`", '"'))))
 
 
 class Reporter:
@@ -79,26 +55,26 @@ class Reporter:
 
     def introduce(self) -> None:
         opened = self._opened
-        say(add_full_stop(opened.title))
+        recite(add_full_stop(opened.title))
         say_notice(opened.notice)
         say_notice(opened.warning)
         does = "gives a hint" if self._narrator.has_hint else "goes on"
         say(f'An empty line {does}, and "help" lists the commands.')
         roles = list_nodes_by_fact((view.pid, view.full_role) for view in self._list_nodes())
-        say(f"Nodes: {'; '.join(f'{role} {join_words(pids)}' for role, pids in roles.items())}.")
+        say(f"Nodes: {'; '.join(f'{join_words(pids)} ({role})' for role, pids in roles.items())}.")
         if traitors := sorted(self._session.world.corrupt):
             say(f"Traitors: {join_words(traitors)}.")
         self.look()
 
     def look(self) -> None:
         self._page = []
-        self._verdicts = {row.name: row.word for row in self._judge() if not row.has_failed}
+        self._verdicts = {}
         self.tell_place()
         self.tell_news(is_new_step=True)
         if experiment := self._opened.demo.experiment:
             experiment = re.sub(r" \(`(.)`\)", _name_key, experiment)
             answer = ' "answer" tells.' if self._opened.demo.answer else ""
-            say(line("Try: ", *style_prose(experiment), answer))
+            recite(line("Try: ", *style_prose(experiment), answer))
 
     def tell_place(self) -> None:
         last = self._session.last()
@@ -110,20 +86,23 @@ class Reporter:
         narrator = self._narrator
         page = narrator.page()
         drawn = question_lines(narrator)
-        opening = [*page.recap, *page.text]
-        prompt = [*self._ask(), *narrator.feedback, *(x for x in page.prompt if x not in drawn)]
+        opening = [*page.recap, *page.text, *narrator.feedback]
+        prompt = [*self._ask(), *(each for each in page.prompt if each not in drawn)]
         script = self._opened.playback
         if is_new_step and script and script.position and not script.scenario.challenge:
             say(f"Step {narrator.place}.")
             self._page = []
-        if is_new_step:  # it announces its events, while a grade follows from them
-            say(*(each for each in opening if each not in self._page))
-            self._page += opening
+        if is_new_step or first is None:  # a step announces its events, but a grade follows them
+            self._recite_new(opening)
         if first is not None:
             self.tell_events(first)
-        self._tell_new_verdicts()
-        say(*(each for each in (*opening, *prompt) if each not in self._page))
+        self._tell_new_verdicts(has_events=first is not None)
+        self._recite_new([*opening, *prompt])
         self._page = [*opening, *prompt]
+
+    def _recite_new(self, lines: list[Line]) -> None:
+        recite(*(each for each in lines if each not in self._page))
+        self._page += lines
 
     def _ask(self) -> Iterator[Line]:
         question = self._narrator.question
@@ -137,14 +116,17 @@ class Reporter:
         run_to_end(settle_blames(self._session))
         return self._opened.select_shown(judge_rows(self._session), self._narrator.guards_answer)
 
-    def _tell_new_verdicts(self) -> None:
-        """Tell each failure and reached goal once, and when a stuck goal is open again."""
+    def _tell_new_verdicts(self, has_events: bool) -> None:
+        """Tell each new failure, a goal that events have reached, and one that is stuck no more."""
         rows = self._judge()
         known = self._verdicts
         changed = [row for row in rows if row.word != known.get(row.name) and row.is_news]
-        violated = [row for row in changed if row.is_alarm][:1]  # the events name them all
-        goals = [row for row in changed if row.goal]
-        new = [*violated, *(x for x in goals if x.word != "open" or known.get(x.name) in STUCK)]
+        new = [row for row in changed if row.is_alarm]
+        if has_events:  # they have named the violations, so only the blame is new
+            new = [] if self._opened.attempt else new[:1]
+            new += (row for row in changed if row.word == "reached")
+        new += (row for row in changed if row.is_missed)
+        new += (row for row in changed if row.word == "open" and known.get(row.name) in STUCK)
         self._verdicts |= {row.name: row.word for row in rows}
         say(*(sentence for sentence, _ in describe_verdicts(self._session, rows=new)))
 
@@ -167,7 +149,9 @@ class Reporter:
     def _tell_each(self, steps: range) -> None:
         has_reasons = not self._narrator.guards_answer
         for before, record, _ in self._session.retrace(steps):
-            say(f"Event {record.number}: {tell_event(record, before, has_reasons)}")
+            # A challenge allows faults beyond the model, and its grade names the others.
+            told = replace(record, outside=()) if self._opened.attempt else record
+            recite(f"Event {record.number}: {tell_event(told, before, has_reasons)}")
 
     def list_events(self, span: str) -> None:
         here = self._session.state.step
@@ -191,7 +175,10 @@ class Reporter:
             say(HIDDEN_EFFECT_LINE if self._narrator.guards_answer else effect)
 
     def find_flights(self, selector: str) -> list[InFlightMessage]:
-        command = parse(f"deliver {selector}")
+        try:
+            command = parse(f"deliver {selector}")
+        except BadInput:
+            raise BadInput("name one message, as in m3 or Accept p1>a2") from None
         assert isinstance(command, c.MessageCommand)
         find = self._session.resolver.flights
         return [f for each in c.split_by_link(command) for f in find(self._session.state, each)]
@@ -212,13 +199,13 @@ class Reporter:
         say(*rows or ["This protocol has no picture."])
 
     def tell_goal(self) -> None:
-        say(*self._narrator.describe_task())
+        recite(*self._narrator.describe_task())
         say(*(sentence for sentence, _ in describe_verdicts(self._session, rows=self._judge())))
         if breaches := self._session.outside():
             say(f"Outside the model: {join_words(breaches)}.")
 
     def tell_rules(self) -> None:
-        say(*self._narrator.describe_rules())
+        recite(*self._narrator.describe_rules())
 
     def explain(self, name: str) -> None:
         if not self._opened.solvers_allowed:
@@ -234,8 +221,8 @@ class Reporter:
     def answer_experiment(self) -> None:
         answer = self._opened.demo.answer
         rules = quote_rules(self._session.protocol, answer)
-        say(style_prose(answer))
-        say(*(line(f"Rule {n}: ", *style_prose(rule)) for n, rule in rules.items() if rule))
+        recite(style_prose(answer))
+        recite(*(line(f"Rule {n}: ", *style_prose(rule)) for n, rule in rules.items() if rule))
 
 
 def _name_key(aside: re.Match[str]) -> str:

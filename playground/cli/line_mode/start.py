@@ -9,9 +9,10 @@ from typing import Any
 from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli.line_mode.moves import Moves
-from playground.cli.line_mode.reports import Reporter, say
+from playground.cli.line_mode.reports import Reporter
+from playground.cli.line_mode.voice import recite, say
 from playground.cli.line_mode.words import Quit, Words
-from playground.cli.out import EXIT_OK, print_text
+from playground.cli.out import EXIT_OK
 from playground.session.journal.journal import begin_resume_latest
 from playground.shell import quote
 from playground.text.errors import BadInput
@@ -93,7 +94,7 @@ def _open(
         instead = f"playground play --verbose {quote(name)}"
         raise BadInput(f"a comparison can't be played line by line; {instead} prints it")
     if courses.exists(name):
-        instead = f"playground course --text {quote(name)}"
+        instead = f"playground course --text --verbose {quote(name)}"
         raise BadInput(f"a course can't be played line by line; {instead} prints it")
     if is_typed and until is None and not setup:
         return open_or_resume(name, None)
@@ -107,9 +108,9 @@ def _read_terminal(words: Words, opened: OpenSession, narrator: ScriptNarrator) 
         try:
             words.execute(input(PROMPT))
         except BadInput as error:
-            print_text(f"Error: {error.brief}")
+            recite(f"Error: {error.brief}")
         except UnicodeError:
-            print_text(f"Error: the line is not in the terminal's encoding, {sys.stdin.encoding}")
+            recite(f"Error: the line is not in the terminal's encoding, {sys.stdin.encoding}")
         narrator.record_progress()
         if opened.journal.error:
             say('This run is not being recorded; "save" keeps it.')
@@ -119,9 +120,8 @@ def _read_pipe(words: Words) -> None:
     for number, data in enumerate(sys.stdin.buffer if sys.stdin else (), 1):
         try:
             typed = data.decode("utf-8-sig").strip()
-            if not typed.startswith("#"):
-                print_text(PROMPT + (typed or "next"))
-                words.execute(typed)
+            recite(PROMPT + (typed or "next"))
+            words.execute(typed)
         except UnicodeDecodeError:
             raise BadInput(f"line {number} is not in UTF-8") from None
         except BadInput as error:

@@ -3,22 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from itertools import islice
 from typing import NamedTuple
 
 from playground.cli.line_mode.moves import Moves
-from playground.cli.line_mode.reports import Reporter, say
-from playground.cli.out import print_text
+from playground.cli.line_mode.reports import Reporter
+from playground.cli.line_mode.voice import recite, say
 from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.notation.grammar import COMMAND_WORDS, parse
 from playground.text.errors import BadInput, nearest_name
 from playground.tui.forms.suggest import completions
 from playground.tui.session.open_session import OpenSession
+from playground.views.grouping import group_by
 
-MAX_EXAMPLES = 10
+MAX_EXAMPLES = 8
 
-SHORT_FORMS = {"": "next", "!": "why", "?": "help", "run": "run live 100"}
-"""Whole lines that stand for others. Lessons and experiments name them."""
+SHORT_FORMS = {"": "next", "!": "why", "?": "help", "exit": "quit", "run": "run live 100"}
+"""Whole lines that stand for others. Lessons and experiments name `!` and `run`."""
 
 
 class Quit(Exception):
@@ -62,6 +62,8 @@ class Words:
         """Execute a line. Lessons write commands after the screen's colon. Raises BadInput."""
         typed = line.strip().removeprefix(":").strip()
         typed = SHORT_FORMS.get(typed, f"answer {typed}" if typed.isdecimal() else typed)
+        if typed.startswith("#"):
+            return
         name, *rest = typed.split(maxsplit=1)
         word = self._words.get(name)
         if word is None:
@@ -75,29 +77,34 @@ class Words:
             word.act()
 
     def _refuse_unknown(self, name: str) -> None:
-        """Raise BadInput where the notation's own error would not fit the line mode."""
+        """Raise BadInput unless a word begins a command of the notation."""
+        if name in COMMAND_WORDS:
+            return
         if any(name == example.split()[0] for example, _ in SCREEN_HELP):
             raise BadInput(f"{name} does not work in the line mode")
-        if (closest := nearest_name(name, [*self._words, *COMMAND_WORDS])) in self._words:
-            raise BadInput(f"unknown command {name!r}; did you mean {closest}?")
+        closest = nearest_name(name, [*self._words, *COMMAND_WORDS])
+        advice = f"did you mean {closest}?" if closest else "help lists the commands"
+        raise BadInput(f"unknown command {name!r}; {advice}")
 
     def _help(self, name: str) -> None:
-        if name in COMMAND_WORDS:
-            self._explain_command(name)
+        if not name:
+            say(f"Commands that change the run: {', '.join(COMMAND_WORDS)}.")
+            say(*(f"{name}: {word.help}." for name, word in self._words.items()))
         elif name in self._words:
             say(f"{name}: {self._words[name].help}.")
         else:
-            say(f"Commands that change the run: {', '.join(COMMAND_WORDS)}.")
-            say(*(f"{name}: {word.help}." for name, word in self._words.items()))
+            self._refuse_unknown(name)
+            self._explain_command(name)
 
     def _explain_command(self, verb: str) -> None:
         """Print the forms of a command, and examples as they must be typed."""
-        for form, does in NOTATION_HELP:
-            if form.split()[0] == verb:
-                print_text(f'"{form}": {does}.')
-        examples = dict.fromkeys(completions(self._opened.session, f"{verb} "))
-        for example in islice(examples, MAX_EXAMPLES):
-            print_text(f"In this run: {example}")
+        recite(*(f'"{form}": {does}.' for form, does in NOTATION_HELP if form.split()[0] == verb))
+        examples = [*dict.fromkeys(completions(self._opened.session, f"{verb} "))]
+        if verb == "forge":  # one of each kind, since nothing else lists the kinds
+            examples = [alike[0] for alike in group_by(lambda x: x.split()[1], examples).values()]
+        else:
+            examples = examples[:MAX_EXAMPLES]
+        recite(*(f"In this run: {example}" for example in examples))
 
     def _quit(self) -> None:
         if self._opened.journal.writing:

@@ -29,7 +29,7 @@ from playground.views.narration import (
 from playground.views.spoken.signs import spell_signs, spell_value
 
 MAX_CHANGES = 3
-"""The most fields of a node that one event names."""
+"""The most fields of a node whose new values one event tells."""
 
 MAX_VALUE_LENGTH = 40
 """The length above which a field's new value is left out."""
@@ -66,8 +66,11 @@ def _list_effects(record: StepRecord, pid: Pid, reasons: Sequence[Reason]) -> st
     """Say what a node does in an event, without naming it."""
     stated = [each.text for each in reasons if each.pid == pid]
     facts: list[str] = []
-    if record.pid and not stated:  # a round has too many changes and sends
-        facts += _tell_changes([each for each in record.changes if each.pid == pid])
+    changes = [each for each in record.changes if each.pid == record.pid]  # none of a round
+    if record.verb is StepVerb.CRASH and changes:
+        facts.append(f"loses what it held in {join_words(each.field for each in changes)}")
+    elif not (stated or record.mishap == "crashed" or record.verb is StepVerb.CORRUPT):
+        facts += _tell_changes(changes)
     if outputs := [spell_value(event_text(each)) for at, each in record.outputs if at == pid]:
         facts.append(f"outputs {join_words(outputs)}")
     if record.pid and record.sent:
@@ -80,7 +83,7 @@ def _list_effects(record: StepRecord, pid: Pid, reasons: Sequence[Reason]) -> st
 def _tell_changes(changes: Sequence[VariableChange]) -> Iterator[str]:
     phrases = [*map(_phrase_change, changes[:MAX_CHANGES])]
     if rest := changes[MAX_CHANGES:]:
-        phrases.append(("changes", format_count(len(rest), "more field")))
+        phrases.append(("changes", rest[0].field if len(rest) == 1 else f"{len(rest)} more fields"))
     for verb, alike in group_by(lambda phrase: phrase[0], phrases).items():
         yield f"{verb} {join_words(what for _, what in alike)}"
 

@@ -5,14 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from playground.text.english import join_words
+from playground.views.node_rows import VariableRow
 from playground.views.node_view import NodeView
 from playground.views.spoken.signs import spell_value
 
 
 def summarize_node(view: NodeView) -> str:
     """Say in one sentence what a node's card shows."""
-    rows = "; ".join(f"{row.title} {spell_value(row.whole)}" for row in view.rows)
+    rows = "; ".join(map(_tell_row, view.rows))
     return f"{_introduce(view)}: {rows}." if rows else f"{_introduce(view)}."
+
+
+def _tell_row(row: VariableRow) -> str:
+    title = f"{row.title} from" if row.lists_supporters else row.title
+    return f"{title} {spell_value(row.whole)}"
 
 
 def tell_node(view: NodeView) -> Iterator[str]:
@@ -32,8 +38,8 @@ def tell_timers(view: NodeView) -> str:
 
 
 def _introduce(view: NodeView) -> str:
-    role = "" if view.status.lower().startswith(view.full_role) else view.full_role
-    facts = [view.pid, role, spell_value(view.status), view.cut, view.clock]
+    role = "" if view.status.lower().startswith(view.role) else view.role
+    facts = [view.pid, role, spell_value(view.status), view.bug, view.cut, view.clock]
     if not view.up:
         facts.append("down")
     if view.corrupt:

@@ -39,8 +39,8 @@ def _read_table(table: Table) -> Iterator[str]:
     """Yield each row's cells that are not blank, after their headings."""
     for name, *cells in table.rows:
         corner, *headings = table.head
-        if all(map(str.isdecimal, headings)):  # the corner names the columns, as in "slot 1"
-            headings = [f"{corner} {heading}".strip() for heading in headings]
+        if not headings or headings[0].isdecimal():  # the corner names columns, as in "slot 1"
+            headings = [f"{corner} {x}".strip() if x.isdecimal() else x for x in headings]
             corner = ""
         pairs = zip(headings, map(_read, cells), strict=True)
         filled = [f"{heading}, {cell}" if heading else cell for heading, cell in pairs if cell]

@@ -9,7 +9,7 @@ from playground.text.ascii import SUBSCRIPT, to_ascii
 _QUOTED = re.compile(r'("(?:\\.|[^"\\])*")')
 
 _RULES = (
-    (r"(?:^|(?<=\. ))[✓✗★·] ", ""),  # the sentence after such a mark says the same
+    (r"(?:^|(?<=\. ))[✓✗★] ", ""),  # the sentence after such a mark says the same
     (r" · ", ", "),
     (r" ?→ ?", " to "),
     (r"←", "left arrow"),
