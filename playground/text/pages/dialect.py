@@ -129,14 +129,11 @@ def _read_paragraph(state: StateBlock, start: int, end: int, silent: bool) -> bo
     def is_end(row: int) -> bool:
         return state.isEmpty(row) or any(rule(state, row, end, True) for rule in rivals)
 
-    last = state.lineMax
     parent = state.parentType
     state.parentType = "paragraph"  # so that only the number 1 begins a list
-    state.lineMax = next(filter(is_end, range(start + 1, last)), last)
+    last = next(filter(is_end, range(start + 1, end)), end)
     state.parentType = parent
-    rules_block.paragraph(state, start, end, silent)
-    state.lineMax = last
-    return True
+    return rules_block.paragraph(state, start, last, silent)
 
 
 def _read_definition(state: StateBlock, start: int, end: int, silent: bool) -> bool:
