@@ -51,8 +51,8 @@ FIT_ADDON = Pin(
 WHEELS = (
     _pin_wheel(
         "markdown_it_py",
-        "4.4.0",
-        "54aabf22be5c222fb6267aa11bed4c616658c7cee1ba0dc9bd87a1e3258395ad",
+        "4.5.0",
+        "40d8d7282fcf83f26405fd0a6d13ef1bab1a4194e8c6d857c372cb7d48433925",
     ),
     _pin_wheel(
         "mdurl", "0.1.2", "84008a41e51615a49fc9966191ff91509e3c40b939176e643fd50a5c2196b8f8"
