@@ -47,8 +47,8 @@ class Moves:
     def execute(self, commands: Iterable[c.Command]) -> None:
         """Execute commands as one move, and tell what has happened."""
         first = self._session.state.step
-        next_key = self._session.state.keys  # which a forged message will get
         for command in commands:
+            next_key = self._session.state.keys  # which a message that it forges will get
             with suppress(NothingToDo):  # it is explained below
                 self._session.do(self._opened.check_allowed(command))
             if isinstance(command, c.NavigationCommand):
