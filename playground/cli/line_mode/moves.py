@@ -10,7 +10,7 @@ from playground.attacks.forger import Forger
 from playground.attacks.ready import search_attacks
 from playground.attacks.trials import describe_attack
 from playground.cli.line_mode.reports import UNLIMITED_COLUMNS, Reporter
-from playground.cli.line_mode.voice import recite, say, say_notice
+from playground.cli.line_mode.voice import print_command, recite, say, say_notice
 from playground.files.encodings import try_read_text
 from playground.notation import commands as c
 from playground.notation.grammar import parse
@@ -169,7 +169,7 @@ class Moves:
             raise BadInput("first list the ready-made forgeries, with attacks")
         lines = attacks[_read_choice(number, len(attacks)) - 1].splitlines()
         for each in lines:
-            recite(f"Command: {each}")
+            print_command("Command", each)
         self.execute(map(parse, lines))
 
     def save(self, name: str) -> None:

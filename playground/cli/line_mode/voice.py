@@ -1,4 +1,4 @@
-"""Prints each paragraph as one line without styles, so that the terminal wraps it."""
+"""Prints paragraphs without styles. A terminal gets line breaks between words."""
 
 from __future__ import annotations
 
@@ -16,10 +16,15 @@ def say(*paragraphs: Line | str) -> None:
 
 
 def recite(*paragraphs: Line | str) -> None:
-    """Print an author's prose or a command, whose signs must stay."""
+    """Print an author's prose, whose signs must stay."""
     out = StyledPrinter()
     for text in filter(None, map(_flatten, paragraphs)):
-        out.print_row(line(text))
+        out.print_line(line(text))
+
+
+def print_command(label: str, command: str) -> None:
+    """Print a command without line breaks, so that it can be copied."""
+    StyledPrinter().print_row(line(f"{label}: {command}"))
 
 
 def say_notice(notice: str) -> None:

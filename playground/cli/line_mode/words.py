@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from playground.cli.line_mode.moves import Moves
 from playground.cli.line_mode.reports import Reporter
-from playground.cli.line_mode.voice import recite, say
+from playground.cli.line_mode.voice import print_command, recite, say
 from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.notation.grammar import COMMAND_WORDS, parse
 from playground.text.errors import BadInput, nearest_name
@@ -104,7 +104,8 @@ class Words:
             examples = [alike[0] for alike in group_by(lambda x: x.split()[1], examples).values()]
         else:
             examples = examples[:MAX_EXAMPLES]
-        recite(*(f"In this run: {example}" for example in examples))
+        for example in examples:
+            print_command("In this run", example)
 
     def _quit(self) -> None:
         if self._opened.journal.writing:
