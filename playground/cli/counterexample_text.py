@@ -7,21 +7,29 @@ takes one line. The other parts of a counterexample are ranges of steps, printed
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import redirect_stdout
 
 from playground.checking.search.folding import HURRIED, Counterexample, ScriptLine
+from playground.checking.search.straighten import MIN_FOLDED_STEPS
 from playground.cli.out import print_text
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.why_text import print_rows
 from playground.session.playback.save import script_lines
+from playground.session.session import Session
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.event_trace import EventTrace, TraceRow
 from playground.views.hues import Hues
 from playground.views.narration import narrate
+from playground.why import Explanation
 
 MAX_EFFECTS = 16
 """The most changes, sends and outputs of one step that the trace lists."""
+
+MAX_HANG_STEPS = 40
+"""How many steps of a run that hangs, and of its continuation, are printed one by one."""
+
+Part = range | ScriptLine
 
 
 def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> None:
@@ -32,6 +40,8 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
     else:
         print_text("The starting state already shows the violation.")
     print_trace(found, verbose)
+    if found.explanation:
+        print_continuation(found.session, found.explanation, verbose)
     if found.is_hurried:
         print_text()
         print_text(HURRIED, "warn", hang=2)
@@ -42,20 +52,51 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
 
 def print_trace(found: Counterexample, verbose: bool) -> None:
     """Print the steps by the session's numbers: aligned, or unfolded and in full sentences."""
-    if verbose:
-        _print_sentences(found)
+    parts = [*found.list_parts(unfold=verbose)]
+    is_hang = found.explanation and found.explanation.hang
+    if is_hang and len(found.steps) <= MAX_HANG_STEPS:  # the mistake may lie in any step
+        parts = [found.steps]
+    _print_parts(found.session, parts, verbose, found.trace)
+
+
+def print_continuation(session: Session, found: Explanation, verbose: bool = False) -> None:
+    """Print the steps that lead from the end of a run that hangs to the final states."""
+    if not (found.hang and found.hang.continuation):
         return
-    out = StyledPrinter(Hues(found.trace, found.session.world.nodes))
-    trace = EventTrace(found.session, out.columns)
-    out.hues.complete(found.session.protocol)
+    ahead = session.fork()
+    for flight in ahead.state.in_flight():
+        if flight.held:
+            ahead.say(f"release {flight.name}")
+    for move in found.hang.continuation:
+        ahead.history.do(move.action)
+    steps = range(session.state.step + 1, ahead.state.step + 1)
+    parts: list[Part] = [steps]
+    half = MAX_HANG_STEPS // 2
+    if len(steps) > MAX_HANG_STEPS + MIN_FOLDED_STEPS:
+        middle = steps[half:-half]
+        parts = [steps[:half], ScriptLine("…", middle, f"{len(middle):,} events"), steps[-half:]]
+    print_text()
+    print_text("If the run goes on in a fair order:", "bold")
+    _print_parts(ahead, parts, verbose)
+
+
+def _print_parts(
+    session: Session, parts: Sequence[Part], verbose: bool, commands: Sequence[str] = ()
+) -> None:
+    if verbose:
+        _print_sentences(session, parts)
+        return
+    out = StyledPrinter(Hues(commands, session.world.nodes))
+    trace = EventTrace(session, out.columns)
+    out.hues.complete(session.protocol)
     with redirect_stdout(sys.stderr):  # the handlers run again, and may print
-        rows = list(_format_rows(found, trace))
+        rows = list(_format_rows(parts, trace))
     for margin, facts in rows:
         out.print_facts(margin, facts, trace.indent)
 
 
-def _format_rows(found: Counterexample, trace: EventTrace) -> Iterator[TraceRow]:
-    for part in found.list_parts():
+def _format_rows(parts: Sequence[Part], trace: EventTrace) -> Iterator[TraceRow]:
+    for part in parts:
         if isinstance(part, range):
             for _, rows in trace.format_steps(part):
                 yield from _abridge(rows, trace.indent)
@@ -84,20 +125,20 @@ def _stands_out(fact: Line) -> bool:
     return any(tag in ("good", "warn", "bad") for _, tag in fact)
 
 
-def _print_sentences(found: Counterexample) -> None:
+def _print_sentences(session: Session, parts: Sequence[Part]) -> None:
     with redirect_stdout(sys.stderr):
-        entries = list(_list_sentences(found))
+        entries = list(_list_sentences(session, parts))
     for number, command, sentence in entries:
         print_text(f"{number:>3}. {command}", indent=1, hang=5)
         print_text(sentence, "dim", indent=6)
 
 
-def _list_sentences(found: Counterexample) -> Iterator[tuple[str, str, str]]:
+def _list_sentences(session: Session, parts: Sequence[Part]) -> Iterator[tuple[str, str, str]]:
     """Yield the number, the command and the narration of each step or fold."""
-    commands = script_lines(found.session)
-    for part in found.list_parts(unfold=True):
+    commands = script_lines(session)
+    for part in parts:
         if isinstance(part, range):
-            for before, record, _ in found.session.retrace(part):
+            for before, record, _ in session.retrace(part):
                 yield str(record.number), commands[record.number - 1], narrate(record, before)
         else:
             yield _format_numbers(part, " to "), part.command, part.summary

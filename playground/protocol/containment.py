@@ -136,6 +136,11 @@ def is_protocol_module(name: str) -> bool:
     return package != "playground" and package not in sys.stdlib_module_names
 
 
+def is_user_module(name: str) -> bool:
+    """Return whether a module is a protocol's, but none of the included ones."""
+    return is_protocol_module(name) and not name.startswith("protocols.")
+
+
 def point_at[E: BaseException](error: E, function: Any, line: int = 0) -> E:
     """Locate an error in a function that is not running: at a line, or else at its definition."""
     if code := getattr(unwrap(function), "__code__", None):

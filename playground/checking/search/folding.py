@@ -210,7 +210,8 @@ class Counterexample:
         }
 
     def report_why(self) -> dict[str, Any] | None:
-        return self.explanation.to_json() if self.explanation else None
+        found = self.explanation
+        return found.to_json() if found and found.has_failed else None
 
 
 def fold_run(
@@ -350,7 +351,8 @@ class _Run:
         if self.failed is None:
             return None
         with suppress(BadInput, CannotStep):  # the run is too long, or its continuation raises
-            return run_until_deadline(explain_in_slices(self.session, self.failed.name))
+            name = self.failed.name
+            return run_until_deadline(explain_in_slices(self.session, name, missed=[name]))
         return None
 
     def list_lines(self, kept: Collection[int]) -> tuple[ScriptLine, ...]:
