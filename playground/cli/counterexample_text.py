@@ -74,7 +74,8 @@ def print_continuation(session: Session, found: Explanation, verbose: bool = Fal
     half = MAX_HANG_STEPS // 2
     if len(steps) > MAX_HANG_STEPS + MIN_FOLDED_STEPS:
         middle = steps[half:-half]
-        parts = [steps[:half], ScriptLine("…", middle, f"{len(middle):,} events"), steps[-half:]]
+        gap = ScriptLine(f"{len(middle):,} events", middle, "not shown")
+        parts = [steps[:half], gap, steps[-half:]]
     print_text()
     print_text("If the run goes on in a fair order:", "bold")
     _print_parts(ahead, parts, verbose)

@@ -18,6 +18,7 @@ from playground.session.long_run import Slices
 from playground.session.reasons import find_wait
 from playground.session.session import Session
 from playground.session.state import State
+from playground.text.elision import elide_or_clip
 from playground.text.english import join_words
 from playground.values import naturally
 from playground.views.grouping import group_by
@@ -32,6 +33,9 @@ from playground.why.handler_calls import (
 from playground.why.phrases import describe_move
 from playground.why.rows import Row, cite, make_heading, make_row
 from playground.why.run import Move, RecordedRun, ReplayedStep
+
+VALUE_COLUMNS = 200
+"""The width to which a variable is shortened, since a log grows for as long as a run retries."""
 
 
 class HangReport(NamedTuple):
@@ -51,7 +55,9 @@ def has_users_code(session: Session) -> bool:
     return any(is_user_module(role.__module__) for role in list_roles(session.world))
 
 
-def observe_hang(session: Session, run: RecordedRun, steps: Sequence[ReplayedStep]) -> Slices[HangReport]:
+def observe_hang(
+    session: Session, run: RecordedRun, steps: Sequence[ReplayedStep]
+) -> Slices[HangReport]:
     """Collect the facts at the end of these `steps`, which continue the run."""
     later = [Move(s.result.state.step, s.action, None, s.before, s.result) for s in steps]
     end = later[-1].after if later else run.last
@@ -80,7 +86,7 @@ def _describe_state(state: State, pid: Pid) -> Iterator[Row]:
     view = node_view(pid, None, state)
     variables = {row.name: row for row in view.fields if "." not in row.name}
     variables |= {row.name: row for row in view.rows if row.label}
-    parts = [f"{row.name} {row.whole}" for row in variables.values()]
+    parts = [f"{row.name} {elide_or_clip(row.whole, VALUE_COLUMNS)}" for row in variables.values()]
     title = f"  {pid}: " if view.up else f"  {pid} (down): "
     yield make_row((title, "name"), SEPARATOR.join(parts) or "no variables", indent=len(title))
     if view.has_timers and view.up:

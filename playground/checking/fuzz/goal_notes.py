@@ -35,9 +35,12 @@ from playground.notation.property_names import name_in_sentence
 from playground.protocol import Clash, Property
 from playground.session.blame import ACQUITTALS
 from playground.session.session import Session
-from playground.session.verdicts import look_ahead
+from playground.session.verdicts import look_ahead, run_to_end
 from playground.text.english import join_words
 from playground.text.errors import BadInput
+from playground.text.styled_text import plain_text
+from playground.why.hang import has_users_code, observe_hang
+from playground.why.run import read_run
 
 NOTE_SHRINK_STEPS = 5_000
 """The step budget for shrinking the run of a note. It is small, because the campaign has passed."""
@@ -79,6 +82,15 @@ class GoalNote:
         sequel = [f"Reached after: {'; '.join(self.sequel)}"] if self.sequel else []
         return [f"The run: {trace}", *sequel]
 
+    @cached_property
+    def facts(self) -> list[str]:
+        """The final states and last events, if this may be a hang in the user's code."""
+        if self.reason != "unproved" or not has_users_code(self.session):
+            return []
+        run = run_to_end(read_run(self.session, self.session.state.step))
+        hang = run_to_end(observe_hang(self.session, run, steps=()))
+        return [plain_text(row.text) for row in hang.rows]
+
     def report(self) -> dict[str, Any]:
         return {
             "property": self.property.name,
@@ -103,7 +115,7 @@ def describe_notes(notes: Sequence[GoalNote]) -> list[Sentence]:
     sentences = []
     for note in shown:
         sentences.append(Sentence(note.describe(), "warn" if note.reason == "unproved" else ""))
-        sentences += [Sentence(line, indent=2) for line in note.format_run()]
+        sentences += [Sentence(line, indent=2) for line in (*note.format_run(), *note.facts)]
     if others := [note.property.name for note in notes if note not in shown]:
         sentences.append(Sentence(f"Further requests were also needed for {join_words(others)}."))
     return sentences

@@ -51,7 +51,8 @@ def judge_violation(broken: Violation, end: Session | None) -> Verdict:
 
 
 def _judge_cycle(broken: Violation, tries_repairs: bool) -> Verdict:
-    detail = f"the last {format_count(broken.cycle, 'event')} return to the same state"
+    events = format_count(broken.cycle, "event returns", "events return")
+    detail = f"the last {events} to the same state"
     if broken.raises_ballots:
         detail += ", apart from higher ballot numbers"
     # Only a session can try whether the repair of a fault ends the cycle.
