@@ -21,7 +21,9 @@ from playground.text.styled_text import Line, line, make_visible
 from playground.views.event_trace import EventTrace, TraceRow
 from playground.views.hues import Hues
 from playground.views.narration import narrate
-from playground.why import Explanation
+from playground.why.hang import HangReport
+from playground.why.rows import Row
+from playground.why.run import Move
 
 MAX_EFFECTS = 16
 """The most changes, sends and outputs of one step that the trace lists."""
@@ -40,14 +42,26 @@ def print_counterexample(heading: str, found: Counterexample, verbose: bool) -> 
     else:
         print_text("The starting state already shows the violation.")
     print_trace(found, verbose)
-    if found.explanation:
-        print_continuation(found.session, found.explanation, verbose)
     if found.is_hurried:
         print_text()
         print_text(HURRIED, "warn", hang=2)
-    if found.explanation and found.explanation.rows(verdict=False):
+    if found.explanation and (rows := found.explanation.rows(verdict=False)):
         print_text()
-        print_rows(found.explanation.rows(verdict=False))
+        print_explanation(found.session, rows, found.explanation.hang, verbose)
+
+
+def print_explanation(
+    session: Session, rows: list[Row], hang: HangReport | None, verbose: bool = False
+) -> None:
+    """Print the rows. The facts of a hang follow the steps that lead to them."""
+    if hang is None or not hang.continuation:
+        print_rows(rows)
+        return
+    facts = rows.index(hang.rows[0])
+    print_rows(rows[:facts])
+    _print_continuation(session, hang.continuation, verbose)
+    print_text()
+    print_rows(rows[facts:])
 
 
 def print_trace(found: Counterexample, verbose: bool) -> None:
@@ -59,15 +73,12 @@ def print_trace(found: Counterexample, verbose: bool) -> None:
     _print_parts(found.session, parts, verbose, found.trace)
 
 
-def print_continuation(session: Session, found: Explanation, verbose: bool = False) -> None:
-    """Print the steps that lead from the end of a run that hangs to the final states."""
-    if not (found.hang and found.hang.continuation):
-        return
+def _print_continuation(session: Session, moves: Sequence[Move], verbose: bool) -> None:
     ahead = session.fork()
     for flight in ahead.state.in_flight():
         if flight.held:
             ahead.say(f"release {flight.name}")
-    for move in found.hang.continuation:
+    for move in moves:
         ahead.history.do(move.action)
     steps = range(session.state.step + 1, ahead.state.step + 1)
     parts: list[Part] = [steps]
@@ -76,7 +87,6 @@ def print_continuation(session: Session, found: Explanation, verbose: bool = Fal
         middle = steps[half:-half]
         gap = ScriptLine(f"{len(middle):,} events", middle, "not shown")
         parts = [steps[:half], gap, steps[-half:]]
-    print_text()
     print_text("If the run goes on in a fair order:", "bold")
     _print_parts(ahead, parts, verbose)
 
