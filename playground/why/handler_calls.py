@@ -6,72 +6,78 @@ from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
 from inspect import unwrap
-from types import FrameType
-from typing import Any
+from types import CodeType, FrameType
+from typing import Any, NamedTuple
 
-from playground.core import CannotStep, World
+from playground.core import CannotStep
 from playground.protocol import Pid, Role
 from playground.protocol.accidents.calls import call_traced
 from playground.protocol.accidents.sources import cite_member
 from playground.protocol.containment import is_protocol_module, is_user_module
-from playground.protocol.role import kinds
+from playground.protocol.execution import run_on_copy
 from playground.session.transitions import advance
 from playground.why.run import UNWATCHED, Move, RecordedRun
 
 
-@dataclass
-class HandlerCall:
-    """A call that an event has set off, with the last `line` of the handler's `file` that ran."""
+class RoleMethod(NamedTuple):
+    """A handler, with the class that defines it."""
 
-    pid: Pid
-    role: type[Role]
+    owner: type
     name: str
-    file: str
-    line: int
 
     @property
     def is_users(self) -> bool:
-        return is_user_module(self.role.__module__)
+        return is_user_module(self.owner.__module__)
+
+    def __str__(self) -> str:
+        return f"{self.owner.__name__}.{self.name}{cite_member(self.owner, self.name)}"
 
 
-def cite_handler(role: type[Role], name: str) -> str:
-    """Name a handler with its place, as in "Server.grant (lock.py:36)"."""
-    return f"{role.__name__}.{name}{cite_member(role, name)}"
+def find_method(role: type[Role], name: str) -> RoleMethod:
+    return RoleMethod(next(base for base in role.__mro__ if name in vars(base)), name)
+
+
+@dataclass
+class HandlerCall:
+    """A call that an event has set off, with the last line of the user's code that it ran."""
+
+    pid: Pid
+    method: RoleMethod
+    last_line: tuple[CodeType, int] | None = None
+
+    @property
+    def is_users(self) -> bool:
+        return self.last_line is not None
 
 
 def cite_calls(calls: Iterable[HandlerCall]) -> str:
-    return ", then ".join(dict.fromkeys(cite_handler(call.role, call.name) for call in calls))
+    return ", then ".join(dict.fromkeys(str(call.method) for call in calls))
 
 
 def list_users_calls(run: RecordedRun, steps: Collection[int]) -> dict[int, list[HandlerCall]]:
-    """Return the calls of the user's handlers in each of these steps."""
-    tracer = HandlerTracer(list_roles(run.first.world, run.last.world))
+    """Return the calls that run the user's code in each of these steps."""
+    tracer = HandlerTracer()
     moves = (move for move in run.moves if move.step in steps)
     return {m.step: [call for call in tracer.trace_move(m) if call.is_users] for m in moves}
 
 
-def list_roles(*worlds: World) -> list[type[Role]]:
-    """Return the classes of the nodes and of their layers."""
-    nodes = (node for world in worlds for node in world.nodes.values())
-    return [*dict.fromkeys(type(part) for node in nodes for part in kinds(node))]
-
-
 class HandlerTracer:
-    """Traces the handlers of some roles. `ran` includes those that another handler has called."""
+    """Lists the handler calls of each step that it traces, and remembers what has run."""
 
-    def __init__(self, roles: Iterable[type[Role]]) -> None:
-        self.ran: set[tuple[type[Role], str]] = set()
+    def __init__(self) -> None:
         self._calls: list[HandlerCall] = []
-        self._running: FrameType | None = None  # the frame of the last call, until it returns
-        self._names: dict[int, str] = {}  # by the code's identity, since hashing it is slow
-        for role in roles:
-            for name in (*role.handlers.values(), *role._hears.values(), "start", "recover"):
-                handler = unwrap(getattr(role, name))
-                if is_protocol_module(handler.__module__):
-                    self._names[id(handler.__code__)] = name
+        self._is_in_handler = False
+        self._called: set[RoleMethod] = set()
+        self._entered: set[int] = set()  # the identities of the user's code objects
+
+    def has_run(self, method: RoleMethod) -> bool:
+        """Check whether an event or another handler has called this one."""
+        code = getattr(unwrap(getattr(method.owner, method.name)), "__code__", None)
+        return method in self._called or id(code) in self._entered
 
     def trace_move(self, move: Move) -> list[HandlerCall]:
-        if not move.result.step.node_steps:
+        step = move.result.step
+        if not (step.node_steps or step.discarded):
             return []
         return self.trace(advance, move.before, move.action, UNWATCHED)
 
@@ -79,21 +85,27 @@ class HandlerTracer:
         self._calls = []
         with suppress(CannotStep):  # a nondeterministic handler may fail this time
             call_traced(self._enter, work, *arguments)
-        return self._calls
+        return [call for call in self._calls if is_protocol_module(call.method.owner.__module__)]
 
     def _enter(self, frame: FrameType, _event: str, _argument: object) -> Any:
-        file = frame.f_code.co_filename
-        if name := self._names.get(id(frame.f_code)):
-            role = frame.f_locals[frame.f_code.co_varnames[0]]
-            self.ran.add((type(role), name))
-            if self._running is None:
-                self._running = frame
-                self._calls.append(HandlerCall(role.pid, type(role), name, file, frame.f_lineno))
-        return self._follow if self._running and file == self._calls[-1].file else None
+        if frame.f_code is run_on_copy.__code__:  # which every event goes through
+            node = frame.f_locals["node"]
+            method = find_method(type(node), frame.f_locals["handler"])
+            self._called.add(method)
+            self._calls.append(HandlerCall(node.pid, method))
+            self._is_in_handler = True
+            return self._await_return
+        if self._is_in_handler and is_user_module(frame.f_globals.get("__name__", "")):
+            self._entered.add(id(frame.f_code))
+            return self._note_line
+        return None
 
-    def _follow(self, frame: FrameType, event: str, _argument: object) -> Any:
-        if event == "line":
-            self._calls[-1].line = frame.f_lineno
-        elif event == "return" and frame is self._running:
-            self._running = None
-        return self._follow
+    def _await_return(self, _frame: FrameType, event: str, _argument: object) -> Any:
+        self._is_in_handler = event != "return"
+        return self._await_return
+
+    def _note_line(self, frame: FrameType, event: str, _argument: object) -> Any:
+        is_written = frame.f_code.co_name.isidentifier() and frame.f_code.co_filename[:1] != "<"
+        if event == "line" and is_written:  # unlike a lambda, or what `dataclass` generates
+            self._calls[-1].last_line = frame.f_code, frame.f_lineno
+        return self._note_line

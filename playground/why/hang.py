@@ -5,15 +5,19 @@ and the handlers that never ran. They are recorded, not inferred, and blame no n
 from __future__ import annotations
 
 import linecache
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from playground.core import Tick
+from playground.core import Ask, Tick, World
 from playground.core.step import start_nodes
 from playground.protocol import Event, Pid, Role
+from playground.protocol.accidents.sources import name_place
 from playground.protocol.containment import is_user_module
-from playground.protocol.events import Emit
+from playground.protocol.events import Emit, dotted
+from playground.protocol.execution import stack
 from playground.protocol.labels import SEPARATOR
+from playground.protocol.role import kinds
 from playground.session.long_run import Slices
 from playground.session.reasons import find_wait
 from playground.session.session import Session
@@ -23,13 +27,7 @@ from playground.text.english import join_words
 from playground.values import naturally
 from playground.views.grouping import group_by
 from playground.views.node_view import node_view
-from playground.why.handler_calls import (
-    HandlerCall,
-    HandlerTracer,
-    cite_calls,
-    cite_handler,
-    list_roles,
-)
+from playground.why.handler_calls import HandlerCall, HandlerTracer, cite_calls, find_method
 from playground.why.phrases import describe_move
 from playground.why.rows import Row, cite, make_heading, make_row
 from playground.why.run import Move, RecordedRun, ReplayedStep
@@ -43,16 +41,22 @@ class HangReport(NamedTuple):
 
     continuation: list[Move]
     rows: list[Row]
-    has_waits: bool
 
 
-class _Handled(NamedTuple):
-    move: Move
+class _NodeEvent(NamedTuple):
+    """A move at one node, or else its start, with the handlers that ran there."""
+
+    move: Move | None
     calls: list[HandlerCall]
 
 
 def has_users_code(session: Session) -> bool:
-    return any(is_user_module(role.__module__) for role in list_roles(session.world))
+    return any(is_user_module(role.__module__) for role in _list_roles(session.world))
+
+
+def _list_roles(*worlds: World) -> list[type[Role]]:
+    nodes = (node for world in worlds for node in world.nodes.values())
+    return [*dict.fromkeys(type(part) for node in nodes for part in kinds(node))]
 
 
 def observe_hang(
@@ -60,32 +64,46 @@ def observe_hang(
 ) -> Slices[HangReport]:
     """Collect the facts at the end of these `steps`, which continue the run."""
     later = [Move(s.result.state.step, s.action, None, s.before, s.result) for s in steps]
+    moves = [*run.moves, *later]
     end = later[-1].after if later else run.last
-    roles = list_roles(run.first.world, end.world)
-    tracer = HandlerTracer(roles)
-    tracer.trace(start_nodes, session.nodes, end.world.rules.model, ())
-    # The heartbeats of an included layer would hide the last event of the user's own code.
-    last: dict[tuple[Pid, bool], _Handled] = {}
-    for move in (*run.moves, *later):
-        yield 0  # a pause, in which the screen can respond
-        grouped = group_by(lambda call: (call.pid, call.is_users), tracer.trace_move(move))
-        last |= {key: _Handled(move, calls) for key, calls in grouped.items()}
+    tracer = HandlerTracer()
+    events = yield from _list_node_events(session, moves, tracer)
     when = f"after event {end.step}" if end.step else "at the start"
     rows = [make_heading(f"The nodes {when}{', in a fair continuation' if later else ''}:")]
     for pid in end.world.rules.pids:
         rows += _describe_state(end, pid)
-        rows += _describe_last_events(last.get((pid, True)), last.get((pid, False)))
+        rows += _describe_last_events(pid, events[pid])
     # The screen can go to a cited step only if the run has taken it.
     rows = [row._replace(step=None) if (row.step or 0) > run.last.step else row for row in rows]
-    rows += _describe_unrun(roles, tracer, [*run.moves, *later])
-    return HangReport(later, rows, any(find_wait(end.world, pid) for pid in end.world.rules.pids))
+    rows += _describe_unrun(_list_roles(run.first.world, end.world), tracer, moves)
+    return HangReport(later, rows)
+
+
+def _list_node_events(
+    session: Session, moves: list[Move], tracer: HandlerTracer
+) -> Slices[dict[Pid, list[_NodeEvent]]]:
+    events = defaultdict[Pid, list[_NodeEvent]](list)
+    starts = tracer.trace(start_nodes, session.nodes, session.world.rules.model, ())
+    for pid, calls in group_by(lambda call: call.pid, starts).items():
+        events[pid].append(_NodeEvent(None, calls))
+    for move in moves:
+        yield 0  # a pause, in which the screen can respond
+        calls_at = group_by(lambda call: call.pid, tracer.trace_move(move))
+        pids = {*calls_at, *(move.before.world.down ^ move.after.world.down)}
+        if move.delivered:
+            pids.add(move.delivered.dst)
+        for pid in pids:
+            events[pid].append(_NodeEvent(move, calls_at.get(pid, [])))
+    return events
 
 
 def _describe_state(state: State, pid: Pid) -> Iterator[Row]:
-    """Show all of the node's own variables, and those of its layers that its pane has."""
+    """Show all variables of the node and of the user's layers, and others if its pane has them."""
     view = node_view(pid, None, state)
-    variables = {row.name: row for row in view.fields if "." not in row.name}
-    variables |= {row.name: row for row in view.rows if row.label}
+    layers = stack(state.world.nodes[pid])
+    own = {"", *(dotted(path) for path, part in layers if is_user_module(type(part).__module__))}
+    variables = {row.name: row for row in view.fields if row.name.rpartition(".")[0] in own}
+    variables |= {row.name: row for row in view.rows if row.label and row.name not in variables}
     parts = [f"{row.name} {elide_or_clip(row.whole, VALUE_COLUMNS)}" for row in variables.values()]
     title = f"  {pid}: " if view.up else f"  {pid} (down): "
     yield make_row((title, "name"), SEPARATOR.join(parts) or "no variables", indent=len(title))
@@ -95,38 +113,56 @@ def _describe_state(state: State, pid: Pid) -> Iterator[Row]:
         yield cite(None, str(wait))
 
 
-def _describe_last_events(own: _Handled | None, other: _Handled | None) -> Iterator[Row]:
-    """Describe the last event in the user's code, after any later one in other code."""
-    label = "last event: "
-    if other and (own is None or other.move.step > own.move.step):
-        yield _describe_event(label, other)
-        label = "last in your code: "
-    elif own is None:
-        yield cite(None, (label, "dim"), "none")
-    if own is None:
+def _describe_last_events(pid: Pid, events: list[_NodeEvent]) -> Iterator[Row]:
+    """Describe the last event, and the last one that has run the user's code."""
+    if not events:
+        yield cite(None, ("last event: ", "dim"), "none")
         return
-    yield _describe_event(label, own)
-    call = own.calls[-1]
-    is_finished = call.pid not in own.move.after.world.down
-    if is_finished and (code := linecache.getline(call.file, call.line).strip()):
-        yield cite(None, (f"it ended at line {call.line}: ", "dim"), (code, "code"))
+    yield from _describe_event("last event: ", pid, events[-1])
+    telling = next((each for each in reversed(events) if _is_telling(pid, each)), events[-1])
+    if telling is not events[-1]:
+        yield from _describe_event("earlier: ", pid, telling)
 
 
-def _describe_event(label: str, handled: _Handled) -> Row:
-    move = handled.move
-    event = "Tick" if isinstance(move.action, Tick) else describe_move(move)
-    return cite(move.step, (label, "dim"), f"{event}, in {cite_calls(handled.calls)}")
+def _is_telling(pid: Pid, event: _NodeEvent) -> bool:
+    """Pass over an included layer's heartbeats, and a request that a search repeats in vain."""
+    move = event.move
+    is_request = move and isinstance(move.action, Ask)
+    if move and is_request and not move.result.step.has_effect(move.before.world, pid):
+        return False
+    return any(call.is_users for call in event.calls)
+
+
+def _describe_event(label: str, pid: Pid, event: _NodeEvent) -> Iterator[Row]:
+    move, calls = event
+    if move is None:
+        text = f"{pid} starts"
+    else:
+        text = "Tick" if isinstance(move.action, Tick) else describe_move(move)
+    is_cut_short = bool(calls and move and pid in move.after.world.down)
+    if calls:
+        text += f", in {cite_calls(calls)}{'; it crashes midway' if is_cut_short else ''}"
+    elif move and move.delivered:
+        text += "; no handler runs"
+    yield cite(move.step if move else 0, (label, "dim"), text)
+    lines = [call.last_line for call in calls if call.last_line]
+    if lines and not is_cut_short:
+        code, number = lines[-1]
+        place = f"it ended in {code.co_name} ({name_place(code.co_filename, number)}): "
+        source = linecache.getline(code.co_filename, number).strip()
+        yield cite(None, (place, "dim"), (source, "code"))
 
 
 def _describe_unrun(roles: list[type[Role]], tracer: HandlerTracer, moves: list[Move]) -> list[Row]:
     occurred = {*_list_event_classes(moves)}
     rows = []
-    for role in (each for each in roles if is_user_module(each.__module__)):
+    for role in roles:
         heard = [(event, name) for (_, event), name in role._hears.items()]
-        for event, name in dict.fromkeys([*role.handlers.items(), *heard]):
-            if (role, name) not in tracer.ran:
-                rows.append(cite(None, cite_handler(role, name), _describe_class(event, occurred)))
-    return [make_heading("Handlers that never ran:"), *rows] if rows else []
+        for event, name in (*role.handlers.items(), *heard):
+            method = find_method(role, name)
+            if method.is_users and not tracer.has_run(method):
+                rows.append(cite(None, str(method), _describe_class(event, occurred)))
+    return [make_heading("Handlers that never ran:"), *dict.fromkeys(rows)] if rows else []
 
 
 def _describe_class(event: type[Event], occurred: set[type[Event]]) -> str:

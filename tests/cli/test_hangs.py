@@ -9,6 +9,7 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.session.session import Session
+from playground.testing import check_run
 from playground.why import explain
 
 RETRY = """\
@@ -66,7 +67,7 @@ RETRY_FACTS = (
     "last event: c handles Again, in Client.retry (mine.py:16)",
     "s: is_open false",
     "last event: s receives Ping from c, in Server.answer (mine.py:32)",
-    "it ended at line 37: return self.is_open",
+    "it ended in accepts (mine.py:37): return self.is_open",
     "Handlers that never ran:\n       Client.finish (mine.py:22), for Pong\n",
 )
 
@@ -164,7 +165,7 @@ def test_a_hang_that_counts_its_attempts_shows_facts_although_its_verdict_is_unk
     assert len(report.splitlines()) < 100
     assert json.loads(cli("why", "run.toml", "--json").out)["why"] is None
     for text in (report, cli("fuzz", "mine.py", "--jobs", "1").out):
-        assert "it ended at line 37: return self.is_open" in text
+        assert "it ended in accepts (mine.py:37): return self.is_open" in text
 
 
 def test_the_continuation_releases_a_held_message(cli):
@@ -177,6 +178,41 @@ def test_the_continuation_releases_a_held_message(cli):
 def test_a_row_cites_no_step_that_the_run_has_yet_to_take():
     write(RETRY)
     assert {row.step for row in explain_after("ask c Go").rows()} == {1, None}
+
+
+def test_the_saved_test_of_a_dead_end_at_the_start_fails_until_it_is_fixed():
+    write(LAYERED)
+    with pytest.raises(AssertionError, match="heard may never be reached"):
+        check_run(load("mine.py"), [], {}, "heard")
+    write(LAYERED, ("\nclass Delivered(Output): m: str; sender: Pid", ", Delivered"))
+    check_run(load("mine.py"), [], {}, "heard")
+
+
+@pytest.mark.parametrize("wraps", ["", "@functools.wraps(handler)"])
+def test_a_decorated_handler_has_run_even_if_its_decorator_returns(wraps):
+    guard = f"""import functools
+def guard(handler):
+    {wraps}
+    def check(self, src):
+        return None
+    return check
+"""
+    decorated = ("@upon(Ping)", "@upon(Ping)\n    @guard")
+    write(RETRY, decorated, ("class Go", f"{guard}class Go"))
+    report = "\n".join(explain_after("ask c Go").lines)
+    assert "it ended in check (mine.py:6): return None" in report and "for Ping" not in report
+
+
+def test_a_message_without_a_handler_is_a_last_event():
+    write(RETRY, ("@upon(Ping)", "@upon(Pong)"))
+    report = "\n".join(explain_after("ask c Go").lines)
+    assert "last event: s receives Ping from c; no handler runs" in report
+
+
+def test_a_crash_is_a_last_event_and_hides_no_handler():
+    write(RETRY)
+    report = "\n".join(explain_after("ask c Go", "step", "crash s").lines)
+    assert "3  last event: s crashes\n    2  earlier: s receives Ping from c, in Server" in report
 
 
 def test_json_still_names_the_stuck_nodes():

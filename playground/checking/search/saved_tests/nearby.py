@@ -26,7 +26,7 @@ from playground.checking.search.saved_tests.script import Script
 from playground.core import CannotStep
 from playground.protocol import Message, Property, Timer
 from playground.session.session import Session
-from playground.session.verdicts import FAILURES, FairRun, blame
+from playground.session.verdicts import FAILURES, FairRun, blame, run_to_end
 from playground.text.errors import BadInput
 
 NEARBY_WORK = 12_000
@@ -67,6 +67,8 @@ class Claim(NamedTuple):
         p = self.property
         if p.kind == "eventually":
             status = session.stored_verdicts()[p.name]
+            if not session.state.step:  # a dead end may begin at the start
+                status = run_to_end(session.foresee_from_start()).statuses[p.name]
             is_missed = status != "reached" if self.reached else status in FAILURES
             is_excusable = self.bug and status != "violated"
             return is_missed and (not is_excusable or is_owed(session, p))
