@@ -90,6 +90,7 @@ class Node(Role):
     standby: Map[Pid, Role]  # the services that start when a node first sends to them
 
     life: int = stable(0)  # the number of its recoveries
+    disk: InputPath | None = stable(None)  # its latest past, if that has left any files
     past: InputPath | None = None  # None before it starts, and while it is down
     awaited: str = ""  # the set-up message that it has yet to acknowledge
     backlog: tuple[str, ...] = ()  # requests of clients that wait for the end of the set-up
@@ -141,7 +142,7 @@ class Node(Role):
         self._run(Wait.OUTPUT)
 
     def _boot(self) -> None:
-        self.past = self.program.root(self.make_origin(self.life))
+        self.past = self.program.root(self.make_origin(self.life), self.disk)
         self._set_up("init")
 
     def make_origin(self, life: int) -> Origin:
@@ -206,6 +207,7 @@ class Node(Role):
         assert self.past is not None
         had_timers = self.deadline is not None
         self.past = self.past.after(stimulus)
+        self.disk = self.past if self.past.reaction.has_files else None
         messages, failure = self.past.output
         if failure:
             self._fail(failure)

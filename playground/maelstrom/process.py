@@ -37,6 +37,7 @@ from enum import Enum
 from math import inf
 
 from playground.maelstrom.children import spawn
+from playground.maelstrom.directories import NodeDirectory
 from playground.maelstrom.errors import CannotRun, ProcessFailed, excerpt
 from playground.maelstrom.exit_cause import guess_exit_cause
 from playground.maelstrom.usage import Usage
@@ -63,6 +64,9 @@ NEWLINE_LIMIT = SECOND
 
 UNSEEN = re.compile(rb"playground: virtual time does not cover ([ -~]{1,60})\n")
 """The line in which a shim names a way of waiting that it cannot see."""
+
+MISSING_FILE = re.compile(r"(?i)no such file|FileNotFound")
+"""How runtimes report a file that the program may have expected in the user's folder."""
 
 THREADS = "other orders of threads"
 """What virtual time does not cover once a program has started a thread."""
@@ -106,10 +110,11 @@ Stimulus = str | Wait
 class Reaction(Record):
     """What a program did.
 
-    lines     its complete lines on stdout
-    clock     its time afterwards
-    deadline  when it wants to run again
-    failure   how it misbehaved, as a phrase; after a `fatal` failure it no longer runs
+    lines      its complete lines on stdout
+    clock      its time afterwards
+    deadline   when it wants to run again
+    failure    how it misbehaved, as a phrase; after a `fatal` failure it no longer runs
+    has_files  whether its directory holds anything afterwards; only an `InputPath` looks
     """
 
     lines: tuple[str, ...] = ()
@@ -118,20 +123,29 @@ class Reaction(Record):
     deadline: int | None = None
     failure: str = ""
     fatal: bool = False
+    has_files: bool = False
 
 
 class Process:
     """The pipes of a child process.  Subclasses decide when a reaction has ended.
 
-    ids  yields the "id" of each envelope that it reads; None if they have no such key
+    ids        yields the "id" of each envelope that it reads; None if they have no such key
+    directory  where it runs: the one that the node's previous process has left, or a new one
     """
 
     ids: Iterator[int] | None = None
 
     def __init__(
-        self, command: Sequence[str], environment: Mapping[str, str], shared: Sequence[int] = ()
+        self,
+        command: Sequence[str],
+        environment: Mapping[str, str],
+        directory: NodeDirectory | None,
+        shared: Sequence[int] = (),
     ) -> None:
-        self._child = spawn(command, env=environment, pass_fds=shared, stdin=subprocess.PIPE)
+        self.directory = directory or NodeDirectory()
+        cwd = self.directory.path
+        variables = {**environment, "PWD": cwd, "TMPDIR": cwd}
+        self._child = spawn(command, cwd=cwd, env=variables, pass_fds=shared, stdin=subprocess.PIPE)
         streams = self._child.stdin, self._child.stdout, self._child.stderr
         self._streams = [stream for stream in streams if stream]
         self._stdin, self._stdout, self._stderr = (stream.fileno() for stream in self._streams)
@@ -273,6 +287,8 @@ class Process:
         if status < 0:
             how = f"was killed by a signal ({signal.strsignal(-status)})"
         cause = guess_exit_cause(self._get_earlier_log() + self._log.decode(errors="replace"))
+        if MISSING_FILE.search(cause):
+            cause += " (a node starts in an empty directory of its own)"
         return ProcessFailed(f"{how}: {cause}" if cause else how)
 
     def _get_earlier_log(self) -> str:
@@ -300,6 +316,7 @@ class VirtualProcess(Process):
         environment: Mapping[str, str],
         notice: Callable[[str], None],
         threads: float,
+        directory: NodeDirectory | None = None,
     ) -> None:
         self._notice = notice
         self._own_threads = threads
@@ -307,7 +324,9 @@ class VirtualProcess(Process):
         with theirs:
             fd = theirs.fileno()
             try:
-                super().__init__(command, {**environment, "PLAYGROUND_FD": str(fd)}, [fd])
+                super().__init__(
+                    command, {**environment, "PLAYGROUND_FD": str(fd)}, directory, [fd]
+                )
             except CannotRun:
                 self._control.close()
                 raise

@@ -6,6 +6,10 @@ its reactions must equal the remembered ones, or the program is reported as not 
 
 The histories of a node form a tree of `InputPath` objects, with one child for each next input.  A
 live process belongs to exactly one of them, and moves on to the child with each input.
+
+A process has a directory of its own, whose files therefore follow from its history too.  If a node
+crashes with files there, the tree of its next life hangs below the history before the crash.  A
+process for that life takes over the directory of one that has had, or replays, that history.
 """
 
 from __future__ import annotations
@@ -24,6 +28,7 @@ from typing import Any, NamedTuple
 
 from playground import consent
 from playground.maelstrom import runtimes, sources
+from playground.maelstrom.directories import NodeDirectory, anchor_argument
 from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
 from playground.maelstrom.identity import Origin, make_shim_variables
 from playground.maelstrom.messages import JsonMessage, parse_line
@@ -38,6 +43,7 @@ from playground.maelstrom.process import (
 )
 from playground.maelstrom.real_time import RealTimeProcess
 from playground.protocol import Pid
+from playground.values import replace
 
 MAX_PROCESSES = 40
 """Processes that are kept.  Beyond that, the least recently used one is stopped."""
@@ -115,11 +121,14 @@ class Program:
         }
         return _unpickle_program, (self.path, self.arguments, self.workload), state
 
-    def root(self, origin: Origin) -> InputPath:
-        """Return the empty history of one life of a node."""
+    def root(self, origin: Origin, previous: InputPath | None) -> InputPath:
+        """Return the empty history of a life that starts with the files of a `previous` one."""
+        if previous:  # as its child, the new life is forgotten with it
+            empty = InputPath(self, origin, previous, None, "", Reaction())
+            return previous.children.setdefault(origin, empty)
         key = origin, self.sends_ids
         if key not in self._roots:
-            self._roots[key] = InputPath(self, origin, None, "", Reaction())
+            self._roots[key] = InputPath(self, origin, None, None, "", Reaction())
         return self._roots[key]
 
     @contextmanager
@@ -143,30 +152,32 @@ class Program:
         finally:
             self.is_patient = True
 
-    def start(self, origin: Origin) -> Process:
+    def start(self, origin: Origin, directory: NodeDirectory | None) -> Process:
         """Return a new process for one life of a node: a prefetched one, if there is one."""
         self.counts["starts"] += 1
         # Only a node's first life in virtual time is prefetched. A later life may never come again,
         # and in real time a spare's clock would run while it waits.
         if self._spares is None or origin.real_time or origin.life:
-            return self._spawn(origin)
+            return self._spawn(origin, directory)
         process = self._spares.pop(origin, None) or self._spawn(origin)
         self._spares[origin] = self._spawn(origin)
         return process
 
-    def _spawn(self, origin: Origin) -> Process:
+    def _spawn(self, origin: Origin, directory: NodeDirectory | None = None) -> Process:
         shimmed = not origin.real_time
         if shimmed not in self._commands:
             command = runtimes.command_for(self.path, self.language, shimmed, self.workload)
-            self._commands[shimmed] = [*command, *self.arguments]
+            # A bare word, such as the `run` of `deno run`, is not meant as a path.
+            command = [anchor_argument(word) if "/" in word else word for word in command]
+            self._commands[shimmed] = [*command, *map(anchor_argument, self.arguments)]
         variables = make_shim_variables(origin, is_wasi=self.language in ("Go", "WebAssembly"))
         environment = runtimes.make_environment(variables)
         command = self._commands[shimmed]
         threads = OWN_THREADS.get(self.language, 0)
         process = (
-            VirtualProcess(command, environment, self._notice, threads)
+            VirtualProcess(command, environment, self._notice, threads, directory)
             if shimmed
-            else RealTimeProcess(command, environment)
+            else RealTimeProcess(command, environment, directory)
         )
         if self.sends_ids:
             process.ids = count(origin.life * IDS_PER_LIFE + origin.index, ID_STRIDE)
@@ -202,24 +213,29 @@ class ParsedOutput(NamedTuple):
 
 
 class InputPath:
-    """The inputs that a node has had, and its reactions: a path in a tree of histories."""
+    """The inputs that a node has had, and its reactions: a path in a tree of histories.
+
+    previous  the end of the node's previous life, if that has left any files
+    """
 
     def __init__(
         self,
         program: Program,
         origin: Origin,
+        previous: InputPath | None,
         parent: InputPath | None,
         stimulus: Stimulus,
         reaction: Reaction,
     ) -> None:
         self.program = program
         self.origin = origin
+        self.previous = previous
         self.parent = parent
         self.stimulus = stimulus
         self.reaction = reaction
         self.length: int = parent.length + 1 if parent else 0
-        self.children: dict[Stimulus, InputPath] = {}
-        name = f"{parent.digest} {stimulus}" if parent else repr(origin)
+        self.children: dict[Stimulus | Origin, InputPath] = {}  # by next input, or next life
+        name = f"{parent.digest} {stimulus}" if parent else f"{origin!r}{previous or ''}"
         self.digest: str = blake2b(name.encode(), digest_size=8).hexdigest()
 
     def __repr__(self) -> str:
@@ -227,7 +243,7 @@ class InputPath:
 
     def __reduce__(self) -> tuple[Any, ...]:
         steps = [(past.stimulus, past.reaction) for past in self.path()]
-        return _unpickle_past, (self.program, self.origin, steps)
+        return _unpickle_past, (self.program, self.origin, self.previous, steps)
 
     def path(self) -> list[InputPath]:
         """Return the history after each input, oldest first."""
@@ -261,9 +277,12 @@ class InputPath:
         if isinstance(process, RealTimeProcess):
             process.is_patient = self.program.is_patient
         with _close_on_error(process):
-            child = self._add_child(stimulus, process.react(stimulus))
+            reaction = process.react(stimulus)
+            if process.directory.has_files():
+                reaction = replace(reaction, has_files=True)
+            child = self._add_child(stimulus, reaction)
         self.program.counts["inputs"] += 1
-        if not child.reaction.fatal:  # the process is still alive
+        if reaction.has_files or not reaction.fatal:  # a restart needs the files of a dead process
             _processes[child] = process
             if len(_processes) > MAX_PROCESSES:
                 _processes.pop(next(iter(_processes))).close()
@@ -292,7 +311,8 @@ class InputPath:
 
     def _add_child(self, stimulus: Stimulus, reaction: Reaction) -> InputPath:
         if stimulus not in self.children:
-            self.children[stimulus] = InputPath(self.program, self.origin, self, stimulus, reaction)
+            child = InputPath(self.program, self.origin, self.previous, self, stimulus, reaction)
+            self.children[stimulus] = child
         return self.children[stimulus]
 
     def _replay(self) -> Process:
@@ -303,7 +323,8 @@ class InputPath:
                 f"{self.program} runs in real time, so {self.origin.pid} cannot branch off from "
                 "an earlier state; redo to the end of the run, or start again"
             )
-        process = self.program.start(self.origin)
+        directory = self.previous._take_directory() if self.previous else None
+        process = self.program.start(self.origin, directory)
         with _close_on_error(process):
             if self.origin.real_time:
                 _repeat_setup(process, path)
@@ -312,6 +333,12 @@ class InputPath:
                 self.program.counts["replayed"] += 1
                 past._compare(process.react(past.stimulus))
         return process
+
+    def _take_directory(self) -> NodeDirectory:
+        """Kill a process that has had this history, and return what it leaves. Raises CannotRun."""
+        process = _processes.pop(self, None) or self._replay()
+        process.close()
+        return process.directory
 
     def _compare(self, again: Reaction) -> None:
         """Raise CannotRun if a replay has reacted differently to the last input."""
@@ -395,9 +422,12 @@ def _close_on_error(process: Process) -> Iterator[None]:
 
 
 def _unpickle_past(
-    program: Program, origin: Origin, steps: list[tuple[Stimulus, Reaction]]
+    program: Program,
+    origin: Origin,
+    previous: InputPath | None,
+    steps: list[tuple[Stimulus, Reaction]],
 ) -> InputPath:
-    past = program.root(origin)
+    past = program.root(origin, previous)
     for stimulus, reaction in steps:
         past = past._add_child(stimulus, reaction)
     return past

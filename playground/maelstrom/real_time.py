@@ -12,6 +12,7 @@ from contextlib import suppress
 from math import inf
 from time import monotonic
 
+from playground.maelstrom.directories import NodeDirectory
 from playground.maelstrom.errors import ProcessFailed
 from playground.maelstrom.process import (
     LIMITS,
@@ -44,8 +45,13 @@ class RealTimeProcess(Process):
     is_patient  if False, a reaction is whatever the program has printed so far
     """
 
-    def __init__(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
-        super().__init__(command, environment)
+    def __init__(
+        self,
+        command: Sequence[str],
+        environment: Mapping[str, str],
+        directory: NodeDirectory | None,
+    ) -> None:
+        super().__init__(command, environment, directory)
         self._began = monotonic()
         self.is_patient = True
         self.usage = Usage(self._child.pid)

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Literal
 
 from playground.maelstrom import builds, go, rust, scripts, sources
+from playground.maelstrom.directories import anchor_path
 from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.scripts import Shebang
 
@@ -52,6 +53,9 @@ whether it has the packages in its arguments."""
 
 _HIDDEN_VARIABLES = ("PYTHONUNBUFFERED", "PYTHONINSPECT", "PYTHONSTARTUP", "FORCE_COLOR")
 """Variables that would hide a missing flush, or change what a program prints."""
+
+_SEARCH_PATHS = {"PATH", "PYTHONPATH", "NODE_PATH", "RUBYLIB", "CLASSPATH", "LD_LIBRARY_PATH"}
+"""Variables that list folders, which the user may have named from their own working directory."""
 
 
 def language_of(path: Path) -> Language:
@@ -206,4 +210,6 @@ def _native_command(path: Path, shebang: Shebang, workload: str) -> list[str]:
 def make_environment(shim_variables: dict[str, str]) -> dict[str, str]:
     """Return all variables of a program's process."""
     inherited = {name: value for name, value in os.environ.items() if name not in _HIDDEN_VARIABLES}
+    for name in _SEARCH_PATHS & inherited.keys():
+        inherited[name] = os.pathsep.join(map(anchor_path, inherited[name].split(os.pathsep)))
     return inherited | shim_variables | {"PYTHONHASHSEED": "0", "TZ": "UTC"}

@@ -99,8 +99,9 @@ def follow_shebang(path: Path, shebang: Shebang) -> list[str]:
             f"{path.name} needs `{shebang.interpreter}` according to its #! line, "
             "but that is not installed"
         )
-    # The system's reading of the line is the exact one, but it does not find npm's packages.
-    if os.access(path, os.X_OK) and shutil.which(shebang.interpreter):
+    # The system's reading of the line is the exact one, but it does not find npm's packages, or a
+    # relative path from the node's directory.
+    if os.access(path, os.X_OK) and found.startswith("/") and shutil.which(shebang.interpreter):
         return [str(path)]
     return shebang.start(found, *shebang.options, str(path))
 
@@ -114,9 +115,13 @@ def find_typescript_runner(path: Path) -> list[str] | None:
     required = api_call[1].decode() if api_call else ""
     for name in [required.lower()] if required else TYPESCRIPT_RUNNERS:
         if found := find_interpreter(name, path):
-            unconfigured = name == "ts-node" and not sources.find_project(path, "tsconfig.json")
-            defaults = _TS_NODE_DEFAULTS if unconfigured else ()
-            return [found, *TYPESCRIPT_RUNNERS[name], *defaults, str(path)]
+            options = list(TYPESCRIPT_RUNNERS[name])
+            project = sources.find_project(path, "tsconfig.json")
+            if name == "ts-node" and not project:
+                options += _TS_NODE_DEFAULTS
+            if name == "tsx" and project:  # it would look in the node's directory
+                options.append(f"--tsconfig={project / 'tsconfig.json'}")
+            return [found, *options, str(path)]
     if required:
         raise CannotRun(f"{path.name} needs {required}, which is not installed")
     return None

@@ -81,7 +81,8 @@ ASKS_FOR_A_TIMESTAMP = 'if src[0] == "c": send("-".join(["lin", "tso"]), type="t
 
 
 WRONG_ONCE = """
-    if not os.path.exists("once"):
-        open("once", "w").close()
+    once = os.path.join(os.path.dirname(__file__), "once")  # outlasts the run
+    if not os.path.exists(once):
+        open(once, "w").close()
         body["echo"] = "wrong"
 """

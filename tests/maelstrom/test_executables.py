@@ -66,9 +66,9 @@ def test_a_node_that_exits_is_reported_with_its_message():
 
 def test_the_children_of_a_launcher_end_with_their_run():
     launcher = wrap(echo_program())
-    launcher.write_text(launcher.read_text().replace("exec", "sleep 600 & echo $! >child\n"))
+    launcher.write_text(launcher.read_text().replace("exec", "sleep 600 & echo $! >$0.child\n"))
     session = opened(launcher, nodes=1)
-    child = psutil.Process(int(Path("child").read_text()))
+    child = psutil.Process(int(Path("run.child").read_text()))
     assert child.is_running()
     session.protocol.module.program.stop()
     wait_for_end([child])

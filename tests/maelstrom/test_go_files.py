@@ -28,7 +28,7 @@ STOPPED = {
     "rename": 'os.Rename("own", "other")',
     "truncate": "file.Truncate(0)",
     "readdir": 'os.Mkdir("new", 0o700); os.ReadDir("new")',
-    "existing": 'os.Open("main.go")',
+    "existing": 'os.Open("/bin/sh")',
     "dial": 'net.Dial("unix", "missing")',
     "pipe": "os.Pipe()",
     "child": 'exec.Command("true").Run()',
@@ -43,6 +43,8 @@ COVERED = {
     "zone": 'time.LoadLocation("Europe/Paris")',
     "listen": 'net.Listen("unix", "socket")',
 }
+
+OPENS_OR_CREATES = 'os.ReadFile("own"); file, _ := os.Create("own")'
 
 SOURCE = """package main
 import ("encoding/json"; "net"; "os"; "os/exec"; "time")
@@ -83,6 +85,16 @@ def test_only_a_call_that_would_get_a_wrong_result_stops_the_node(program: Path)
         assert ("try --set real_time=true" in str(violations(session))) == (name in STOPPED), name
         assert name in STOPPED or not violations(session)
         session.say("undo 2")
+
+
+def test_a_file_of_the_previous_life_is_not_reported_as_missing(program: Path) -> None:
+    source = program.read_text().replace('file, _ := os.Create("own")', OPENS_OR_CREATES)
+    program.write_text(source)
+    session = opened(program, nodes=1, crashes=True)
+    assert not violations(session)
+    session.say("crash n0")
+    session.say("recover n0")
+    assert "does not cover files" in violations(session)["well_behaved"]
 
 
 def test_it_is_fuzzed_in_real_time(program: Path) -> None:

@@ -85,9 +85,9 @@ def test_nodes_that_answer_each_other_for_ever_are_a_storm() -> None:
 
 def test_a_replay_that_differs_refuses_the_step_and_keeps_the_past() -> None:
     program = echo_program("""
-        with open("count", "a") as file:
+        with open(__file__ + ".count", "a") as file:
             file.write("x")
-        body["echo"] = os.path.getsize("count")
+        body["echo"] = os.path.getsize(file.name)
     """)
     session = opened(program, "echo", *ASK, *ASK, "undo 3", "ask c0 echo echo=other", nodes=1)
     world = session.world
@@ -107,22 +107,23 @@ def test_an_edit_during_a_session_is_not_blamed_on_nondeterminism() -> None:
         session.say("deliver *")
 
 
-def test_no_process_outlives_a_killed_playground() -> None:
+def test_no_process_or_directory_outlives_a_killed_playground() -> None:
     """Not even a program that spins, or its own child."""
     program = echo_program("""
         import subprocess
         subprocess.Popen(["sleep", "600"])
-        with open("spinning", "w"): pass
+        with open(__file__ + ".spins", "w") as file: file.write(os.getcwd())
         while True: pass
     """)
-    os.mkfifo("spinning")
+    os.mkfifo("node.py.spins")
     command = [sys.executable, "-m", "playground", "node", str(program), "-wecho", "--nodes=1"]
     with subprocess.Popen(command, env=environment(), stdout=subprocess.DEVNULL) as playground:
-        Path("spinning").read_text()
+        directory = Path(Path("node.py.spins").read_text())
         children = psutil.Process(playground.pid).children(recursive=True)
         playground.kill()
-    assert len(children) == 3  # the watchdog, the node, and its child
+    assert len(children) == 4  # the watchdog, the cleaner, the node, and its child
     wait_for_end(children)
+    assert not directory.parent.exists()
 
 
 def test_a_silent_program_with_a_timer_is_asked_whether_it_flushes() -> None:

@@ -26,9 +26,9 @@ TIMED_RUN = (
 
 SLOW_STARTS = """
 if body["type"] == "topology":
-    with open("starts", "a") as file:
+    with open(__file__ + ".starts", "a") as file:
         file.write("x")
-    if os.path.getsize("starts") in {slow}:
+    if os.path.getsize(file.name) in {slow}:
         time.sleep(3600)
 answer = dict(messages=[*globals().setdefault("seen", [])]) if body["type"] == "read" else dict()
 globals().setdefault("seen", []).extend([body["message"]] if "message" in body else [])

@@ -9,7 +9,8 @@ module's memory, writes its results there in WASI's layouts, and returns an erro
 for success.  Calls that are not defined here fail with ENOSYS.
 
 There is no disk: what a program writes to a file goes to its log.  A call that a real disk would
-answer differently stops the program, which might otherwise go on to give a wrong answer.
+answer differently stops the program, which might otherwise go on to give a wrong answer.  So that
+this holds after a restart too, each new file leaves an empty one in the node's directory.
 """
 
 import ctypes
@@ -17,6 +18,7 @@ import os
 import random
 import struct
 import sys
+from contextlib import suppress
 from functools import partial, partialmethod
 
 import wasmtime
@@ -28,7 +30,6 @@ PID = int(os.environ.pop("PLAYGROUND_PID"))
 STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
 VERSION = int(os.environ.pop("PLAYGROUND_SHIMS"))
 del os.environ["PLAYGROUND_UPTIME"]  # saved runs did not have it
-os.environ["PWD"] = os.getcwd()  # Go resolves relative paths by it, and only a shell keeps it true
 
 ARGUMENTS = [b"node", *map(os.fsencode, sys.argv[2:])]
 # The number of the control socket varies, and nothing that a program sees may.
@@ -93,6 +94,13 @@ def fail(name, *args):
     return ENOSYS
 
 
+def leave_trace(path, create):
+    """Create a real file or folder for the node's next life to find, but only in its directory."""
+    if path.startswith(os.getcwdb() + b"/"):
+        with suppress(OSError):  # it exists, or a real disk would have refused it
+            create(path)
+
+
 def find_deadline(start, nanos):
     """Return when a timeout ends, rounded up to a microsecond.  One of 0 is due at any time."""
     return start + (nanos + 999) // 1000 if nanos else 0
@@ -108,7 +116,7 @@ class Wasi:
         self.taken = 0  # those that the program has read
         self.paths = {}  # of the files that it has created, by descriptor
         self.folders = set()  # the paths of the folders that it has created
-        self.written = set()  # the paths of the files that it has written to
+        self.written = set()  # the paths of those files that may not be empty
         self.random = random.Random(SEED)
 
     def address(self, offset, length):
@@ -205,12 +213,17 @@ class Wasi:
             self.require_missing(path)
         if not flags & CREATE:
             return ENOENT
+        if path not in self.paths.values() and os.path.exists(path):
+            self.written.add(path)
+        leave_trace(path, lambda file: open(file, "x").close())
         fd = ROOT + 1 + len(self.paths)
         self.paths[fd] = path
         return self.pack("<I", result, fd)
 
     def path_create_directory(self, _fd, name, length):
-        self.folders.add(self.read_path(name, length))
+        path = self.read_path(name, length)
+        self.folders.add(path)
+        leave_trace(path, os.mkdir)
 
     def succeed(self, *_):
         pass
@@ -229,7 +242,7 @@ class Wasi:
 
     def fd_read(self, fd, vectors, _count, result):
         """Read stdin into the first buffer, without blocking.  A new file is empty."""
-        if (path := self.paths.get(fd)) and (path in self.written or os.path.exists(path)):
+        if self.paths.get(fd) in self.written:
             stop(b"files")
         if fd == 0 and self.taken == self.input_length:
             return EAGAIN

@@ -41,10 +41,12 @@ class Hosts:
         self._processes: dict[Pid, Process] = {}
 
     def start(self, node: Node, life: int) -> None:
-        """Start a node's process, in place of any earlier one."""
-        if node.pid in self._processes:
-            self._processes.pop(node.pid).close()
-        self._processes[node.pid] = node.program.start(node.make_origin(life))
+        """Start a node's process, in place of any earlier one and in its directory."""
+        directory = None
+        if earlier := self._processes.pop(node.pid, None):
+            earlier.close()
+            directory = earlier.directory
+        self._processes[node.pid] = node.program.start(node.make_origin(life), directory)
 
     def react(self, pid: Pid, stimulus: Stimulus) -> Reaction:
         raise NotImplementedError

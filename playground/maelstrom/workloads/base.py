@@ -25,7 +25,7 @@ RequestAdapter = Callable[[Request, History], Request | None]
 It is given the operations so far, and may be spared those that it has seen complete."""
 
 DEFAULT_ASSUMPTIONS = frozenset[Assumption]({*TRUST, "crash bound"})
-"""Programs have no disk, so no property is expected to survive a crash that the model excludes."""
+"""A program need not use files, so no property has to survive a crash that the model excludes."""
 
 
 UPDATE_SHARE = 0.8

@@ -108,8 +108,6 @@ def _list_notes(subject: Subject) -> Iterator[str]:
     wait = subject.program.uncovered_wait
     if wait and subject.real_time:
         yield f"It ran in real time, because virtual time does not cover {wait}."
-        if wait == "files":
-            yield "Each run finds the files that earlier runs have left, which can make it fail."
     elif wait:
         yield f"Virtual time does not cover {wait}; also try --set real_time=true."
     if not subject.program.sends_ids:

@@ -43,8 +43,8 @@ class TrialPool:
         allowed = open_files // FILES_PER_PROCESS if open_files > 0 else MAX_PROCESSES
         processes = min(jobs * PROCESSES_PER_JOB, allowed)
         fitting = max(min(jobs * RUNS_PER_JOB, processes // len(nodes)), 1)
-        # Runs at the same time would share a program's files and ports.
-        is_exclusive = nodes[0].program.uncovered_wait.startswith(("files", "socket"))
+        # Runs at the same time would share a program's ports.
+        is_exclusive = nodes[0].program.uncovered_wait.startswith("socket")
         self.width = fitting if nodes[0].real_time and not is_exclusive else 1
         self.busiest = 1
         self._running: dict[Future[TrialResult], TimedTrial] = {}
