@@ -240,7 +240,7 @@ def _resolve_program(
     if given.bin:  # Maelstrom's defaults apply
         if nodes is None and "nodes" not in settings:
             nodes = maelstrom.DEFAULT_NODES
-        if not given.nemesis and "loss" not in settings:
+        if "partition" not in given.list_faults() and "loss" not in settings:
             sets = [*sets, "loss=false"]
     node_count = settings.get("nodes") if nodes is None else nodes
     if not isinstance(node_count, int):  # it is missing, or setup() will refuse it

@@ -8,7 +8,7 @@ from math import isfinite
 from typing import TYPE_CHECKING, Annotated
 
 from playground.cli.options import option
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, describe_unknown
 
 if TYPE_CHECKING:
     from playground.maelstrom.timed.schedule import Load
@@ -20,6 +20,8 @@ DEFAULT_NODES = 5
 MAX_REQUESTS = 200_000
 MAX_SECONDS = 3_600
 """The limits of a timed run, which bound the history that has to be kept and checked."""
+
+NEMESIS_SETTINGS = {"partition": "loss=true", "kill": "crashes=true"}
 
 
 Bin = Annotated[
@@ -52,7 +54,9 @@ Availability = Annotated[
 Topology = Annotated[
     str, option("--topology NAME", "For broadcast: grid, line, total, or tree2 to tree4.")
 ]
-Nemesis = Annotated[str, option("--nemesis partition", "Partition the nodes at times.")]
+Nemesis = Annotated[
+    str, option("--nemesis FAULTS", "Inject partition, kill (with a restart), or partition,kill.")
+]
 ConsistencyModels = Annotated[
     str, option("--consistency-models MODELS", "For txn-rw-register, such as read-committed.")
 ]
@@ -89,13 +93,19 @@ class MaelstromOptions:
         except ValueError as error:
             raise BadInput(str(error)) from None
 
+    def list_faults(self) -> list[str]:
+        named = list(map(str.strip, self.nemesis.split(","))) if self.nemesis else []
+        for fault in named:
+            if fault == "pause":
+                raise BadInput("--nemesis pause is not supported; choose from partition, kill")
+            if fault not in NEMESIS_SETTINGS:
+                raise BadInput(describe_unknown("nemesis", fault, NEMESIS_SETTINGS))
+        return [fault for fault in NEMESIS_SETTINGS if fault in named]
+
     def list_settings(self, nodes: int) -> list[str]:
         """Return the options as settings of the program's set-up, such as "loss=true"."""
-        if self.nemesis and set(map(str.strip, self.nemesis.split(","))) != {"partition"}:
-            raise BadInput(f"the only --nemesis is partition, not {self.nemesis!r}")
         settings = [f"topology={self.topology}"] if self.topology else []
-        if self.nemesis:
-            settings.append("loss=true")
+        settings += (NEMESIS_SETTINGS[fault] for fault in self.list_faults())
         if (clients := self._count_clients(nodes)) > nodes:
             settings.append(f"clients={clients}")
         return settings

@@ -122,6 +122,19 @@ def test_every_partition_separates_some_nodes_and_the_first_outlasts_a_timeout(s
         assert any(partition.separates(*pair) for pair in combinations(nodes, 2))
 
 
+@pytest.mark.parametrize(
+    ("nemesis", "has_partitions"), [("kill", False), ("partition, kill,kill", True)]
+)
+@pytest.mark.parametrize("seed", range(3))
+def test_the_nemesis_kill_restarts_a_node_in_every_timed_run(cli, nemesis, has_partitions, seed):
+    echo_program("assert time.monotonic() < 3600, 'restarted'")
+    options = "--time=0", "--time-limit=1", "--node-count=2", f"--seed={seed}"
+    ran = cli("fuzz", "-wecho", "--bin=node.py", *options, "--nemesis", nemesis)
+    saved = Path("node_failure.toml").read_text()
+    assert ran.status == 1 and "AssertionError: restarted" in ran.out
+    assert "crashes = true" in saved and ("loss = false" not in saved) == has_partitions
+
+
 def test_a_tree_has_the_fan_out_of_its_name():
     tree = neighbours(tuple(f"n{i}" for i in range(7)), "tree4")
     assert (tree["n0"], tree["n1"]) == (("n1", "n2", "n3", "n4"), ("n0", "n5", "n6"))
@@ -137,7 +150,8 @@ def test_a_tree_has_the_fan_out_of_its_name():
         ("--concurrency=two", "one like 2n"),
         ("--concurrency=50n", "at most 99 clients"),
         ("--availability=2", "total, or a share"),
-        ("--nemesis=kill", "the only --nemesis is partition"),
+        ("--nemesis=kill,pause", "--nemesis pause is not supported"),
+        ("--nemesis=kil", "unknown nemesis 'kil'"),
         ("--topology=ring", "tree4"),
         ("--consistency-models=read-committed", "has no consistency models"),
         ("--log-stderr", "enter on a node lists its log"),
