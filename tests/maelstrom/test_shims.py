@@ -21,6 +21,7 @@ import pytest
 from playground.maelstrom import runtimes
 from playground.maelstrom.identity import SHIMS_VERSION, Origin, make_shim_variables
 from playground.maelstrom.process import VirtualProcess, Wait
+from playground.text.errors import BadInput
 from tests.maelstrom.programs import echo_program, opened, violations
 from tests.maelstrom.runtimes import GO, NODE, RUBY
 
@@ -129,6 +130,37 @@ def test_python_lives_on_in_its_other_threads(ending: str) -> None:
     serve = f"threading.Thread(target=exec, args=[{program.read_text()!r}, {{}}]).start()"
     program.write_text(f"import sys, threading\n{serve}\n{ending}")
     assert violations(opened(program, "echo", "ask c0 echo echo=1", "finish", nodes=1)) == {}
+
+
+@pytest.mark.parametrize("clock", ["process_time", "thread_time"])
+def test_processor_time_is_virtual_in_python(clock: str) -> None:
+    check = f"""
+        assert 0 < time.{clock}() - time.monotonic() + 1e-5 < 1e-4
+        assert 0 < time.{clock}_ns() - time.monotonic_ns() + 1e4 < 1e5
+    """
+    session = opened(echo_program(check), "echo", "ask c0 echo echo=1", "finish", nodes=1)
+    assert violations(session) == {}
+
+
+def test_a_thread_inherits_the_context_if_python_is_told_so(monkeypatch) -> None:
+    monkeypatch.setenv("PYTHON_THREAD_INHERIT_CONTEXT", "1")
+    seen = observe_with_shim("probes.py", "the context of a thread", make_environment("probes.py"))
+    assert seen == ["given", "given"]
+
+
+def test_the_workers_of_an_executor_end_with_the_main_thread() -> None:
+    program = echo_program()
+    program.write_text(
+        "import concurrent.futures as f\npool = f.ThreadPoolExecutor()\npool.submit(int)"
+    )
+    with pytest.raises(BadInput, match="exited with status 0"):
+        opened(program, nodes=1)
+
+
+def test_a_child_of_multiprocessing_is_reported() -> None:
+    program = echo_program("import multiprocessing as m; m.get_context('spawn').Lock()")
+    session = opened(program, "echo", "ask c0 echo echo=1", "finish", nodes=1)
+    assert "fork_exec" in session.protocol.module.program.uncovered_wait
 
 
 def test_python_with_u_need_not_flush_bytes() -> None:

@@ -46,8 +46,9 @@ FOREVER_SECONDS = 10**9
 """A timeout of this length stands for none, and sets no deadline."""
 
 UNSEEN_EVENTS = {"os.fork", "os.posix_spawn", "subprocess.Popen", "socket.bind", "socket.connect"}
+UNSEEN_EVENTS |= {"_posixsubprocess.fork_exec"}  # how multiprocessing spawns
 UNSEEN_FUNCTIONS = {"alarm", "setitimer", "timerfd_create", "times", "start_new_thread"}
-UNSEEN_FUNCTIONS |= {"poll", "epoll", "kqueue"}
+UNSEEN_FUNCTIONS |= {"start_joinable_thread", "poll", "epoll", "kqueue"}
 """After these audit events and calls, a program may wait for something in real time."""
 
 real_select = select.select
@@ -116,7 +117,7 @@ class Scheduler:
         deadline = None
         if seconds is not None and seconds < FOREVER_SECONDS:
             # Readings may be ahead of `now`. Rounding up keeps the wait from seeming too short.
-            deadline = max(self.now, self.last_reading) + int(seconds * 1e6) + 1
+            deadline = max(self.now, self.last_reading) + int(float(seconds) * 1e6) + 1
         gate = self.enqueue(is_ready, deadline)
         self.pass_turn()
         gate.acquire()
@@ -247,12 +248,19 @@ def patch_io():
         # asyncio polls whenever it has more work to do, which is not a busy loop.
         return virtual_select(readers, writers, errors, timeout, "asyncio" not in sys.modules)
 
+    def readinto(fd, buffer, /):
+        if fd == 0 and len(buffer) > 0:
+            await_input()
+        return os.readv(fd, [buffer])
+
     stdin = io.TextIOWrapper(io.BufferedReader(Stdin()), "utf-8", sys.stdin.errors)
     stdin.mode = "r"
     stdout.mode = "w"
     sys.stdin = sys.__stdin__ = stdin
     sys.stdout = sys.__stdout__ = stdout
     replace(os, "read", virtual_read)
+    if hasattr(os, "readinto"):  # since Python 3.14
+        replace(os, "readinto", readinto)
     replace(select, "select", virtual_select)
     selectors.SelectSelector._select = staticmethod(selector_select)
     selectors.DefaultSelector = selectors.SelectSelector
@@ -277,8 +285,8 @@ def patch_clocks():
         return ((EPOCH if clock in wall_clocks else UPTIME) + scheduler.read_clock()) * 1000
 
     replace_clock("time", EPOCH)
-    replace_clock("monotonic", UPTIME)
-    replace_clock("perf_counter", UPTIME)
+    for name in ("monotonic", "perf_counter", "process_time", "thread_time"):
+        replace_clock(name, UPTIME)
     replace(time, "clock_gettime_ns", clock_gettime_ns)
     replace(time, "clock_gettime", lambda clock, /: clock_gettime_ns(clock) / 1e9)
     replace(time, "sleep", sleep)
@@ -307,9 +315,14 @@ def patch_calendar():
     def utcnow(cls):
         return now(cls, datetime.UTC).replace(tzinfo=None)
 
-    # The type is changed in place: a subclass would fail `isinstance`, pickle, and libraries in C.
+    def today(cls):
+        return cls.fromtimestamp(read_time())
+
+    # The types are changed in place: a subclass would fail `isinstance`, pickle and C libraries.
     [members] = gc.get_referents(vars(datetime.datetime))  # the dict behind the read-only view
     members.update(now=classmethod(now), utcnow=classmethod(utcnow))
+    [members] = gc.get_referents(vars(datetime.date))
+    members.update(today=classmethod(today))
     clear_caches = getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache
     clear_caches()  # they may still hold the old methods
     # None makes the import of a C module fail, so that its pure Python fallback is used.
@@ -383,12 +396,10 @@ running = []  # the threads that are alive, the main one first
 def patch_threads():
     import threading
 
-    def start(thread):
-        if not thread._initialized:
-            raise RuntimeError("thread.__init__() not called")
-        if thread._started.is_set():
-            raise RuntimeError("threads can only be started once")
-        thread._started.set()
+    def launch(bootstrap, *_, **__):
+        """Stand in for the call with which `Thread.start` creates the system's thread."""
+        thread = bootstrap.__self__
+        thread._started.set()  # or `start` would wait for that, and lose its turn
         running.append(thread)
         scheduler.is_threaded = True
         # The new thread registers its id at once, but then waits for its turn.
@@ -400,16 +411,12 @@ def patch_threads():
     def run(thread, registered, gate):
         thread._ident = _thread.get_ident()
         thread._native_id = _thread.get_native_id()
-        threading._active[thread._ident] = thread
         registered.release()
         gate.acquire()
         try:
-            thread.run()
-        except BaseException:  # noqa: BLE001 - Python reports it and goes on, too
-            thread._invoke_excepthook(thread)
+            thread._bootstrap()  # Python's own, which applies the thread's context and the hooks
         finally:
             running.remove(thread)
-            del threading._active[thread._ident]
             scheduler.pass_turn()
 
     def join(thread, timeout=None):
@@ -423,7 +430,8 @@ def patch_threads():
     threading.Lock = threading._allocate_lock = Lock
     threading.RLock = threading._PyRLock
     threading._time = time.monotonic
-    threading.Thread.start = start
+    threading._start_joinable_thread = launch
+    threading._start_new_thread = launch  # its name before Python 3.13
     threading.Thread.join = join
     threading.Thread.is_alive = lambda thread: thread in running
     sys.modules["_queue"] = None  # its SimpleQueue blocks on a real lock
@@ -487,7 +495,11 @@ def report_exit(exit):
 def shut_down():
     """Wait for the other threads, as Python does when the main thread has ended."""
     import atexit
+    import threading
 
+    threading._SHUTTING_DOWN = True
+    for end_workers in reversed(threading._threading_atexits):  # of concurrent.futures
+        end_workers()
     del running[0]
     scheduler.wait(lambda: all(thread.daemon for thread in running))
     atexit._run_exitfuncs()

@@ -4,6 +4,7 @@
 
 import _thread
 import asyncio
+import contextvars
 import copy
 import datetime as dt
 import json
@@ -20,6 +21,9 @@ import sys
 import threading
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
+from fractions import Fraction
 
 PROBES = {}
 
@@ -129,6 +133,26 @@ def _():
     ]
 
 
+@probe("date.today")
+def _():
+    child = type("Child", (dt.date,), {})
+    days = [each.today() - dt.datetime.now().date() for each in (dt.date, child)]
+    kinds = [type(each.today()).__name__ for each in (dt.date, child, dt.datetime)]
+    return [[abs(each.days) <= 1 for each in days], kinds, attempt(dt.date.today, 1)]
+
+
+@probe("durations that are no floats")
+def _():
+    if sys.version_info < (3, 15):  # noqa: UP036 - it refuses them, and the shim is lenient
+        return []
+    lock = threading.Lock()
+    lock.acquire()
+    return [
+        [time.sleep(each), lock.acquire(timeout=each), select.select([], [], [], each)]
+        for each in (Decimal("0.001"), Fraction(1, 1000))
+    ]
+
+
 @probe("datetime.utcnow")
 def _():
     os.environ["TZ"] = "EAST-5"
@@ -188,6 +212,13 @@ probe("os.kill")(lambda: attempt_each(os.kill, [os.getpid(), 0], ["x", 0], [os.g
 def _():
     errors = attempt_each(os.read, [0, -1], [999, 1], [0])
     return [errors, [repr(os.read(0, count)) for count in (0, 2, 100, 0)]]
+
+
+@probe("os.readinto of stdin")
+def _():
+    buffer = bytearray(3)
+    errors = attempt_each(os.readinto, [999, buffer], [0])
+    return [errors, os.readinto(0, bytearray()), os.readinto(0, buffer), buffer.decode()]
 
 
 @probe("sys.stdin")
@@ -262,6 +293,34 @@ def _():
     threading.excepthook = threading.__excepthook__
     start(sys.exit).join()
     return [known, hooked, attempt(thread.start)]
+
+
+@probe("the context of a thread")
+def _():
+    variable, seen = contextvars.ContextVar("variable", default="unset"), []
+    variable.set("given")
+    for context in (contextvars.copy_context(), None):
+        thread = threading.Thread(target=lambda: seen.append(variable.get()), context=context)
+        thread.start()
+        thread.join()
+    return seen
+
+
+@probe("the hooks of a thread")
+def _():
+    traced, profiled = set(), set()
+    threading.settrace(lambda frame, *_: traced.add(frame.f_code.co_name))
+    threading.setprofile(lambda frame, *_: profiled.add(frame.f_code.co_name))
+    start(attempt, int).join()
+    return ["attempt" in traced, "attempt" in profiled]
+
+
+@probe("ThreadPoolExecutor")
+def _():
+    with ThreadPoolExecutor(2) as pool:
+        late = attempt(pool.submit(time.sleep, 0.5).result, 0.001)
+        slept = list(pool.map(time.sleep, [0.001] * 3, buffersize=1))
+    return [late, slept, asyncio.run(asyncio.to_thread(int, "1"))]
 
 
 @probe("Thread.join")
