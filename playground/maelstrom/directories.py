@@ -19,14 +19,14 @@ _CLEANER = """trap '' HUP INT TERM; read line; rm -rf "$0" || { sleep 1; rm -rf 
 
 
 class NodeDirectory:
-    """A new, empty directory, which is removed once nothing refers to it. Raises CannotRun."""
+    """A new, empty directory, which is removed at the latest as garbage. Raises CannotRun."""
 
     def __init__(self) -> None:
         try:
             self.path = mkdtemp(prefix="", dir=_make_parent())
         except OSError as error:
             raise CannotRun(f"a node's directory cannot be created: {error}") from None
-        weakref.finalize(self, shutil.rmtree, self.path, ignore_errors=True)
+        self.remove = weakref.finalize(self, shutil.rmtree, self.path, ignore_errors=True)
 
     def has_files(self) -> bool:
         try:

@@ -65,7 +65,7 @@ NEWLINE_LIMIT = SECOND
 UNSEEN = re.compile(rb"playground: virtual time does not cover ([ -~]{1,60})\n")
 """The line in which a shim names a way of waiting that it cannot see."""
 
-MISSING_FILE = re.compile(r"(?i)no such file|FileNotFound")
+MISSING_FILE = re.compile(r"(?i)(no|cannot load) such file|FileNotFound")
 """How runtimes report a file that the program may have expected in the user's folder."""
 
 THREADS = "other orders of threads"
@@ -181,7 +181,7 @@ class Process:
             failure = str(error)
             fatal = True
             self._deadline = None
-            self.close()
+            self.kill()
         *lines, unfinished_line = self._output.split(b"\n")
         self._output = unfinished_line
         if not self._lacks_newline():
@@ -296,6 +296,11 @@ class Process:
         return ""
 
     def close(self) -> None:
+        self.kill()
+        self.directory.remove()
+
+    def kill(self) -> None:
+        """End the process, but keep its directory for the node's next one."""
         self._child.kill()
         self._child.wait()
         for stream in self._streams:
@@ -427,6 +432,6 @@ class VirtualProcess(Process):
                 "try --set real_time=true"
             )
 
-    def close(self) -> None:
-        super().close()
+    def kill(self) -> None:
+        super().kill()
         self._control.close()

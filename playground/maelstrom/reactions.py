@@ -337,7 +337,7 @@ class InputPath:
     def _take_directory(self) -> NodeDirectory:
         """Kill a process that has had this history, and return what it leaves. Raises CannotRun."""
         process = _processes.pop(self, None) or self._replay()
-        process.close()
+        process.kill()
         return process.directory
 
     def _compare(self, again: Reaction) -> None:

@@ -90,7 +90,7 @@ class RealTimeProcess(Process):
             self._read(self._stderr)
         return self._stdout in ready
 
-    def close(self) -> None:
+    def kill(self) -> None:
         """Also end what a launcher script has started, or each run would leave that behind."""
         import psutil  # most sessions never get here
 
@@ -98,7 +98,7 @@ class RealTimeProcess(Process):
         if self._child.poll() is None:
             with suppress(psutil.Error):
                 descendants = psutil.Process(self._child.pid).children(recursive=True)
-        super().close()
+        super().kill()
         for each in descendants:
             with suppress(psutil.Error):
                 each.kill()

@@ -24,7 +24,8 @@ def write_executable(name: str, text: str) -> Path:
 def install(monkeypatch: pytest.MonkeyPatch, *names: str) -> None:
     """Replace the PATH with commands that record their command line and then serve echoes."""
     monkeypatch.setenv("PATH", str(Path("bin").resolve()))
-    script = f"#!/bin/sh\necho \"${{0##*/}} $*\" >ran\nexec '{sys.executable}' '{echo_program()}'\n"
+    record = f"echo \"${{0##*/}} $*\" >'{Path.cwd()}/ran'"
+    script = f"#!/bin/sh\n{record}\nexec '{sys.executable}' '{echo_program()}'\n"
     for name in names:
         write_executable(name if "/" in name else f"bin/{name}", script)
 
@@ -94,6 +95,14 @@ def test_typescript_gets_a_runner_that_suits_it(
     Path("library.ts").write_text(library)
     opened(Path("a.ts").resolve(), nodes=1)
     assert Path("ran").read_text().split()[0] == chosen
+
+
+def test_tsx_is_given_the_configuration_of_the_project(monkeypatch: pytest.MonkeyPatch) -> None:
+    install(monkeypatch, "tsx")
+    Path("a.ts").touch()
+    Path("tsconfig.json").touch()
+    opened(Path("a.ts").resolve(), nodes=1)
+    assert f"--tsconfig={Path.cwd()}/tsconfig.json" in Path("ran").read_text()
 
 
 @pytest.mark.parametrize(

@@ -44,7 +44,7 @@ class Hosts:
         """Start a node's process, in place of any earlier one and in its directory."""
         directory = None
         if earlier := self._processes.pop(node.pid, None):
-            earlier.close()
+            earlier.kill()
             directory = earlier.directory
         self._processes[node.pid] = node.program.start(node.make_origin(life), directory)
 

@@ -185,8 +185,8 @@ def _draw_faults(
             faults.append(
                 TimedInput(at, TimedPartition() if index % 2 else _draw_partition(random, nodes))
             )
-    for _ in range(restarts):
-        faults.append(TimedInput(random.randrange(end + 1), Restart(random.choice(nodes))))
+    times = [random.randrange(end + 1) for _ in range(restarts)]
+    faults += (TimedInput(at, Restart(random.choice(nodes))) for at in times)
     return sorted(faults, key=lambda event: event.at)
 
 

@@ -143,7 +143,7 @@ def _():
 
 @probe("durations that are no floats")
 def _():
-    if sys.version_info < (3, 15):  # noqa: UP036 - it refuses them, and the shim is lenient
+    if sys.version_info < (3, 15):  # it refuses them, and the shim is lenient
         return []
     lock = threading.Lock()
     lock.acquire()
