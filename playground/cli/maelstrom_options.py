@@ -8,7 +8,7 @@ from math import isfinite
 from typing import TYPE_CHECKING, Annotated
 
 from playground.cli.options import option
-from playground.text.errors import BadInput, describe_unknown
+from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
     from playground.maelstrom.timed.schedule import Load
@@ -96,10 +96,8 @@ class MaelstromOptions:
     def list_faults(self) -> list[str]:
         named = list(map(str.strip, self.nemesis.split(","))) if self.nemesis else []
         for fault in named:
-            if fault == "pause":
-                raise BadInput("--nemesis pause is not supported; choose from partition, kill")
             if fault not in NEMESIS_SETTINGS:
-                raise BadInput(describe_unknown("nemesis", fault, NEMESIS_SETTINGS))
+                raise BadInput(f"--nemesis {fault!r} is not supported; choose from partition, kill")
         return [fault for fault in NEMESIS_SETTINGS if fault in named]
 
     def list_settings(self, nodes: int) -> list[str]:

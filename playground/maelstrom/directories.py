@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 import atexit
-import os
-import shutil
-import weakref
 from functools import cache
 from pathlib import Path
 from subprocess import DEVNULL, PIPE, Popen
@@ -18,26 +15,17 @@ from playground.maelstrom.errors import CannotRun
 _CLEANER = """trap '' HUP INT TERM; read line; rm -rf "$0" || { sleep 1; rm -rf "$0"; }"""
 
 
-class NodeDirectory:
-    """A new, empty directory, which is removed at the latest as garbage. Raises CannotRun."""
-
-    def __init__(self) -> None:
-        try:
-            self.path = mkdtemp(prefix="", dir=_make_parent())
-        except OSError as error:
-            raise CannotRun(f"a node's directory cannot be created: {error}") from None
-        self.remove = weakref.finalize(self, shutil.rmtree, self.path, ignore_errors=True)
-
-    def has_files(self) -> bool:
-        try:
-            return bool(os.listdir(self.path))  # noqa: PTH208 - faster, and each step calls it
-        except OSError:  # the program has removed it
-            return False
+def make_directory() -> Path:
+    """Return a new directory, which is gone at the latest with this process. Raises CannotRun."""
+    try:
+        return Path(mkdtemp(prefix="", dir=_make_parent()))
+    except OSError as error:
+        raise CannotRun(f"a node's directory cannot be created: {error}") from None
 
 
 @cache
-def _make_parent() -> str:
-    parent = os.path.realpath(mkdtemp(prefix="playground-"))
+def _make_parent() -> Path:
+    parent = Path(mkdtemp(prefix="playground-")).resolve()
     command = "/bin/sh", "-c", _CLEANER, parent
     cleaner = Popen(command, stdin=PIPE, stdout=DEVNULL, stderr=DEVNULL, process_group=0)
     atexit.register(cleaner.communicate)

@@ -27,6 +27,7 @@ import json
 import os
 import re
 import select
+import shutil
 import signal
 import socket
 import subprocess
@@ -35,9 +36,10 @@ from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
 from math import inf
+from pathlib import Path
 
 from playground.maelstrom.children import spawn
-from playground.maelstrom.directories import NodeDirectory
+from playground.maelstrom.directories import make_directory
 from playground.maelstrom.errors import CannotRun, ProcessFailed, excerpt
 from playground.maelstrom.exit_cause import guess_exit_cause
 from playground.maelstrom.usage import Usage
@@ -139,11 +141,11 @@ class Process:
         self,
         command: Sequence[str],
         environment: Mapping[str, str],
-        directory: NodeDirectory | None,
+        directory: Path | None,
         shared: Sequence[int] = (),
     ) -> None:
-        self.directory = directory or NodeDirectory()
-        cwd = self.directory.path
+        self.directory = directory or make_directory()
+        cwd = str(self.directory)
         variables = {**environment, "PWD": cwd, "TMPDIR": cwd}
         self._child = spawn(command, cwd=cwd, env=variables, pass_fds=shared, stdin=subprocess.PIPE)
         streams = self._child.stdin, self._child.stdout, self._child.stderr
@@ -297,7 +299,7 @@ class Process:
 
     def close(self) -> None:
         self.kill()
-        self.directory.remove()
+        shutil.rmtree(self.directory, ignore_errors=True)
 
     def kill(self) -> None:
         """End the process, but keep its directory for the node's next one."""
@@ -321,7 +323,7 @@ class VirtualProcess(Process):
         environment: Mapping[str, str],
         notice: Callable[[str], None],
         threads: float,
-        directory: NodeDirectory | None = None,
+        directory: Path | None = None,
     ) -> None:
         self._notice = notice
         self._own_threads = threads

@@ -28,7 +28,7 @@ from typing import Any, NamedTuple
 
 from playground import consent
 from playground.maelstrom import runtimes, sources
-from playground.maelstrom.directories import NodeDirectory, anchor_argument
+from playground.maelstrom.directories import anchor_argument
 from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
 from playground.maelstrom.identity import Origin, make_shim_variables
 from playground.maelstrom.messages import JsonMessage, parse_line
@@ -152,7 +152,7 @@ class Program:
         finally:
             self.is_patient = True
 
-    def start(self, origin: Origin, directory: NodeDirectory | None) -> Process:
+    def start(self, origin: Origin, directory: Path | None) -> Process:
         """Return a new process for one life of a node: a prefetched one, if there is one."""
         self.counts["starts"] += 1
         # Only a node's first life in virtual time is prefetched. A later life may never come again,
@@ -163,7 +163,7 @@ class Program:
         self._spares[origin] = self._spawn(origin)
         return process
 
-    def _spawn(self, origin: Origin, directory: NodeDirectory | None = None) -> Process:
+    def _spawn(self, origin: Origin, directory: Path | None = None) -> Process:
         shimmed = not origin.real_time
         if shimmed not in self._commands:
             command = runtimes.command_for(self.path, self.language, shimmed, self.workload)
@@ -278,14 +278,13 @@ class InputPath:
             process.is_patient = self.program.is_patient
         with _close_on_error(process):
             reaction = process.react(stimulus)
-            if process.directory.has_files():
+            if any(process.directory.glob("*")):
                 reaction = replace(reaction, has_files=True)
             child = self._add_child(stimulus, reaction)
         self.program.counts["inputs"] += 1
-        if reaction.has_files or not reaction.fatal:  # a restart needs the files of a dead process
-            _processes[child] = process
-            if len(_processes) > MAX_PROCESSES:
-                _processes.pop(next(iter(_processes))).close()
+        _processes[child] = process  # even if it has ended, since a restart needs its files
+        if len(_processes) > MAX_PROCESSES:
+            _processes.pop(next(iter(_processes))).close()
         return child
 
     def has_news(self) -> bool:
@@ -334,7 +333,7 @@ class InputPath:
                 past._compare(process.react(past.stimulus))
         return process
 
-    def _take_directory(self) -> NodeDirectory:
+    def _take_directory(self) -> Path:
         """Kill a process that has had this history, and return what it leaves. Raises CannotRun."""
         process = _processes.pop(self, None) or self._replay()
         process.kill()

@@ -10,9 +10,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from math import inf
+from pathlib import Path
 from time import monotonic
 
-from playground.maelstrom.directories import NodeDirectory
 from playground.maelstrom.errors import ProcessFailed
 from playground.maelstrom.process import (
     LIMITS,
@@ -49,7 +49,7 @@ class RealTimeProcess(Process):
         self,
         command: Sequence[str],
         environment: Mapping[str, str],
-        directory: NodeDirectory | None,
+        directory: Path | None,
     ) -> None:
         super().__init__(command, environment, directory)
         self._began = monotonic()

@@ -60,6 +60,13 @@ def test_files_belong_to_one_node_and_outlast_its_restarts(real_time: bool) -> N
     assert not Path("log").exists()
 
 
+def test_a_hidden_file_outlasts_a_restart_too() -> None:
+    session = opened(echo_program(KEEPS_A_LOG.replace('"log"', '".log"')), nodes=1, crashes=True)
+    append(session, "a")
+    restart(session)
+    assert append(session, "b") == "ab"
+
+
 def test_amnesia_empties_the_directory() -> None:
     session = opened(echo_program(KEEPS_A_LOG), nodes=1, crashes=True)
     append(session, "a")

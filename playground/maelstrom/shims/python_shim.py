@@ -248,19 +248,12 @@ def patch_io():
         # asyncio polls whenever it has more work to do, which is not a busy loop.
         return virtual_select(readers, writers, errors, timeout, "asyncio" not in sys.modules)
 
-    def readinto(fd, buffer, /):
-        if fd == 0 and len(buffer) > 0:
-            await_input()
-        return os.readv(fd, [buffer])
-
     stdin = io.TextIOWrapper(io.BufferedReader(Stdin()), "utf-8", sys.stdin.errors)
     stdin.mode = "r"
     stdout.mode = "w"
     sys.stdin = sys.__stdin__ = stdin
     sys.stdout = sys.__stdout__ = stdout
     replace(os, "read", virtual_read)
-    if hasattr(os, "readinto"):  # since Python 3.14
-        replace(os, "readinto", readinto)
     replace(select, "select", virtual_select)
     selectors.SelectSelector._select = staticmethod(selector_select)
     selectors.DefaultSelector = selectors.SelectSelector

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from heapq import merge
-from math import ceil
 from random import Random
 from typing import NamedTuple
 
@@ -26,10 +25,7 @@ SHORT_DUPLICATIONS = (0.1, 0.3)
 """The share of messages that arrive twice, if the model has duplicates."""
 
 RESTART_RATE = 0.7
-"""How often a short run has a restart, if the model has crashes. One loses a node's memory."""
-
-RESTART_INTERVAL = 2 * NEMESIS_INTERVAL
-"""A full run has a restart for each such span, as Maelstrom kills and starts nodes in turn."""
+"""How often a short run has a restart, if the model has crashes. A full run always has one."""
 
 SHORT_SECONDS = (0.3, 0.3, 1, 1, 3, 6)
 SHORT_REQUESTS = (2, 4, 10, 30)
@@ -119,8 +115,7 @@ def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str
     # The first partition outlasts a client's timeout, so that one run shows what waits for its end.
     first_heal = TIMEOUT + random.randint(SECOND, TIMEOUT)
     later = _stagger(random, 1 / NEMESIS_INTERVAL, end, first_heal)
-    restarts = ceil(end / RESTART_INTERVAL) if model.crashes else 0
-    faults = _draw_faults(random, nodes, model, [0, *later], restarts, end)
+    faults = _draw_faults(random, nodes, model, [0, *later], end, restart_rate=1)
     events = tuple(merge(faults, requests, key=lambda event: event.at))
     duplication = FULL_DUPLICATION if "duplicating" in model.links else 0.0
     return TimedSchedule(events, end, seed, load, duplication=duplication, is_full=True)
@@ -138,8 +133,7 @@ def draw_short_schedule(
     inputs: Sequence[Ask | None] = [None] * random.choice(SHORT_REQUESTS) if asks is None else asks
     requests = map(TimedInput, _draw_request_times(random, len(inputs), end), inputs)
     changes = _draw_network_changes(random, end)
-    restarts = 1 if model.crashes and random.random() < RESTART_RATE else 0
-    faults = _draw_faults(random, nodes, model, changes, restarts, end)
+    faults = _draw_faults(random, nodes, model, changes, end, RESTART_RATE)
     events = tuple(merge(faults, requests, key=lambda event: event.at))
     jitter = random.choice(JITTERS)
     share = random.choice(SHORT_DUPLICATIONS)
@@ -175,18 +169,18 @@ def _draw_faults(
     nodes: Sequence[Pid],
     model: Model,
     changes: Sequence[int],
-    restarts: int,
     end: int,
+    restart_rate: float,
 ) -> list[TimedInput]:
-    """Start and end partitions in turn at the times in `changes`, and restart random nodes."""
+    """Start and end partitions in turn at the times in `changes`, and restart a node."""
     faults = []
     if "lossy" in model.links and len(nodes) > 1:
         for index, at in enumerate(changes):
             faults.append(
                 TimedInput(at, TimedPartition() if index % 2 else _draw_partition(random, nodes))
             )
-    times = [random.randrange(end + 1) for _ in range(restarts)]
-    faults += (TimedInput(at, Restart(random.choice(nodes))) for at in times)
+    if model.crashes and random.random() < restart_rate:
+        faults.append(TimedInput(random.randrange(end + 1), Restart(random.choice(nodes))))
     return sorted(faults, key=lambda event: event.at)
 
 

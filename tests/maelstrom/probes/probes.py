@@ -214,13 +214,6 @@ def _():
     return [errors, [repr(os.read(0, count)) for count in (0, 2, 100, 0)]]
 
 
-@probe("os.readinto of stdin")
-def _():
-    buffer = bytearray(3)
-    errors = attempt_each(os.readinto, [999, buffer], [0])
-    return [errors, os.readinto(0, bytearray()), os.readinto(0, buffer), buffer.decode()]
-
-
 @probe("sys.stdin")
 def _():
     stream = sys.stdin
