@@ -18,6 +18,7 @@ PROTOCOL = "from protocols.commit.two_phase_commit import *\n"
 
 
 def write(files):
+    mark = repr(str(Path("was_run").resolve()))  # a program runs in another directory
     for name, text in files.items():
         Path(name).parent.mkdir(exist_ok=True)
-        Path(name).write_text(text, encoding="utf-8")
+        Path(name).write_text(text.replace('"was_run"', mark), encoding="utf-8")

@@ -143,6 +143,7 @@ UNQUOTED = {
     "catalog/bugs.py": {"found", "bug", "broken"},  # passes through `requote`
     "cli/app.py": {"__version__"},  # no command
     "cli/export_names.py": {"name", "source", "target", "promised", "to"},  # quoted, or formats
+    "cli/maelstrom_options.py": {"fault"},  # names the option that is wrong
     "cli/usage.py": {"to"},  # a format
     "cli/narrate.py": {"numbering.steps"},
     "cli/new.py": {"settings"},  # several words, each quoted
@@ -151,6 +152,7 @@ UNQUOTED = {
     "cli/search_way.py": {"line"},  # names the option that is wrong
     "formats/jepsen/loading.py": {"right"},  # an included model
     "maelstrom/rust.py": {"binary.name", "','.join(binary.features)", "binary.manifest", "target"},
+    "maelstrom/scripts.py": {"project / 'tsconfig.json'"},  # no shell sees it
     "session/simulate_setups.py": {"name"},  # names the option that is wrong
     "text/errors.py": {"name"},  # a family of the catalog
     "web/site/runtime.py": {"PLATFORM", "PYTHON"},
