@@ -1,7 +1,5 @@
 """`python -m benchmarks [--only NAME] [--scale 0.1]`: exit 1 if a target is missed."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

@@ -3,8 +3,6 @@
 It keeps no history, ids or costs, and checks no properties.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from heapq import heappop, heappush

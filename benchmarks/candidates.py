@@ -4,8 +4,6 @@ The generator is that of `make mutants`. This file adds operators for the mistak
 of consensus protocols, and leaves out the changes that cannot affect safety.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping

@@ -5,8 +5,6 @@ Each checkout gets the edit in its own version of the protocol or, if that lacks
 today's. The mutant's script must violate its property there; otherwise the result is "n/a".
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -3,8 +3,6 @@
 Local and distributed searches do the same work, alternately, and are compared by wall time.
 """
 
-from __future__ import annotations
-
 import logging
 import os
 from collections.abc import Callable, Iterator

@@ -4,8 +4,6 @@ The app runs without a terminal at 100x30 characters. The tour is played several
 new app, and a step counts with its median. A key that only reveals an answer is a step too.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 from statistics import median

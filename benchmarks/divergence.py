@@ -4,8 +4,6 @@ Runs of the correct protocol are recorded once. A mutant repeats only those of t
 call the changed method, which takes a fraction of a second.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

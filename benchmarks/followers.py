@@ -3,8 +3,6 @@
 CPU time is that of the server and its children during the lecture, without their start.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import socket

@@ -7,8 +7,6 @@ known        the known bugs, from the initial state, given only their set-up
 correct      the included protocols, where nothing should be found
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import shlex

@@ -4,8 +4,6 @@ The two campaigns of a protocol run at the same time, and on Linux on the same c
 see the same changes in the machine's speed.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -7,8 +7,6 @@ each. It also plays the workload alone with 5 and with 25 nodes, if one setting 
 small run is the baseline of the large one. Run as a module, this prints a row for each protocol.
 """
 
-from __future__ import annotations
-
 import re
 import signal
 import sys

@@ -4,8 +4,6 @@ The baseline applies the operations in a known linearization. The checker has to
 or show that there is none. The baseline for parsing is the JSON parser.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Hashable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Bytecode caching for benchmarked programs, as in an installation."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

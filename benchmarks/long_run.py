@@ -1,7 +1,5 @@
 """Time and memory of a long live run of Raft, measured in a separate process."""
 
-from __future__ import annotations
-
 import gc
 import json
 import sys

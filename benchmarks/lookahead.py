@@ -5,8 +5,6 @@ one partition. The seed chooses the steps and the fault. `python -m benchmarks.l
 the cases that are slow or unknown.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Iterator
 from random import Random

@@ -1,7 +1,5 @@
 """Timing and reporting helpers that all benchmarks share."""
 
-from __future__ import annotations
-
 import gc
 import json
 import os

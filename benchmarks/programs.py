@@ -1,7 +1,5 @@
 """Real programs as nodes.  CPU time includes that of their processes."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The duration of typical searches with millions of states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from time import process_time
 

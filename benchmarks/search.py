@@ -4,8 +4,6 @@ To be independent of the machine, speed is given in states per event of a bare e
 measured alternately, in CPU time.
 """
 
-from __future__ import annotations
-
 import sys
 import tracemalloc
 from collections.abc import Iterator

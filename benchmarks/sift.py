@@ -10,8 +10,6 @@ open      no campaign has shown it to be unsafe so far; a higher --rounds tries 
 kept      a campaign has found a safety violation, and a replay has confirmed it
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

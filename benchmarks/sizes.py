@@ -1,7 +1,5 @@
 """How the time of whole commands grows when their input is four times as large."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """How legible and how wordy the bundled slides are, and how their time grows with the run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from statistics import median

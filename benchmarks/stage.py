@@ -6,8 +6,6 @@ Every step of a scenario is one state. Free play is a live run with a request, a
 and a heal. The panes are laid out as the play screen does it, but without a terminal.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

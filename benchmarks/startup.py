@@ -1,7 +1,5 @@
 """Start-up of `playground --help` and `playground list`, compared with bare Typer programs."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from pathlib import Path

@@ -4,8 +4,6 @@ Both are timed from the request of the page, in turns, in new profiles of headle
 baseline is Pyodide as npm ships it, in a worker, until it has evaluated one expression.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from statistics import median

@@ -1,7 +1,5 @@
 """The cost of a session's step, with history, costs and verdicts, against its handlers alone."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from statistics import median

@@ -9,8 +9,6 @@ Each command runs in a process of its own, in which `--time` counts processor ti
 has its default limit, which does not cut the random runs of a plain search.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

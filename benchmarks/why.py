@@ -1,7 +1,5 @@
 """How many of the bundled lessons' failures are explained, and how fast."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from statistics import median
 from time import process_time

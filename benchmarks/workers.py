@@ -5,8 +5,6 @@ idle. Two unrelated campaigns side by side show how much the machine itself allo
 share a cache or an execution unit.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 from multiprocessing import get_context

@@ -4,8 +4,6 @@
 student's `types.py` may be. A child from here looks for modules only where its parent does.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import struct

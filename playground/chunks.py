@@ -1,7 +1,5 @@
 """The order in which delta debugging tries to remove items, for traces and for `why`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 

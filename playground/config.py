@@ -1,7 +1,5 @@
 """The user's configuration: the look and the key bindings. `playground locate` prints the paths."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Annotated, Any

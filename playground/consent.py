@@ -9,8 +9,6 @@ they run the Python files that their caller gives them, and only the programs th
 The screen's search process is started long after its files were loaded, so it gets a copy instead.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

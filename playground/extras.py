@@ -4,8 +4,6 @@ The advice names the extra's own requirements and the running interpreter. It ne
 playground, which is on no index, or its folder, which the user may not have.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from importlib.util import find_spec

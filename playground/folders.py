@@ -1,7 +1,5 @@
 """The folders in which the playground records what its user does."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -3,7 +3,7 @@
 Python imports only one package of a name, so either would hide the modules of the other.
 
 `python -m playground` runs this file while the current folder is still on `sys.path`. So it imports
-only modules that Python has loaded by then, and not even `__future__`.
+only modules that Python has loaded by then.
 """
 
 import os

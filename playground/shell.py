@@ -4,8 +4,6 @@ A command that the playground stores or reads again must mean the same on every 
 command is written with `shlex` instead, and passes through `requote` if it is also suggested.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -7,8 +7,6 @@ presses `f enter enter` after that many deliveries, and runs on, in each protoco
 
 # ruff: noqa: T201
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from statistics import median, quantiles

@@ -1,7 +1,5 @@
 """What several tests share: real sessions and scenarios, no stand-ins."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from inspect import signature

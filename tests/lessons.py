@@ -8,8 +8,6 @@ The rules are in docs/teaching.md. A part is one press of `space`. Its chain is 
 dependent events. In a comparison, the worst lane counts.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import tomllib

@@ -7,8 +7,6 @@ To see whether a change makes a difference, its scenarios and random runs are ta
 If outputs and verdicts stay the same, it does not count; but look whether it would in other runs.
 """
 
-from __future__ import annotations
-
 import argparse
 import ast
 import io

@@ -1,7 +1,5 @@
 """Marks for the tests that need a certain operating system, or an installed program."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Facts about the benchmarks: they compare like with like, and say what they find."""
 
-from __future__ import annotations
-
 import pytest
 
 pytest.importorskip("resource", reason="the benchmarks measure with the means of POSIX")

@@ -1,7 +1,5 @@
 """No child process imports a module from the working directory."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import subprocess

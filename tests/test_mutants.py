@@ -1,7 +1,5 @@
 """Facts about the changes that `make mutants` makes."""
 
-from __future__ import annotations
-
 from tests.mutants import mutants
 
 SOURCE = '''\

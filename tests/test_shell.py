@@ -1,7 +1,5 @@
 """A suggested command reaches the program unchanged, in whichever shell the user types it."""
 
-from __future__ import annotations
-
 import ast
 import json
 import os

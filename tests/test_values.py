@@ -1,7 +1,5 @@
 """Facts about maps, records, and how values print."""
 
-from __future__ import annotations
-
 import copy
 import gc
 import pickle

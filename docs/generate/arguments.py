@@ -1,7 +1,5 @@
 """Reads the protocols that a generator's command line names."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 

@@ -7,8 +7,6 @@ or a crash.  If that takes too long, with two nodes; and if that does as well, i
 some steps.  You may write better options into the file: other runs only make these searches again.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection
 from contextlib import suppress

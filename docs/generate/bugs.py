@@ -3,8 +3,6 @@
 python -m docs.generate.bugs [PROTOCOL...]
 """
 
-from __future__ import annotations
-
 import io
 import json
 import re

@@ -1,7 +1,5 @@
 """Generate the exported figures in docs/:  python -m docs.generate.figures"""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from docs.generate.pictures import IMAGES

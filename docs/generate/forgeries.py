@@ -3,8 +3,6 @@
 python -m docs.generate.forgeries [PROTOCOL...]
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection
 from functools import cache

@@ -3,8 +3,6 @@
 The screen at several moments, one after another.  A row that stays as it is is drawn once.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Iterator
 from html import escape

@@ -3,8 +3,6 @@
 Each plays a scenario or comparison with the keys that a person would press, without a terminal.
 """
 
-from __future__ import annotations
-
 import asyncio
 import html
 import os

@@ -3,8 +3,6 @@
 make record ARGS=PROTOCOL
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 python -m docs.generate.slide_indexes
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

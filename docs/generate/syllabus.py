@@ -3,8 +3,6 @@
 python -m docs.generate.syllabus
 """
 
-from __future__ import annotations
-
 import re
 from math import ceil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Build the manual's web pages into build/manual. Any warning fails the build."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 from pathlib import Path

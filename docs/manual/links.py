@@ -4,8 +4,6 @@ A heading has the anchor that GitHub gives it, a link to a source file shows tha
 other relative link is reported.
 """
 
-from __future__ import annotations
-
 import html
 import posixpath
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A Sphinx extension that takes the navigation from the tables of the index, docs/README.md."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """A Sphinx extension that gives static/ranking.js the text of every section."""
 
-from __future__ import annotations
-
 import json
 
 from docutils import nodes

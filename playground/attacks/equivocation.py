@@ -5,8 +5,6 @@ shows equivocation better than one about a round number, so those that change th
 come first. `name_messages` then gives the alternatives short names that tell them apart.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress

@@ -20,8 +20,6 @@ examples of its type. After each edit, the digests and signatures that depend on
 updated as far as an attacker could, so that the receiver does not reject it for a trivial reason.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The forgeries that a protocol lists itself, for the forging sheet and for searches."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 from playground.core import Envelope

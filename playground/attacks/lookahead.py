@@ -10,8 +10,6 @@ arrive. A live run *departs* from that order, for example to give a client its n
 All limits are numbers of events and not times, so that every machine predicts the same.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice

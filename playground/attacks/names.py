@@ -4,8 +4,6 @@ A type alias leaves no trace at run time, so names come from the source: the par
 `Entry = tuple[Term, Command]` are "term" and "command", and the field `v: View` is "view".
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import sys

@@ -7,8 +7,6 @@ first attack is followed to the end, to say what becomes of it.
 A violation counts only if the same run without the forgery does not have it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from enum import IntEnum, auto
 from typing import Any

@@ -19,8 +19,6 @@ variants and *listed* messages come from the protocol's file; *derived* variants
 function that returns `Slices` is a generator that pauses for the screen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import chain, islice, tee

@@ -22,8 +22,6 @@ fields have these rows:
 a tree's is the name before its bracket: "Ballot" in Ballot(1, p1), and "" in a plain tuple.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from types import NoneType

@@ -5,8 +5,6 @@ not declare this, so it is guessed: each hash function is tried on each other fi
 them together, until one gives the value that a real message has.
 """
 
-from __future__ import annotations
-
 import inspect
 import sys
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """Tries a forgery on its receiver, in a copy of the state, and says what it would do."""
 
-from __future__ import annotations
-
 from typing import Any, Literal, NamedTuple
 
 from playground.attacks.forger import Forger, to_tree

@@ -15,8 +15,6 @@ The `Forger` suggests values for a row. Its `change` replaces a part, or removes
 value, and updates the signatures and digests that depend on it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

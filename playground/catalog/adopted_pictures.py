@@ -1,7 +1,5 @@
 """The pictures of a problem module, for a protocol that has none of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 from types import ModuleType

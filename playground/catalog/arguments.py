@@ -1,7 +1,5 @@
 """Converts values from files and commands to the types of a protocol's `setup` parameters."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What the setting `bug` selects, and the search command that finds a known bug."""
 
-from __future__ import annotations
-
 import shlex
 
 from playground.catalog.changes import Change

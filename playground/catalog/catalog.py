@@ -1,7 +1,5 @@
 """Loads protocols: bundled ones, files given by path, those of other packages, and programs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from playground.catalog.bugs import PLAIN_SEARCH_OPTIONS, Bug, search_arguments

@@ -1,7 +1,5 @@
 """Roles that are created at run time, which pickle can't find by name."""
 
-from __future__ import annotations
-
 import copyreg
 from collections.abc import Callable
 from typing import Any

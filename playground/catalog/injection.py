@@ -1,7 +1,5 @@
 """Puts a known bug, or a file's own changes, into the nodes of a set-up."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import fields
 

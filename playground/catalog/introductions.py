@@ -11,8 +11,6 @@ shows it without faults; an alias such as "paxos normal case" may mark it.
 Files are only searched, not loaded, because the screen asks before it draws its first frame.
 """
 
-from __future__ import annotations
-
 from functools import cache, lru_cache
 from pathlib import Path
 

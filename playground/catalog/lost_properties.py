@@ -11,8 +11,6 @@ Another file is a library, from which a protocol takes what it wants. Its proper
 if the protocol takes none of them, although it takes its roles or has no other use for it.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Collection, Iterable, Iterator, Sequence

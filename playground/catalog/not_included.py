@@ -1,7 +1,5 @@
 """The well-known protocols and systems that the catalog lacks, from scenarios/not_included.txt."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import NamedTuple
 

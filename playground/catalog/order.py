@@ -1,7 +1,5 @@
 """The teaching order of the bundled lessons and comparisons, from scenarios/order.txt."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from playground.catalog import scenarios

@@ -5,8 +5,6 @@ an import such as `from .base import Node` or `from course.rings import base`, i
 name `course.rings.lcr` instead. `course` is then its *top* package. `modules.py` does the import.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Iterator

@@ -11,8 +11,6 @@ A link from an earlier release has a position. scenarios/released_parts.txt says
 the bundled courses.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from functools import cache

@@ -12,8 +12,6 @@ users read or write goes through `Numbering`. For four tables, of which the thir
     label     0  1  2a  2b  3
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Callable, Sequence

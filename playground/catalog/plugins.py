@@ -4,8 +4,6 @@ playground.protocols   "family/name" = "module": a protocol module like those in
 playground.scenarios   family = "package": a folder with scenarios, comparisons and courses
 """
 
-from __future__ import annotations
-
 import sys
 from functools import cache
 from importlib.util import find_spec

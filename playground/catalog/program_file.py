@@ -1,7 +1,5 @@
 """A Maelstrom program as a protocol, whose messages are only known at run time."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeVar, cast

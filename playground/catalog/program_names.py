@@ -1,7 +1,5 @@
 """A Maelstrom program with a workload has a protocol name: node:WORKLOAD:PATH [-- ARGUMENTS]."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Lists protocols without importing them, for menus and completion."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import cache

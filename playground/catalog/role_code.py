@@ -5,8 +5,6 @@ vector clock. Conditions need both facts, also for a user's protocol, which decl
 setting `names` needs to know which nodes the code refers to.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Names a protocol's roles for readers, who need not know from which classes they are built."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 

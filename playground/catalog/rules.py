@@ -9,8 +9,6 @@ or be underlined, and the list may be indented or *flush* with the heading. The 
 next heading, or at text on the margin that neither introduces the list nor continues a rule.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """The bounds within which each bundled protocol was searched, from `protocols/searched.toml`."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Mapping
 from functools import cache

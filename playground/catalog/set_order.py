@@ -6,8 +6,6 @@ So the file is compiled with a call around what its loops, comprehensions, unpac
 `ITERATING_BUILTINS` iterate over. A set passed to another function, such as `str.join`, is missed.
 """
 
-from __future__ import annotations
-
 import ast
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The built-in Byzantine strategies: silence towards all nodes, or towards some."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """The slides of the installed indexes, each with the lesson that demonstrates it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cache

@@ -1,7 +1,5 @@
 """The source of a user's module, as far as the remarks on its definitions need it."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

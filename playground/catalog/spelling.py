@@ -3,8 +3,6 @@
 Nothing here forgives a typo: two names have a key in common only if they have the same words.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from unicodedata import normalize

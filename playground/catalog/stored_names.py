@@ -4,8 +4,6 @@ A name survives an upgrade or a move of the installation. Files from an earlier 
 the path of an included file, which `recognize_script` and `recognize_protocol` turn into its name.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

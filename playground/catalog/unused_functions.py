@@ -8,8 +8,6 @@ behind a decorator that may register it, under a condition, and where names are 
 Only the protocol's own file is examined, since those that it imports may serve other protocols.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import functools

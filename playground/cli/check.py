@@ -1,7 +1,5 @@
 """playground check, playground schema"""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Any, NamedTuple
 

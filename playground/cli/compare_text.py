@@ -6,8 +6,6 @@ lesson may end before its script does; the remaining steps, its *tail*, are play
 their expectations are checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Warns of an invalid config file in the commands that can do without it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from platformdirs import user_config_path

@@ -1,7 +1,5 @@
 """Decides how a command line gets consent for the programs and Python files that files name."""
 
-from __future__ import annotations
-
 import re
 import sys
 from contextlib import AbstractContextManager

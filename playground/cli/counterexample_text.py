@@ -4,8 +4,6 @@ A *fold* is a series of steps that the fair schedule takes anyway. One command s
 takes one line. The other parts of a counterexample are ranges of steps, printed one by one.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import redirect_stdout

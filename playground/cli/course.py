@@ -1,7 +1,5 @@
 """playground course: scenarios, comparisons and pages of text, in the order of a lecture"""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

@@ -1,7 +1,5 @@
 """Prints a course or an index of slides as plain text."""
 
-from __future__ import annotations
-
 from playground.catalog import comparisons, courses
 from playground.catalog.course import CourseFile, CoursePlace, load
 from playground.cli.out import print_text, terminal_width

@@ -1,7 +1,5 @@
 """playground explain"""
 
-from __future__ import annotations
-
 from playground.cli.options import JSON, Protocol
 from playground.cli.out import escape_controls, is_terminal, print_json, terminal_width
 

@@ -1,7 +1,5 @@
 """The warning for an export whose name promises another format, such as SVG in `figure.pdf`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from playground.shell import quote

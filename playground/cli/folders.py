@@ -1,7 +1,5 @@
 """The scripts that a folder stands for, as an argument of `play` or `check`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What newcomers type by analogy with other tools: a verb before a name, or a flag for a size."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from itertools import pairwise, takewhile

@@ -5,8 +5,6 @@ A batch ends where the partition changes, because the nodes of a side stand toge
 `MAX_SCANNED_STEPS` events, so that the time to tell its labels apart is bounded.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 

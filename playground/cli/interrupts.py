@@ -1,7 +1,5 @@
 """What a command reports when Ctrl-C or an exception in a protocol ends it early."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

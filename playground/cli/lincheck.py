@@ -1,7 +1,5 @@
 """playground lincheck: check histories that were recorded elsewhere, or drawn as timelines"""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """Formats the result of a history check as one JSON object."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.cli.lincheck_recording import CheckedRecording

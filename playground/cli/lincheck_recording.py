@@ -1,7 +1,5 @@
 """`lincheck` on a recorded history: runs the check, and keeps what is known if Ctrl-C ends it."""
 
-from __future__ import annotations
-
 from time import perf_counter
 from typing import NamedTuple
 

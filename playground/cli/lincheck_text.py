@@ -1,7 +1,5 @@
 """Prints the result of a history check, with conflicting operations drawn as intervals."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.cli.lincheck_recording import CheckedRecording

@@ -8,8 +8,6 @@ A ? asks what that operation can return. An *outcome* is a result for each ?, wi
 operations that explains it. Without any ?, the only possible outcome has the results ().
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import prod
 from time import perf_counter

@@ -5,8 +5,6 @@ bar with ? as its result is a *question*, and an *outcome* is a possible result 
 The keys up to "order" are those that `lincheck_json` has for a recorded history.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.formats.timeline.answers import Answer, TimelineVerdict, rank_value

@@ -3,8 +3,6 @@
 Completion runs at every press of the tab key, so nothing here imports a protocol.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Describes a script's expectations and questions in sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import get_args
 

@@ -1,7 +1,5 @@
 """playground new: create a working protocol, scenario or change from a template"""
 
-from __future__ import annotations
-
 import keyword
 import os
 import re

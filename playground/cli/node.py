@@ -1,7 +1,5 @@
 """playground node: a Maelstrom program as the nodes of a cluster"""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

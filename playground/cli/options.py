@@ -1,7 +1,5 @@
 """The arguments and options that several commands share, and helpers to declare others."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import takewhile
 from typing import Annotated, Any

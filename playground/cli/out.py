@@ -4,8 +4,6 @@ On a terminal, text is wrapped and coloured, unless NO_COLOR is set. In a pipe i
 paragraph is one line.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The progress bar of all commands. A thread draws it, so that it moves during one long call."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Turns the names on a command line into exact ones, before the command sees them."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Collection, Sequence

@@ -4,8 +4,6 @@ Exit statuses: 0 success, 1 an expectation or a property failed, 2 bad input, 3 
 130 Ctrl-C, 141 a closed output pipe.
 """
 
-from __future__ import annotations
-
 import errno
 import gc
 import os

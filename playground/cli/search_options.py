@@ -1,7 +1,5 @@
 """The flags of `playground search`, most of them built from `search.option_table`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from inspect import Parameter, signature
 from pathlib import Path

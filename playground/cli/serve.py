@@ -1,7 +1,5 @@
 """playground serve: the screen in a browser"""
 
-from __future__ import annotations
-
 import sys
 from typing import Annotated
 

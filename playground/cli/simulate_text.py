@@ -1,7 +1,5 @@
 """Prints simulation results as tables and sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from math import ceil
 

@@ -1,7 +1,5 @@
 """playground site: the app as a static web site"""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """Prints styled lines in the screen's colours, and in ASCII signs where those are needed."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

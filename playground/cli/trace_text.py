@@ -1,7 +1,5 @@
 """Prints the steps of a session: as an aligned trace, or with `--verbose` in full sentences."""
 
-from __future__ import annotations
-
 import sys
 import time
 

@@ -1,7 +1,5 @@
 """Sentences about mistakes in the options of a command line."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator

@@ -1,7 +1,5 @@
 """Prints the explanation of a failure."""
 
-from __future__ import annotations
-
 from playground.cli.styled_out import StyledPrinter
 from playground.why.rows import Row
 

@@ -1,7 +1,5 @@
 """Forgery and corruption. The adversary holds only the keys of corrupted nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.core.errors import MissingKey

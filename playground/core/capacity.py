@@ -1,7 +1,5 @@
 """Bounded links. A node does not handle an event that would make it send on a full link."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

@@ -3,8 +3,6 @@
 The options are stored among the node's timers. Firing one removes the other options of its layer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.core.errors import NotEnabled, Obstacle

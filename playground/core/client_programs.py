@@ -6,8 +6,6 @@ it wait, and `record_answer` or a crash ends the wait. A *final* decision, like 
 also answers the inputs that come after it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from playground.core.actions import Ask

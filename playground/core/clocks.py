@@ -1,7 +1,5 @@
 """Local clocks for timed models. Other models have no time in their state."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
 

@@ -3,8 +3,6 @@
 Verdicts, the search for livelocks and `why` all use this, so that they see the same cycles.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from playground.core.ranks import canonical_key, is_overtaking

@@ -1,7 +1,5 @@
 """Applies the effects of a node's handlers to a world: its messages, timers and choices."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.core.capacity import require_capacity

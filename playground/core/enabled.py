@@ -1,7 +1,5 @@
 """The actions that are enabled in a world."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.core.actions import Action, Ask, Deliver, Elapse, Fire, Tick

@@ -1,7 +1,5 @@
 """The errors that `step` raises. The original world is always left unchanged."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from playground.protocol import Event, Pid, Role

@@ -1,7 +1,5 @@
 """The effects of crashes and partitions, and the preconditions of actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.core.choices import describe_pending_choice

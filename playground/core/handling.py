@@ -1,7 +1,5 @@
 """Runs the handlers of one node for one event, without applying their effects to a world."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

@@ -18,8 +18,6 @@ layer(over="tcp")`; `Role._over` maps "app" to "tcp". A `Send` of `app` then bec
 request to `tcp`, and an `Arrived` output of `tcp` becomes a delivery to `app`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any, assert_never
 

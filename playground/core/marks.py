@@ -6,8 +6,6 @@ node, so the results for records and collections are cached, and the cost of a g
 look-up for each entry. Whatever contains no marked value stands for itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from itertools import chain, cycle

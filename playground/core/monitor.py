@@ -6,8 +6,6 @@ step changes something in that set or one of its observations. Read sets only gr
 recovery or corruption changes which nodes a query returns, so then every property is checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, TypeVar, overload
 

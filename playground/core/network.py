@@ -1,7 +1,5 @@
 """Networks: persistent collections of the envelopes in flight."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import lru_cache, reduce
 

@@ -1,7 +1,5 @@
 """What a run has done that bears on its goals, and that its last world does not show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.core.actions import Action, Ask, Crash, Drop, StartCrash

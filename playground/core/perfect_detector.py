@@ -1,7 +1,5 @@
 """The reports that a perfect failure detector would give in a world."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.core import Ask, World, step

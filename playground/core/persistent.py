@@ -3,8 +3,6 @@
 An update copies a small dict: the whole map, or one shard of a large one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import chain
 from typing import Any, cast

@@ -12,8 +12,6 @@ is replaced by its distance from now on the node's clock. This applies to times 
 equivalent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache, partial
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The result of a step, with the record of it that sessions, views and explanations read."""
 
-from __future__ import annotations
-
 from playground.core.errors import DiscardedStep
 from playground.core.network import Envelope
 from playground.core.world import World

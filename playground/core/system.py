@@ -1,7 +1,5 @@
 """The `System` that properties, measures and pictures read, however the state is stored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence, Set
 from typing import Any, NoReturn, TypeVar
 

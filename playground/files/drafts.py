@@ -7,8 +7,6 @@ the lock until they are gone. The system releases the locks of a process that di
 another container or machine that shares the folder.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

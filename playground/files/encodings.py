@@ -1,7 +1,5 @@
 """Reads text files in UTF-8 or UTF-16, with any line ending."""
 
-from __future__ import annotations
-
 from io import BytesIO, TextIOWrapper
 from json import detect_encoding
 from os import fstat

@@ -4,8 +4,6 @@ A course may come from someone else, and its images are copied into slides that 
 only a file in the course's folder is read, and only if its content is a whole image.
 """
 
-from __future__ import annotations
-
 import re
 import struct
 import zlib

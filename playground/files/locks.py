@@ -1,7 +1,5 @@
 """File locks that mark journals and drafts as in use. A lock ends with its process."""
 
-from __future__ import annotations
-
 import os
 import sys
 

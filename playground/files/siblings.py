@@ -1,7 +1,5 @@
 """A protocol's *siblings*: its files of known bugs and of Byzantine strategies."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -5,8 +5,6 @@ nobody has edited. To recognise that, a text ends with a *signature*: a comment 
 all that precedes it. Other line endings are no edit, because Git converts them.
 """
 
-from __future__ import annotations
-
 from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple

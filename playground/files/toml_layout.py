@@ -1,7 +1,5 @@
 """Writes TOML as people do. `tomli_w` alone gives each item of a list a line of its own."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import tomli_w

@@ -1,7 +1,5 @@
 """Says what to write where a TOML file parses, but has a wrong key or a value of the wrong type."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import reduce

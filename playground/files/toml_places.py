@@ -8,8 +8,6 @@ first item of `do` in the third [[step]]. The scanner notes the offset of every 
 It validates nothing, and skips any token that it does not expect.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Reads TOML files into records. Errors give the location and the closest valid value."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator

@@ -7,8 +7,6 @@ Each step registers its reversal with an `ExitStack` called `undo`. An error or 
 reverse order, and success discards them with `pop_all`.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

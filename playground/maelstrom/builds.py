@@ -1,7 +1,5 @@
 """What compiled programs have in common: a cache, running a compiler, and choosing a binary."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

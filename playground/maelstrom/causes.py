@@ -5,8 +5,6 @@ loop of messages, a write to a service over a value that its sender has not read
 a service, and a long delay. These are hints for a reader, and no verdict depends on them.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Starts child processes that cannot outlive this one, even if it is killed."""
 
-from __future__ import annotations
-
 import atexit
 from collections.abc import Sequence
 from subprocess import DEVNULL, PIPE, Popen

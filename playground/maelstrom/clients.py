@@ -1,7 +1,5 @@
 """Clients, and the history of their operations that the checkers read."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from operator import is_
 from typing import Any, ClassVar, Literal, NamedTuple

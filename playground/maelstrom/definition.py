@@ -1,7 +1,5 @@
 """Combines a program and a workload into a module that looks like a protocol file."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from itertools import cycle

@@ -1,7 +1,5 @@
 """The working directories of nodes, and paths that stay valid for a program that starts in one."""
 
-from __future__ import annotations
-
 import atexit
 from functools import cache
 from pathlib import Path

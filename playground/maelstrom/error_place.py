@@ -1,7 +1,5 @@
 """Finds the file and line of an error in a runtime's report of it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """What can go wrong with a program."""
 
-from __future__ import annotations
-
 from playground.core import NotEnabled
 from playground.values import is_legible
 

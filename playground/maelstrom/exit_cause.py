@@ -5,8 +5,6 @@ taken for the cause, since a program may have logged and survived earlier ones. 
 guess is the last line that mentions an error, or else the last line.
 """
 
-from __future__ import annotations
-
 import re
 
 from playground.maelstrom.error_place import find_error_place

@@ -7,8 +7,6 @@ Maelstrom's do. If they fail to start, two fallbacks are tried, in this order:
 2. Envelopes without "id", since a strict decoder may accept only the keys in Maelstrom's manual.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import cast
 

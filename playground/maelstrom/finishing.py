@@ -16,8 +16,6 @@ A *storm* is traffic that goes on without any timeout or request. It ends the ru
 microseconds. `Alarm` runs a node's clock to its next deadline, and `Wake` until the node sends.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from math import inf

@@ -1,7 +1,5 @@
 """Builds Go programs for WASI, and compiles the result to machine code.  Both are cached."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """What sets one process apart from the others, as the variables that its shim reads."""
 
-from __future__ import annotations
-
 from zlib import crc32
 
 from playground.protocol import Pid

@@ -1,7 +1,5 @@
 """A node's stderr as log entries."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import islice

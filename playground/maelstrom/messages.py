@@ -6,8 +6,6 @@ demand. A key need not be an identifier, so a class keeps the original keys besi
 converting back gives the same body, apart from the order of its keys.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping

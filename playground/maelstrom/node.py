@@ -9,8 +9,6 @@ it did last. Times are in microseconds. Methods such as `__receive__` and `__pan
 the core and the screen look for in any role.
 """
 
-from __future__ import annotations
-
 from itertools import islice, takewhile
 
 from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
@@ -97,7 +95,6 @@ class Node(Role):
     answer: JsonMessage | None = None  # its last message to a client
     failure: str = ""
 
-    __hidden__ = frozenset(__annotations__)  # the pane and the log say more
     _is_program = True
     _why_named = "a program's workload and services know them by their names"
 
@@ -300,3 +297,6 @@ class Node(Role):
             deadline="unknown" if self.real_time else deadline,
             answer=describe(self.answer) if self.answer else "",
         )
+
+
+Node.__hidden__ = frozenset(Node.__annotations__)  # the pane and the log say more

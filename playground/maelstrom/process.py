@@ -21,8 +21,6 @@ UPTIME   the monotonic time at the start, in seconds
 STAGGER  the microseconds by which its clock is ahead during the first millisecond
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

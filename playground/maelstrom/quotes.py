@@ -1,7 +1,5 @@
 """Quotes what a program itself has said about a failure: its error replies, and its log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from playground.core import Action, Deliver, Envelope, World

@@ -12,8 +12,6 @@ crashes with files there, the tree of its next life hangs below the history befo
 process for that life takes over the directory of one that has had, or replays, that history.
 """
 
-from __future__ import annotations
-
 import atexit
 import json
 from collections import Counter

@@ -5,8 +5,6 @@ an input it gets REPLY_SECONDS to begin printing. The reaction then ends at the 
 QUIET_SECONDS, or after another REPLY_SECONDS. Later output belongs to the next reaction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from math import inf

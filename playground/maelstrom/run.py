@@ -1,7 +1,5 @@
 """A run that is built one action at a time, and ends at the first violation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from playground.core import Action, Deliver, Drop, Envelope, World, perform

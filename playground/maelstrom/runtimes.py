@@ -4,8 +4,6 @@ A *shim* is code that is loaded into the program's process to give it virtual ti
 `shimmed` if it loads one, and otherwise runs the program in real time.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

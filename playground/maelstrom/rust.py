@@ -1,7 +1,5 @@
 """Builds Rust programs, with Cargo or as a single file.  All output goes to the cache."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

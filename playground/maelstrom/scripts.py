@@ -1,7 +1,5 @@
 """Finds the interpreter of a script: from its #! line, or for TypeScript from what is installed."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

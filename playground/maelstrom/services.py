@@ -11,8 +11,6 @@ If all versions give the same answer, there is no choice, and the oldest is used
 change a later version and not the oldest, or the other way round; `CatchUp` reaches those runs.
 """
 
-from __future__ import annotations
-
 from typing import Any
 from zlib import crc32
 

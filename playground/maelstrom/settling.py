@@ -4,8 +4,6 @@ It adapts to the program, so a saved counterexample that ends in `finish` still 
 fix. A counter may count a retransmitted add twice, so its nodes' timers fire once before the reads.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from typing import Literal, Protocol

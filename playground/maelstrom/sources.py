@@ -1,7 +1,5 @@
 """Finds the source files of a program, without running it."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -3,8 +3,6 @@
 The status "running" is not used: on macOS, psutil reports it for every process.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 from time import monotonic

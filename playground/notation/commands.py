@@ -4,8 +4,6 @@
 session resolves the messages, timers and fields that it names when it executes the command.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from playground.notation.node_names import ANY_NODE, groups_text, links_text, name_text

@@ -1,7 +1,5 @@
 """Sample values of types, in the notation."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum
 from types import NoneType

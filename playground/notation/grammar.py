@@ -1,7 +1,5 @@
 """Parses commands, one per line. `str(command)` is the inverse of `parse`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import cast, get_args

@@ -1,7 +1,5 @@
 """Converts values to plain JSON types, for other programs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from fractions import Fraction
 from types import FunctionType

@@ -1,7 +1,5 @@
 """How commands write the names of nodes, and the links and groups that consist of them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

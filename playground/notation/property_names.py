@@ -7,8 +7,6 @@
 Text leads with the label. All three are accepted as input.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 

@@ -1,7 +1,5 @@
 """Quotation marks in the notation, including those that word processors put in."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -10,8 +10,6 @@ The notation has one spelling for each value, and is always tried first. The oth
     A₁  A_1  no-op₂            an entry of a log, with its term
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The first stage of parsing the notation: from text to syntax trees, which have no types yet."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal
 

@@ -8,8 +8,6 @@ type.  So `A` needs no quotes, and `1` can be a number in one field and a name i
 where the type is `Any` does the text decide.
 """
 
-from __future__ import annotations
-
 import re
 from ast import literal_eval
 from collections.abc import Mapping

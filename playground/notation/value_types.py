@@ -1,7 +1,5 @@
 """Compares the types of a protocol's fields, and describes them for users."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import Enum
 from fractions import Fraction

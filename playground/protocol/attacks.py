@@ -1,7 +1,5 @@
 """Optional declarations for the forging sheet, which otherwise derives all it needs from types."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -9,8 +9,6 @@ problem. There is no uniform variant, because a traitor's decision cannot be con
 general counts as a traitor that stays silent.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Literal
 

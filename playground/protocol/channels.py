@@ -4,8 +4,6 @@ A protocol that implements it can carry other protocols: `app: Role = layer(over
 messages of `app` through the layer `tcp`, which accepts `Transmit` and outputs `Arrived`.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.protocol.display import label_as

@@ -1,7 +1,5 @@
 """The false verdicts of a property that explain themselves."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.protocol.events import Output, Pid

@@ -9,8 +9,6 @@ the inputs below where they apply. Both output `Decided`; a resource manager als
 and `Granted`. The properties depend only on these outputs, so they apply to any commit protocol.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Literal
 

@@ -5,8 +5,6 @@ The properties depend only on proposals and decisions, so they apply to any cons
 constrains correct processes only.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace

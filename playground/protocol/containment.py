@@ -5,8 +5,6 @@ describes its exceptions.
 the tracer once there are too many. The same input thus fails at the same line on every machine.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable

@@ -10,8 +10,6 @@ no other node can create it. Each receiver can verify only its own MAC, so a nod
 value cannot know whether others will accept it.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Iterator, Set
 from functools import lru_cache

@@ -4,8 +4,6 @@ A protocol file may define `demo = Demo(...)`. Only the screen follows it, and r
 as ordinary commands. Simulations, searches, scenarios and `run live` are not affected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from playground.protocol.nodes import Ask

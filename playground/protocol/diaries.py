@@ -1,7 +1,5 @@
 """Per-node state histories, for pictures that show nodes over time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Any

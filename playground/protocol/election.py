@@ -7,8 +7,6 @@ This is consensus on a process identifier. A failure detector such as Omega guar
 leader may change, and there may temporarily be several.
 """
 
-from __future__ import annotations
-
 from playground.protocol.events import Decision, Input, Pid
 from playground.protocol.observations import outputs
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture

@@ -1,7 +1,5 @@
 """The events that a node handles, and the effects of its handlers."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Annotated, Any, ClassVar
 

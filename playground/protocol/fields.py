@@ -1,7 +1,5 @@
 """Field declarations for roles: initial values, stable storage and layers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Mapping
 from dataclasses import MISSING, Field, field
 from dis import opmap

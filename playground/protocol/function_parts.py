@@ -1,7 +1,5 @@
 """Reads what a function refers to, without calling it."""
 
-from __future__ import annotations
-
 import dis
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ Variables alone are not a state of a run. They imply other variables, and a past
 examine. So a protocol takes given states only if it declares a `GivenStates`, which supplies both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

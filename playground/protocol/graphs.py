@@ -5,8 +5,6 @@
 A graph maps each node to its neighbours. Sending to any other node is an error.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping, Sequence
 from math import isqrt
 

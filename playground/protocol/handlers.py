@@ -1,7 +1,5 @@
 """The `@upon` decorator, which binds a role's methods to events."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction, signature, unwrap
 from typing import Any, Concatenate, TypeVar, overload

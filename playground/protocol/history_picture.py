@@ -1,7 +1,5 @@
 """The timeline of client operations on a register, store or service."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Container, Sequence
 from dataclasses import replace

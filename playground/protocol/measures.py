@@ -4,8 +4,6 @@ Unlike a property, a measure cannot be violated. `playground simulate` shows its
 many runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from fractions import Fraction
 from inspect import cleandoc

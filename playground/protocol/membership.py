@@ -1,7 +1,5 @@
 """The input by which the user acts as a protocol's membership service."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from playground.protocol.events import Input, Pid

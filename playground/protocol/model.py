@@ -1,7 +1,5 @@
 """System models. An action that violates an assumption is allowed, and the run records it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction

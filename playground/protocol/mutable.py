@@ -3,8 +3,6 @@
 Left to itself, `dataclass` recommends `default_factory`, but states must be immutable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping, Sequence, Set
 from dataclasses import MISSING, Field
 from functools import partial

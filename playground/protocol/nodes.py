@@ -1,7 +1,5 @@
 """Types and helpers for a protocol's setup() and workload()."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol.events import Input, Pid

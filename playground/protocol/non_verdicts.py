@@ -5,8 +5,6 @@ cannot be meant as a verdict is refused. Any other that counts as true gets a re
 be meant, as in `return not done or node.log`. Any other that counts as false shows as a violation.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping, Sequence, Sized
 from contextlib import contextmanager, suppress

@@ -11,8 +11,6 @@ Only `typed_values` uses this module. A type in normal form is one of these:
     A | B                        flat, with at most one Literal, and with None last
 """
 
-from __future__ import annotations
-
 import builtins
 import sys
 import typing

@@ -4,8 +4,6 @@ The fuzzer gives each request a new payload, and keeps the workload's other valu
 tries two equal payloads, or another amount or duration, unless the protocol offers them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from playground.protocol.events import Input

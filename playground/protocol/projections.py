@@ -1,7 +1,5 @@
 """Projections: an author's abstract view of the state, which guides the fuzzer."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Safety and liveness properties of a whole system."""
 
-from __future__ import annotations
-
 from abc import ABC
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Finds the lines of a role's source that only state reasons, which listings and coverage omit."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Properties of the results that a node outputs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from importlib import import_module

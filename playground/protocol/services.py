@@ -11,8 +11,6 @@ Source  Herlihy and Wing, "Linearizability" (1990); Schneider, "Implementing Fau
         Using the State Machine Approach" (1990).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial

@@ -9,8 +9,6 @@ A field declared with `layers()` starts empty. Its instances are usually made fr
 role that the node holds in an ordinary field, so the template's protocol supplies their model.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Container, Iterator, Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ A protocol defines the condition, and the playground searches for a short path t
 current state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from inspect import cleandoc
 from typing import Any

@@ -4,8 +4,6 @@ They only compare what was sent with what arrived, so they apply to any transpor
 over lossy, duplicating links or over shared memory.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from typing import Any

@@ -12,8 +12,6 @@ decision (`decisions`), last decision (`latest`) and last output (`told`). A vio
 are its wrong outputs.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

@@ -10,8 +10,6 @@ world that counts as bivalent is, whereas one that seems univalent may have a ra
 The limits below trade the time of a step against the risk of giving up too early.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 from random import Random

@@ -1,7 +1,5 @@
 """A branch of a session's history: a sequence of actions, stored in a few bytes each."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterator
 from dataclasses import dataclass, field

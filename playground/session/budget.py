@@ -7,8 +7,6 @@ machine. *Work* is therefore estimated from the state alone. Its weights are fit
 protocols, so that a unit takes about a microsecond on a server's core.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sized
 
 from playground.core.marks import survey

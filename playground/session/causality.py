@@ -9,8 +9,6 @@ one of these steps concerns. The future is found likewise, walking forwards. A t
 time counts as a separate step of each node, so it connects none of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Literal
 

@@ -4,8 +4,6 @@ A run has one every few thousand steps. Messages in flight dominate its size, so
 fields are packed into one array, and the network is rebuilt from them.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections import Counter
 

@@ -1,7 +1,5 @@
 """Chooses the commands that a protocol's demo adds to the live schedule."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """Inputs that a goal may still be waiting for, so that it is open rather than blocked."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Sequence
 
 from playground import protocol

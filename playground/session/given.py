@@ -6,8 +6,6 @@ names a *past*: the events and earlier states that would have led to them. Prope
 events are shown that past, so that they judge the state as if a run had reached it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 

@@ -49,8 +49,6 @@ bound, time passes even if a message is stuck behind a partition, which takes th
 model. `SteadyStateDetector` is a heuristic, and never holds in a model with clocks.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Long tasks that run in slices, so that the screen can show progress and the user can cancel."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Sequence
 from inspect import GEN_CREATED, getgeneratorstate
 from time import perf_counter

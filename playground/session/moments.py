@@ -1,7 +1,5 @@
 """Names of positions in a session's history, as `goto` takes them."""
 
-from __future__ import annotations
-
 import re
 
 from playground.session.branch import Branch

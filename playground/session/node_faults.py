@@ -1,7 +1,5 @@
 """The faults that need nothing but a node, so that a lecture can apply them at once."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from playground.core import World

@@ -6,8 +6,6 @@ function of the state: it continues the same way after an undo, a replay, or a r
 a time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.core import Action, Ask, Recover

@@ -4,8 +4,6 @@ A `Scene` has the nodes that are up after a step, and what their detectors outpu
 accumulates scenes, and tells which classes, such as "eventually perfect", could have produced them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.protocol.detector import (

@@ -9,8 +9,6 @@ repeated request, the end of a fault is preferred, and then a pending timeout.
 `why` asks another question, namely which faults of the run's *past* a failure needs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 

@@ -6,8 +6,6 @@ resolves to several classes. A *variant* is a subclass of an event that repeats 
 also selected by the name of that original.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import permutations, product

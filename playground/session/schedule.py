@@ -9,8 +9,6 @@ A seed must give the same run everywhere, so the number and the order of random 
 the behaviour, even where a draw is not used.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Names a message by its kind, link and fields. Unlike an id, these survive an edit of a script."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import combinations

@@ -1,7 +1,5 @@
 """Seeded runs of a protocol, with their costs and verdicts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

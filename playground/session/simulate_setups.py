@@ -1,7 +1,5 @@
 """Repeats a simulation for several set-ups of a protocol."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from playground.catalog.catalog import ProtocolFile

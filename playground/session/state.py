@@ -4,8 +4,6 @@ In the world, equal messages are indistinguishable; here each has an id and an o
 immutable, so undo, branches and previews are as cheap as in the core.
 """
 
-from __future__ import annotations
-
 from itertools import chain
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """Statistics over many runs: minimum, median, maximum and histograms."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from fractions import Fraction

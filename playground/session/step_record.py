@@ -1,7 +1,5 @@
 """The record of one step, for narration, diagrams and JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, Literal, assert_never
 

@@ -1,7 +1,5 @@
 """The commands of a session in order, with what is needed to replay them on edited code."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from playground.core import Envelope

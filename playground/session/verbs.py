@@ -6,8 +6,6 @@ action has a verb, every place that must word, draw or grade it. The table is a 
 reason: mypy cannot tell that a dictionary lacks a key.
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import NamedTuple, assert_never
 

@@ -1,7 +1,5 @@
 """Groups consecutive steps into waves, which a viewer can take in at once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """ASCII replacements for signs, for terminals and fonts that lack them. Letters stay."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from functools import lru_cache

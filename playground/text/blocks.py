@@ -3,8 +3,6 @@
 The screen, the slides and each exported format lay them out in their own way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from pathlib import Path

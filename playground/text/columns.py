@@ -1,7 +1,5 @@
 """Divides a width among the columns of a table whose cells wrap."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

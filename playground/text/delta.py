@@ -9,8 +9,6 @@ format_delta    the notation  "+{a2} -{a1}"                     ""
 change_label    labels        "+{a2} -{a1}"                     "1 → 2"
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Errors in user input: one sentence, with the location and the closest valid name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path, PurePath

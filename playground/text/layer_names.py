@@ -4,8 +4,6 @@ Commands and the details address a layer by its whole path, such as `ic.led_by.p
 only what the layer is and which instance of it is meant: "entry p1".
 """
 
-from __future__ import annotations
-
 from playground.protocol import Role, Timer
 from playground.protocol.display import describe
 from playground.protocol.events import Path, dotted

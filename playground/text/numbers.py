@@ -1,7 +1,5 @@
 """Reads exact numbers, refusing those whose digits would take too long to compute."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from sys import float_info
 

@@ -3,8 +3,6 @@
 This form is for display only. In the full notation, a certificate would fill the screen.
 """
 
-from __future__ import annotations
-
 import re
 from fractions import Fraction
 from itertools import takewhile

@@ -3,8 +3,6 @@
 A front end maps tags to styles. The text must be complete without them, for users without colour.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The glossary: technical terms, each with a definition and a scenario that illustrates it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

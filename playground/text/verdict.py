@@ -6,8 +6,6 @@ before the subject, because the name of a missed goal, such as "Value chosen", r
 The manual defines the words in `docs/verdicts.md`.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from playground.text.english import add_full_stop, capitalise, join_words, list_words

@@ -1,7 +1,5 @@
 """The base class of the app, which handles keys, themes, warnings and the clipboard."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

@@ -1,7 +1,5 @@
 """The file in which an app records its internal errors."""
 
-from __future__ import annotations
-
 import traceback
 from datetime import datetime
 from pathlib import Path

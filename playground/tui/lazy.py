@@ -4,8 +4,6 @@ They load on first use or shortly after startup, so that forms, searches and lec
 the first frame.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from importlib import import_module
 from types import ModuleType

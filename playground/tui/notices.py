@@ -1,7 +1,5 @@
 """Notifications that are deduplicated and leave no artefacts on the screen."""
 
-from __future__ import annotations
-
 from time import monotonic
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Keeps the app open after an internal error, with a one-line notice and a crash report."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from textual import events

@@ -1,7 +1,5 @@
 """Runs searches in a child process, so that the screen stays responsive."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable

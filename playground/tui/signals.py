@@ -1,7 +1,5 @@
 """Handles the signals that terminate the app."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import select

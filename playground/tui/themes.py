@@ -1,7 +1,5 @@
 """The two built-in themes, whose only accent marks the latest change, and the user's themes."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A holder for a timer that is started and stopped repeatedly."""
 
-from __future__ import annotations
-
 from textual.timer import Timer
 
 

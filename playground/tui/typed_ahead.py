@@ -9,8 +9,6 @@ that the key may reach. Queues are first in, first out, so the marker ends up be
 effects. Each key has a number, its *turn*, so that an earlier key's marker or timeout is ignored.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ The rows show arrivals and faults. These lines add the particulars of the faults
 nodes' cards, the messages in flight and the violations.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

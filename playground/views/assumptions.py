@@ -1,7 +1,5 @@
 """The model of a run, with the faults that it has used so far, as short texts for a status bar."""
 
-from __future__ import annotations
-
 from playground.core import World
 from playground.core.assumptions import count_crashes, counted_nodes, tolerated_traitors
 from playground.protocol import Model, Pid

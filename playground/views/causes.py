@@ -1,7 +1,5 @@
 """Puts the cause of a stuck goal into words: the scope that follows "blocked" or "livelock"."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from playground.core import Fire

@@ -8,8 +8,6 @@ A `moment` is a step with its context, such as the nodes that were down, and its
 step's record. A row has the step's number, the *picture* on the lanes, and a *note* in words.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from playground.session.causality import Order, Vector

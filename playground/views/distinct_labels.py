@@ -1,7 +1,5 @@
 """The screen's labels of messages and other events, extended where two would look alike."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.protocol import Event, Pid

@@ -1,7 +1,5 @@
 """A message, timer, input or output as text: its label, its command syntax and its paper name."""
 
-from __future__ import annotations
-
 from playground.core import Envelope
 from playground.notation.node_names import link_text
 from playground.notation.value_parser import to_snake_case

@@ -9,8 +9,6 @@ A message is spelled out where it arrives or is lost. Where it is sent, its id a
 that happens within the next few events.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile

@@ -4,8 +4,6 @@ An explanation is about the right choice, and often does not name it. After "Inc
 own it would read as a claim about something else, so the right choice is named first.
 """
 
-from __future__ import annotations
-
 from playground.catalog.scenario import Question
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible

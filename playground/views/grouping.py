@@ -1,7 +1,5 @@
 """Groups items by a key, and nodes by a fact that they share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable
 
 from playground.protocol import Pid

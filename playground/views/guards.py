@@ -5,8 +5,6 @@ from its source, and evaluated just before its line runs, on a copy of the frame
 that the run is not affected. Of `a and b` or `a or b`, only the operands that decide are explained.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import deque
 from collections.abc import Iterator, Sized

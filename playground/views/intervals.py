@@ -7,8 +7,6 @@ Each line also states its interval in words, so that a screen reader can read it
     process 1 read 1                [---]    lines 6 to 8, the conflict
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from playground.protocol.consistency.history import Operation, format_operation

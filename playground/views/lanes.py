@@ -4,8 +4,6 @@ A row has the step's number, a lane for each node, and a note. The lanes are one
 compete with the note for the width: `Lanes.fit` settles that once, so that all rows line up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import ceil
 

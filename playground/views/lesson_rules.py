@@ -1,7 +1,5 @@
 """When a script shows the rules of its protocols, on the screen and as text."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Texts and tags of the values in pictures, and the rows into which pictures are drawn."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from playground.protocol.display import describe

@@ -1,7 +1,5 @@
 """Filters the messages in flight to those whose rows contain every given word."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.core.network import Link

@@ -25,8 +25,6 @@ So a narrow label gives up, in this order: what its siblings have too, the end o
 tells it from them (a view, a route, a layer), and last the end of its value.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache

@@ -1,7 +1,5 @@
 """Views of the history: its branches, its bookmarks, and the differences between two states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.notation.property_names import name_in_sentence

@@ -13,8 +13,6 @@ first, and is rejected if a link has no route or two pieces overlap. So no drawi
     p6 ─ p5 ─ p4
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, pairwise
 from math import inf

@@ -1,7 +1,5 @@
 """The state of a node as rows: the headline rows of its pane, or every field in full."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields

@@ -1,7 +1,5 @@
 """What is shown of one node, as plain data. The screen and the slides draw this, not the world."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import is_
 

@@ -13,8 +13,6 @@ But a cell that was shown at the step before stays, and so does a livelock that 
 shown. Unlike a block, it names no way out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.catalog.scenario import ScenarioStep

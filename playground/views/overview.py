@@ -4,8 +4,6 @@ It needs no replay, because the history records each step's action and node. A *
 of one row's steps. A *landmark* is a step worth finding again, such as a crash or a bookmark.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -9,8 +9,6 @@ After `cut {s1} | {s2,s3}`, the sides are s1 and s2,s3, and s1 is "cut off" beca
 fewer servers. A client that the command leaves out still reaches both sides, so it is a *bridge*.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

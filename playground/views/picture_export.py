@@ -1,7 +1,5 @@
 """Exports pictures with captions, in plain characters, or as JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

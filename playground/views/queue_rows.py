@@ -1,7 +1,5 @@
 """What is shown of a message in flight, as plain data: its label, flags and obstacle."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from playground.core import Envelope, World

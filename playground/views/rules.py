@@ -6,8 +6,6 @@ and one more for a protocol whose rules these only amend.
 A *departure* is code that its rules do not describe: a subclass, a known bug or a user's change.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Iterator, Sequence
 from inspect import cleandoc, get_annotations

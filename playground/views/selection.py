@@ -1,7 +1,5 @@
 """What the user has selected: a message, perhaps a node or timer, and the marked messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import chain
 

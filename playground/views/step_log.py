@@ -15,8 +15,6 @@ The state now dates all these messages to step 5. The cause of p1's message is s
 p2's messages is step 4. The handler step of all of them is step 4.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The effects of a step in one line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.core import Crash

@@ -10,8 +10,6 @@ too. A table whose headings are numbered, such as a log, keeps its most notable 
 A *column* is one of the table's. Widths are in characters, and `room` is the width available.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import accumulate, chain, repeat, zip_longest
 from typing import Any, NamedTuple

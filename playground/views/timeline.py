@@ -8,8 +8,6 @@ right, each in the first column that is after the previous end and leaves room f
 So bars overlap on the screen if they overlap in the run.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Views of a node's timers, each with the command that fires it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from math import ceil
 

@@ -1,7 +1,5 @@
 """Shows a long value as a tree, such as a log's slots or a certificate's signatures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

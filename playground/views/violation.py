@@ -1,7 +1,5 @@
 """The one violation that the screen is about: in the banner, on the cards and in `!`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.session.state import BrokenProperty, State

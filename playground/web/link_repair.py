@@ -4,8 +4,6 @@ They escape its `&` for HTML, percent-encode a value or the whole query a second
 query of their own, wrap it, and take the punctuation after it for a part of it.
 """
 
-from __future__ import annotations
-
 import re
 from urllib.parse import parse_qsl, unquote, unquote_plus
 

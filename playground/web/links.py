@@ -1,7 +1,5 @@
 """Links to a scenario or a run.  A link holds names and lines of the notation, never code."""
 
-from __future__ import annotations
-
 import re
 import zlib
 from base64 import urlsafe_b64decode, urlsafe_b64encode

@@ -4,8 +4,6 @@ This is the lookahead that decides a goal's verdict in `playground.session.verdi
 the verdicts agree. Here its steps are also recorded, and count against the budget of replays.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -11,8 +11,6 @@ timeout is left out, so p2 preempts p1.
 A *move* is a step of the recorded run (see `run`), and `omitted` holds the indices of moves.
 """
 
-from __future__ import annotations
-
 from itertools import takewhile
 from typing import NamedTuple
 

@@ -14,8 +14,6 @@ property reads; a world keeps these records in its `ghosts`. The generators yiel
 screen respond, and return their result.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial

@@ -5,8 +5,6 @@ keeps its timers, and a message that is no longer lost gets a reply. If the repl
 it would only have traded one fault for another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from playground.core import Elapse, Fire

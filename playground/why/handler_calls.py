@@ -1,7 +1,5 @@
 """Records which handlers a step runs, by taking it again under a tracer."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass

@@ -2,8 +2,6 @@
 and the handlers that never ran. They are recorded, not inferred, and blame no node.
 """
 
-from __future__ import annotations
-
 import linecache
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

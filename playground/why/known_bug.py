@@ -13,8 +13,6 @@ continuation of a blocked run, as a whole. A *move* is a step of the recorded ru
 index, and a *stepper* takes one move of a replay in another way (see `change`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 

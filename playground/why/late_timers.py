@@ -1,7 +1,5 @@
 """Finds the late timers that a failure needs. Without a bound on delays, they are no faults."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from playground.core import Elapse, Fire

@@ -11,8 +11,6 @@ A *move* is a step of the recorded run (see `run`). A *crash point* lets a node 
 of a later move. `Slices[T]` is a generator that pauses between pieces of work, and returns a T.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple

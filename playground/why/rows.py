@@ -1,7 +1,5 @@
 """The lines of styled text of which an explanation consists."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from playground.text.styled_text import Cell, Line, line, make_visible

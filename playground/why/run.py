@@ -9,8 +9,6 @@ A replay may send other messages than the run, which shifts all later ids. So a 
 identified by its `Lineage`: the move that sent it, its route, and its position on that route.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -7,8 +7,6 @@ fault is the cause. The weakest finding is which nodes are *stuck*: the goal wou
 them. It is kept only if there is no other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground import protocol

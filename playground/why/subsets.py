@@ -6,8 +6,6 @@ smaller chunks from it. The result is minimal in that no single item can be remo
 subset of other items may exist.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from playground.chunks import Chunks

@@ -7,8 +7,6 @@ the detector, so the goal would seem to be out of reach even without the fault.
 A violation keeps them: a safety property must hold whichever leader the detector names.
 """
 
-from __future__ import annotations
-
 from playground.core import Ask, Crash, Cut
 from playground.protocol import Pid
 from playground.protocol.detector import Appoint

@@ -1,7 +1,5 @@
 """Ready-made attacks: what they are called, how they are ranked, and that they do what they say."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

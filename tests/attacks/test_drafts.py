@@ -1,7 +1,5 @@
 """Editing a message row by row."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.attacks.forger import Forger

@@ -1,7 +1,5 @@
 """A scenario file that several tests read."""
 
-from __future__ import annotations
-
 DUEL = """\
 title    = "A duel"
 protocol = "consensus/paxos"

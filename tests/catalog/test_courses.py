@@ -1,7 +1,5 @@
 """Bundled courses are complete, and errors in a user's course are reported with their location."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

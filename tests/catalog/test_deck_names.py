@@ -1,7 +1,5 @@
 """The names on the two decks' slides lead to their subject, and a lacking protocol to nothing."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog import entry_search, not_included, protocol_index, resolver

@@ -1,7 +1,5 @@
 """The menu's search finds the terms of the field, in any common spelling."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

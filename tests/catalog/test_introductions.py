@@ -1,7 +1,5 @@
 """Topics and protocols lead to introductions, and released names keep their targets."""
 
-from __future__ import annotations
-
 import tomllib
 from collections import Counter
 from pathlib import Path

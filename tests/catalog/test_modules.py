@@ -1,7 +1,5 @@
 """Importing protocol files and their sibling modules."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

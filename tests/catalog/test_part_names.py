@@ -1,7 +1,5 @@
 """Links find the parts of a course by name, and by the numbers that were released."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

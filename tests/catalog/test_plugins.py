@@ -1,7 +1,5 @@
 """Protocols, scenarios and comparisons from other packages are found like the bundled ones."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Text names a property by its label and never by a code such as PX.S4. Input accepts both."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from dataclasses import replace

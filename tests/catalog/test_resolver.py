@@ -1,7 +1,5 @@
 """Names as people type them open the right thing, and exact names never change their meaning."""
 
-from __future__ import annotations
-
 import tomllib
 from collections import Counter
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The numbered rules of a docstring: how they are read, and which script introduces them."""
 
-from __future__ import annotations
-
 from inspect import cleandoc
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Sets that a protocol file builds itself have the same order in every process."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from string import ascii_lowercase
 

@@ -1,7 +1,5 @@
 """Challenges and solutions that the tests of grading share."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

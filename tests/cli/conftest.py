@@ -1,7 +1,5 @@
 """Fixtures that run the command line, in this process where that makes no difference."""
 
-from __future__ import annotations
-
 import pickle
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Copies of the installed project, so that a cluster's workers can run different code."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Ways to run the `playground` command, in this process or in another."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Files and expected output that tests of several commands share."""
 
-from __future__ import annotations
-
 COMPARISON = """title = "Masked"
 [[lane]]
 name = "wrong"

@@ -1,7 +1,5 @@
 """Bad input ends in one clear sentence on stderr and status 2: no traceback, nothing on stdout."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`check` of a course checks its lessons."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A clean answer has four parts, and its details follow on request."""
 
-from __future__ import annotations
-
 import shlex
 
 import pytest

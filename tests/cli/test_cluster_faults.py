@@ -1,7 +1,5 @@
 """Commands on a real Dask cluster whose parts are killed or suspended, or run other code."""
 
-from __future__ import annotations
-
 import gc
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Facts about `playground compare`: a script on several protocols, as text and as JSON."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

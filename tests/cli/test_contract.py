@@ -1,7 +1,5 @@
 """The stable interface for programs: the JSON of play and simulate, and the exit statuses."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

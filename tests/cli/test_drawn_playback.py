@@ -1,7 +1,5 @@
 """On a terminal, `play` draws a narrated script, and the drawing loses nothing that matters."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

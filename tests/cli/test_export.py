@@ -1,7 +1,5 @@
 """What `playground export` writes, beyond the formats themselves."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`playground export`: `--week`, and outputs whose names promise another format."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

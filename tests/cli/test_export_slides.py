@@ -1,7 +1,5 @@
 """`playground export --to slides`: its folder, its options and users' text."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from xml.etree import ElementTree
 

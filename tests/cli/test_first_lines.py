@@ -1,7 +1,5 @@
 """Every kind of report of a search or the fuzzer opens with a `Verdict`, and counts events."""
 
-from __future__ import annotations
-
 import ast
 import re
 import shlex

@@ -1,7 +1,5 @@
 """One forged message can violate a property, and authentication prevents that."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

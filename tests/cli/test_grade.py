@@ -1,7 +1,5 @@
 """Challenges: their pars are verified, and solutions are graded by replay."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Challenges that ask whether their goal is possible: answers, claims and what a search covers."""
 
-from __future__ import annotations
-
 import csv
 import io
 import random

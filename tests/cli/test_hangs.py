@@ -1,7 +1,5 @@
 """The report on a user's protocol that misses a goal shows recorded facts."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """docs/json.md names the keys that the commands print."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Commands show a property's label beside its fixed name."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

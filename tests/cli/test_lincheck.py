@@ -1,7 +1,5 @@
 """playground lincheck: statuses, JSON, and what it draws."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

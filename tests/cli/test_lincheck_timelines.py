@@ -1,7 +1,5 @@
 """playground lincheck on timelines: what it prints, its JSON and its statuses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """playground locate"""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cli.running import Cli

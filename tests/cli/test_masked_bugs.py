@@ -1,7 +1,5 @@
 """A set-up that masks its known bug says so, with the settings that the bug needs."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import tomllib

@@ -1,7 +1,5 @@
 """A damaged scenario is either accepted or refused with a message, never with a traceback."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import re

@@ -1,7 +1,5 @@
 """Every command that takes a name resolves it, and says what it took."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

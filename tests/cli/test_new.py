@@ -1,7 +1,5 @@
 """The files that `playground new` creates work without changes."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import subprocess

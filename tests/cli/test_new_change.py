@@ -1,7 +1,5 @@
 """`playground new change` starts a file that, until it is edited, behaves like the original."""
 
-from __future__ import annotations
-
 import pickle
 import shlex
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Playback as plain text reads well, line by line and aloud."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

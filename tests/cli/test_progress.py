@@ -1,7 +1,5 @@
 """Long work shows a progress bar on a terminal, and the bar disturbs no other output."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """`lincheck` on histories as real tests record them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The rules in `explain` and in text playback."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

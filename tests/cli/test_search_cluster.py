@@ -1,7 +1,5 @@
 """Facts about `playground search --cluster`."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

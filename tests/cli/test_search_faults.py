@@ -1,7 +1,5 @@
 """`playground search` with Byzantine nodes, clock drift and handlers that raise."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The challenges of the semester need thought, state their rules, and have a known solution."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Where a lesson has steps, the parts of its run are called events."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

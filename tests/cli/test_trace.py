@@ -1,7 +1,5 @@
 """Playback as an aligned trace is short, complete and readable without colour."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every command that loads a file with an unselected change says so, and how to select it."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 

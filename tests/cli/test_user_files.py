@@ -1,7 +1,5 @@
 """User files with unusual names, encodings and contents."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """playground why"""
 
-from __future__ import annotations
-
 
 def test_json_explains_the_earliest_violation_and_cites_the_events_of_play(cli):
     report = cli("why", "rf_figure8", "--json").json

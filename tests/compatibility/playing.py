@@ -1,7 +1,5 @@
 """Plays the stored scenarios of earlier versions."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from playground.catalog.scenario import load as load_scenario

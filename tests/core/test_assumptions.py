@@ -1,7 +1,5 @@
 """Tests of which actions violate the model's assumptions, and how that is reported."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

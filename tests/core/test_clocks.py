@@ -1,7 +1,5 @@
 """Tests of timed worlds: clock readings, timer deadlines and late events."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from fractions import Fraction
 

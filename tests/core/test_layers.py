@@ -1,7 +1,5 @@
 """Tests of layered nodes, whose internal events form one atomic step."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.core import (

@@ -1,7 +1,5 @@
 """Persistent maps behave like copies of a dict."""
 
-from __future__ import annotations
-
 import pickle
 
 from hypothesis import given

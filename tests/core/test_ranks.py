@@ -1,7 +1,5 @@
 """Facts about worlds modulo the rank of their ballots."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from hypothesis import given

@@ -1,7 +1,5 @@
 """Facts about lock-step rounds."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

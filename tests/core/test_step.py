@@ -1,7 +1,5 @@
 """Tests of the step function: the effect of each action, and when it is refused."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Tests of Byzantine nodes, and of what the adversary can do with their keys."""
 
-from __future__ import annotations
-
 from typing import cast
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about the pictures in docs/: they are of the program as it is."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 

@@ -1,7 +1,5 @@
 """Facts about docs/catalog.md and docs/reference.md: they are what the program knows of itself."""
 
-from __future__ import annotations
-
 import ast
 import pkgutil
 import re

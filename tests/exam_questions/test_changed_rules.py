@@ -4,8 +4,6 @@ They are restated from the exams of MIT 6.824/6.5840 and from Diego Ongaro's Raf
 The time limit is out of reach, so budgets of states and a seed decide the results.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from inspect import getsource, isfunction

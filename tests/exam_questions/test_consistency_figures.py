@@ -1,7 +1,5 @@
 """The textbooks' examples of consistency models, restated, get the answers of their authors."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Exam questions on linearizability, restated, get the answers of their authors."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Sessions of real programs."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Small programs for tests, and sessions in which they run."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from textwrap import dedent, indent

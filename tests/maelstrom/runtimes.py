@@ -1,7 +1,5 @@
 """Marks that skip a test where a language's runtime is missing."""
 
-from __future__ import annotations
-
 from importlib.util import find_spec
 
 import pytest

@@ -1,7 +1,5 @@
 """A program's arguments are part of its name, so they are saved, replayed and consented to."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

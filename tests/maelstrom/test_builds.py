@@ -1,7 +1,5 @@
 """Rust and Go projects are built outside their folder, and their errors say what to do."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Each checker accepts legal histories and rejects illegal ones.  The tests play the nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

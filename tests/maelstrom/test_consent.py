@@ -1,7 +1,5 @@
 """A file never starts a program unless the user agrees."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

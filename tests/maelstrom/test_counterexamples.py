@@ -1,7 +1,5 @@
 """A program's counterexample shows what happened inside `finish`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A node's directory holds exactly what that node has written in the history of its run."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import sys

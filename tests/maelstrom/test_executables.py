@@ -1,7 +1,5 @@
 """Programs that run in real time are fuzzed by timed runs, several at once."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import psutil

@@ -1,7 +1,5 @@
 """The report of an exit quotes the error's own message, in the format of each runtime."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.maelstrom.exit_cause import guess_exit_cause

@@ -1,7 +1,5 @@
 """A report quotes the errors that the program itself has given."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

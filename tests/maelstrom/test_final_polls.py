@@ -1,7 +1,5 @@
 """The final polls of the workload kafka find every message that a program is willing to return."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.maelstrom.programs import echo_program, opened, violations

@@ -1,7 +1,5 @@
 """Fuzzing finds the bugs of the buggy examples, and none in the correct ones."""
 
-from __future__ import annotations
-
 import runpy
 import shutil
 from pathlib import Path

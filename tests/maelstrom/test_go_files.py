@@ -1,7 +1,5 @@
 """A Go program is never blamed for what WASI and its shim lack."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

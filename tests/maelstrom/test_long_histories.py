@@ -1,7 +1,5 @@
 """Maelstrom's generators, and the checkers on the long histories that they lead to."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from itertools import combinations, pairwise
 from random import Random

@@ -1,7 +1,5 @@
 """JSON bodies as messages."""
 
-from __future__ import annotations
-
 import json
 import pickle
 from typing import Any

@@ -1,7 +1,5 @@
 """A program that misbehaves gets one sentence, and the session survives."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

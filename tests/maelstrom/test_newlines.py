@@ -1,7 +1,5 @@
 """A message without its newline is named as such, and one whose newline comes later is accepted."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

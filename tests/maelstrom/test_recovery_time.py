@@ -1,7 +1,5 @@
 """At the end of a run, a program gets the 10 seconds that Maelstrom gives it, and no more."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Each runtime has virtual time and seeded randomness; other executables run in real time."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Any

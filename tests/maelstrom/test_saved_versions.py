@@ -1,7 +1,5 @@
 """A saved run replays with the values that its program saw."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

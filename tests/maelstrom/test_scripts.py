@@ -1,7 +1,5 @@
 """A script runs with the interpreter that its #! line names, and TypeScript with one installed."""
 
-from __future__ import annotations
-
 import sys
 import venv
 from pathlib import Path

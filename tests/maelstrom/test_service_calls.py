@@ -1,7 +1,5 @@
 """A program is not blamed for what Maelstrom's services never do, or for handling it well."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

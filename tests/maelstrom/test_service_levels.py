@@ -1,7 +1,5 @@
 """Each weak store allows the sequences of answers that Maelstrom's does, and no others."""
 
-from __future__ import annotations
-
 from itertools import product
 from random import Random
 

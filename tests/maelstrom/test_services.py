@@ -1,7 +1,5 @@
 """The services, as Maelstrom documents them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Programs in a session: notation, time, undo, and saving."""
 
-from __future__ import annotations
-
 import pickle
 from pathlib import Path
 

@@ -4,8 +4,6 @@ The folder `probes` has a program for each runtime, with a probe for each replac
 observes types, ranges, errors and random bits. The probe `values` returns the values themselves.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """A deadline that the machine may have caused a program to miss is not held against it."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

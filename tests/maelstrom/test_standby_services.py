@@ -1,7 +1,5 @@
 """A service that the source does not name starts when a node first sends to it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

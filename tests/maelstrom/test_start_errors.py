@@ -1,7 +1,5 @@
 """A program that cannot start is reported with the file and line of its error."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A pass in virtual time says that it has tried only one order of a node's threads."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Maelstrom's options mean what they mean there, and the figures are Jepsen's."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from itertools import combinations

@@ -1,7 +1,5 @@
 """A pass names only what was checked, and a violation is reported even if no replay repeats it."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """However a correct program waits, it is not accused: it gets virtual time, or else real time."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import psutil

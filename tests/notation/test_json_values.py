@@ -1,7 +1,5 @@
 """Converting values to JSON types."""
 
-from __future__ import annotations
-
 import json
 from fractions import Fraction
 from typing import Any

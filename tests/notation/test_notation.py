@@ -1,7 +1,5 @@
 """The text form of values and commands: everything that is printed can be parsed back."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum

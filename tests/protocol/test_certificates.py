@@ -1,7 +1,5 @@
 """Tests of signed messages that are forwarded as proof."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.core import Ask, HandlerFailed, begin, step

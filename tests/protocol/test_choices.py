@@ -1,7 +1,5 @@
 """Tests of nondeterministic choices, such as coins and gossip partners."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

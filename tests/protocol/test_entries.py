@@ -1,7 +1,5 @@
 """Facts about records, enums and dataclasses in messages: they are typed as they are printed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of variables: their initial values, and what survives a crash."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

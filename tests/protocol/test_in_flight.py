@@ -1,7 +1,5 @@
 """Tests of properties that read messages in flight."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

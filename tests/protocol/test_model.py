@@ -1,7 +1,5 @@
 """Facts about models: a stack assumes all that its layers assume."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

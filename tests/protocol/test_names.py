@@ -1,7 +1,5 @@
 """Every name that a node can have works wherever it is typed or written."""
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import chain

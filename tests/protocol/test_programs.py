@@ -1,7 +1,5 @@
 """Tests of clients that issue their inputs in sequence."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -1,7 +1,5 @@
 """Tests of verdicts that explain a violation."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 from playground.protocol import at_most_one_per

@@ -1,7 +1,5 @@
 """Tests of services: their sequential objects, and the histories that clients may observe."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of transport layers, and of layers with many instances."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Adversaries in rounds, played out on the real core: all that they can do in one round."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, combinations, product
 from typing import Any

@@ -1,7 +1,5 @@
 """Chains of runs that differ by one message each: what impossibility proofs walk along."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Runs in which a subclass with a planted mistake replaces its role."""
 
-from __future__ import annotations
-
 from copy import copy
 from typing import Any
 from unittest.mock import patch

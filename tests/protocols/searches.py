@@ -1,7 +1,5 @@
 """Exhaustive searches whose results do not depend on the speed of the machine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from types import ModuleType
 from typing import Any

@@ -1,7 +1,5 @@
 """Pairs of inputs that a client joins with `then`, and sessions that submit them."""
 
-from __future__ import annotations
-
 from itertools import product
 from random import Random
 

@@ -1,7 +1,5 @@
 """The cases of a sweep over the included protocols."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from playground.catalog.catalog import load, names

@@ -1,8 +1,6 @@
 """Facts about the three ABD registers: what they cost, what no adversary inside their models can
 break, and which slip breaks what."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from random import Random

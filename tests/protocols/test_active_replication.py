@@ -1,7 +1,5 @@
 """Facts about active replication: one copy, as it seems, until the network splits."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

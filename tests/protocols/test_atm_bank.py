@@ -1,7 +1,5 @@
 """Facts about the cash machine: what asking again can heal, and what it can't."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.protocol import Map, Pid, upon

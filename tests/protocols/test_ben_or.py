@@ -1,7 +1,5 @@
 """Facts about Ben-Or's protocol: what it promises, what it costs, and when it never ends."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

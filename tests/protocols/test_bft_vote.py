@@ -1,7 +1,5 @@
 """Facts about voting: it takes independent failures."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.checking.search.find import find_violation

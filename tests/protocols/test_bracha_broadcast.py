@@ -1,7 +1,5 @@
 """Facts about Bracha's broadcast: what a liar can do to it, and what its thresholds are for."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

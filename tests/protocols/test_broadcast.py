@@ -1,7 +1,5 @@
 """Facts about broadcasts: what each promises, at what cost."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about the disciplines of a switch."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.protocol.transports import Arrived, handed

@@ -1,7 +1,5 @@
 """Facts about the causal store: always there, causal, and the same everywhere in the end."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 from typing import Any

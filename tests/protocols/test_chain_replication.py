@@ -1,7 +1,5 @@
 """Facts about chain replication: its costs, and failover at every moment of an update."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about distributed snapshots."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Facts about Chord: where lookups end, what they cost, and what stabilization can repair."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.scenario import load as load_scenario

@@ -1,7 +1,5 @@
 """Every commit protocol survives a crash between a disk write and the output that reports it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

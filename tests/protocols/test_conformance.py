@@ -1,8 +1,6 @@
 """What every bundled protocol must do: reach its goals, refuse impossible sizes, and keep its
 promises under every fault that its model allows."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from fractions import Fraction
 from random import Random

@@ -1,7 +1,5 @@
 """Facts about commit by one consensus: what it costs, and that nobody has to wait."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.search import Faults

@@ -1,7 +1,5 @@
 """Facts about data types that merge: whatever happens, equal news make equal states."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import get_args
 

@@ -1,8 +1,6 @@
 """Facts about failure detectors: what they cost, what they promise where, and which slip breaks
 what."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

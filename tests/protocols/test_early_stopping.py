@@ -1,7 +1,5 @@
 """Facts about early stopping: what it saves, and what uniformity costs."""
 
-from __future__ import annotations
-
 from itertools import product
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A copy of a protocol's main file is judged by the properties that it imports from `_` files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about elections: who wins, what it costs, and what a search says of them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

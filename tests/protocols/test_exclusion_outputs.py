@@ -1,7 +1,5 @@
 """Mutual exclusion is judged by what processes output, and correct variants are not accused."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.checking.search.find import find_violation

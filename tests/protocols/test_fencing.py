@@ -1,8 +1,6 @@
 """Facts about fencing: what it costs, that no old owner writes over a new one, and which slip
 breaks what."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

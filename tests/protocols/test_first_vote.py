@@ -1,7 +1,5 @@
 """Facts about First Vote: it is safe, and has a step at which one crash blocks everybody."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.protocol import upon

@@ -1,7 +1,5 @@
 """Facts about FloodSet: whoever crashes in whichever round, reaching whomever."""
 
-from __future__ import annotations
-
 from itertools import product
 from typing import Any
 

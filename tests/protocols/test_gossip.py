@@ -1,7 +1,5 @@
 """Facts about gossip: how many rounds it takes, and that nobody makes news up."""
 
-from __future__ import annotations
-
 from math import log, log2
 from statistics import median
 

@@ -1,7 +1,5 @@
 """Facts about groups: all members see the same views, and the same messages in them."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

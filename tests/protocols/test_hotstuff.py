@@ -1,7 +1,5 @@
 """Facts about HotStuff: what it costs, beside PBFT, and what a lying leader can do to it."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

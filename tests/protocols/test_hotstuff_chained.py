@@ -1,7 +1,5 @@
 """Facts about chained HotStuff: it costs as much, and needs three blocks in a row."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

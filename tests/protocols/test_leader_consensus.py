@@ -1,7 +1,5 @@
 """Leader election and consensus come to the same: each can be made of the other."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

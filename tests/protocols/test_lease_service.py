@@ -1,8 +1,6 @@
 """Facts about leases: what they cost, what no clock inside its bounds can break, and which slip
 breaks what."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from fractions import Fraction

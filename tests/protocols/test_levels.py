@@ -5,8 +5,6 @@ weaker accepts each history that the stronger does. `tests/protocol/consistency/
 has the same for the guarantees of `lincheck`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cache

@@ -1,7 +1,5 @@
 """Facts about links: each promises what its model says, and no more."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

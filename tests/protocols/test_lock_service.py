@@ -1,7 +1,5 @@
 """Facts about the lock service."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.checking.model_checker.result import Bounds

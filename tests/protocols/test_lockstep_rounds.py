@@ -1,7 +1,5 @@
 """Facts about rounds that are made by clocks."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Facts about logical clocks: they agree with what happened before what, whatever happens."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from hypothesis import given, settings

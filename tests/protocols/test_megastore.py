@@ -1,7 +1,5 @@
 """Facts about Megastore: its costs, its stalls, and the rules that its promises depend on."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import Bug, ProtocolFile

@@ -1,7 +1,5 @@
 """Facts about an account with weak and strong operations."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -1,7 +1,5 @@
 """Each fault that a protocol's page allows is inside its model, and a traitor is not a bug."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Facts about mutual exclusion: five ways in, what they cost, and what a search says of them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Facts about networks that are graphs, and about links with little room."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -1,7 +1,5 @@
 """Facts about OM: whatever one traitor says to whom, and what it takes to fool three generals."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import perm

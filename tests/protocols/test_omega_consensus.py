@@ -1,8 +1,6 @@
 """Facts about consensus from Omega: it is safe whatever Omega says, and gets as far as Omega lets
 it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import fields
 from typing import Any

@@ -1,8 +1,6 @@
 """Progress after events that every cluster meets: one node fails, a request is repeated, a member
 leaves and returns."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

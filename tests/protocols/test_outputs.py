@@ -1,7 +1,5 @@
 """What nodes report to their users, where the properties look only at their fields."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

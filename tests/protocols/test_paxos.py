@@ -1,8 +1,6 @@
 """Facts about Paxos: what it costs, what no adversary inside its model can break, and which slip
 breaks what."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace

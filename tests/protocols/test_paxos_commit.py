@@ -1,7 +1,5 @@
 """Facts about Paxos Commit: what it costs wherever its roles live, and what it survives."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about primary-backup over Paxos: groups cost a consensus, commands do not."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

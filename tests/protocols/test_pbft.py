@@ -1,7 +1,5 @@
 """Facts about PBFT: what a request costs, and what a liar can do to it."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Facts about PBFT with early answers: what they cost, and that reads see what has returned."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Facts about primary-backup: one replica too many is enough, as long as nobody is mistaken."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

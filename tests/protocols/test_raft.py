@@ -1,7 +1,5 @@
 """Facts about Raft: its logs agree, its leaders have it all, and it costs what the paper says."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Facts about leases in Raft: reads for nothing, and no other leader meanwhile."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

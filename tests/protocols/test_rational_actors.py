@@ -1,7 +1,5 @@
 """Facts about rational actors: which plan pays under which rules."""
 
-from __future__ import annotations
-
 from typing import Any, cast
 
 import pytest

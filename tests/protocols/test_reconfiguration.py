@@ -1,7 +1,5 @@
 """Facts about reconfiguration: whoever votes, there is one log."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

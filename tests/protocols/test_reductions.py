@@ -1,7 +1,5 @@
 """Facts about C, BG and IC: each can be built from the others, and inherits what they promise."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 from typing import Any

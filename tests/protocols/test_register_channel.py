@@ -1,7 +1,5 @@
 """Facts about channels that are made of registers."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -1,7 +1,5 @@
 """Facts about the reliable transport."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about the round synchronizer: what each rule of waiting guarantees, and what it risks."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.protocol import upon

@@ -1,7 +1,5 @@
 """Facts about read one, write all available: what it costs, and when it holds."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

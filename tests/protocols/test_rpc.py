@@ -1,7 +1,5 @@
 """Facts about remote procedure calls: which semantics promise what."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.protocol import upon

@@ -1,7 +1,5 @@
 """Inputs joined by `then`, for every pair of inputs that a node of a bundled protocol accepts."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.core import Ask

@@ -1,7 +1,5 @@
 """Facts about shared memory, as a kind of node and as registers."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -1,7 +1,5 @@
 """Facts about SM: whatever traitors sign for whom, and what their keys are good for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Facts about replicated two-phase commit: what it costs, and that a crash holds up nobody."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.session.state import cost

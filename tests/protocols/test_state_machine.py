@@ -1,7 +1,5 @@
 """Facts about state machines: one object that never fails, made of replicas that do."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,8 +1,6 @@
 """Random runs of every protocol with each of its options, harsher than those of `simulate`: some
 links are very slow, detectors are wrong, and nodes crash in the middle of a step."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Facts about the lessons on synchronous agreement."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about Synod: what holds beyond the lecture's model, what breaks, and what it costs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import fields
 from math import floor

@@ -1,7 +1,5 @@
 """Facts about three-phase commit: what it costs, and that no crash keeps the others waiting."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Facts about two-phase commit in a tree: what it costs, and that no crash splits it."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.protocol import commit

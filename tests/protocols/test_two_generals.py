@@ -1,7 +1,5 @@
 """Facts about Two Generals: which runs there are, and that no rule gets all three wishes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from random import Random
 

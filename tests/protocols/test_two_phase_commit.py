@@ -1,7 +1,5 @@
 """Facts about two-phase commit: what it promises, what it costs, and when it blocks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any, NamedTuple

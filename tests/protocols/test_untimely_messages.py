@@ -1,8 +1,6 @@
 """Messages that the model allows at any time: a duplicate long after the original, and a traitor's
 message before its round."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress

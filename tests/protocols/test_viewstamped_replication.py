@@ -1,7 +1,5 @@
 """Facts about Viewstamped Replication: a log that no disk holds, and no single crash can lose."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

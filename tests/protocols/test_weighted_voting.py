@@ -1,7 +1,5 @@
 """Facts about weighted voting: who is served, and what it costs."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

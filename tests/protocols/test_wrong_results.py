@@ -1,8 +1,6 @@
 """Properties judge what nodes output: in a recorded run, outputs are falsified, omitted or doubled,
 and the nodes' own records stay as they are."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.session.verdicts import is_guaranteed

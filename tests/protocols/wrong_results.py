@@ -1,7 +1,5 @@
 """Omits, doubles and falsifies what nodes output, to find the properties that notice them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 from typing import Any, Literal, get_args, get_origin

@@ -1,7 +1,5 @@
 """Whatever is worth a lecture has notes, and what they suggest can be done."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from functools import cache

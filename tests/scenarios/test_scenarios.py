@@ -1,7 +1,5 @@
 """Every scenario that ships teaches something, and plays with the outcome that it states."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The verdicts on a session's goals."""
 
-from __future__ import annotations
-
 from playground.session.session import Session
 from playground.text.verdict import Verdict
 from playground.views.progress import judge_rows

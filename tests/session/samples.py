@@ -1,7 +1,5 @@
 """A protocol file that several tests load."""
 
-from __future__ import annotations
-
 FAILING = """
 from playground.protocol import Ask, Input, Message, Model, Nodes, Role, upon
 

@@ -1,7 +1,5 @@
 """The FLP adversary keeps any deterministic consensus undecided, in a fair run."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.session.session import Session

@@ -1,7 +1,5 @@
 """A verdict arrives within a budget of work, or says that it is unknown."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -1,7 +1,5 @@
 """Happened-before in the diagram, checked against vector clocks."""
 
-from __future__ import annotations
-
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

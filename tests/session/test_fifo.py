@@ -1,7 +1,5 @@
 """A fault on a FIFO link does not reorder the link."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load, names

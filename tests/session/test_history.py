@@ -1,7 +1,5 @@
 """The history tree: undo is exact, and every state can be restored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """A run in slices equals the same command run at once; if stopped, it equals a shorter one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

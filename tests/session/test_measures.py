@@ -1,7 +1,5 @@
 """Facts about measures, and about simulations of several set-ups."""
 
-from __future__ import annotations
-
 import re
 from fractions import Fraction
 

@@ -1,7 +1,5 @@
 """A monitor skips only the checks whose verdicts can't have changed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

@@ -1,7 +1,5 @@
 """`finish` corrects the failure detector outputs that the user has set."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.session.oracle import DetectorChecker

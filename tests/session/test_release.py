@@ -1,7 +1,5 @@
 """A stuck goal is named by what releases it, and what is named does release it."""
 
-from __future__ import annotations
-
 import random
 import re
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Sessions with rounds, and with Byzantine nodes."""
 
-from __future__ import annotations
-
 import pickle
 from pathlib import Path
 

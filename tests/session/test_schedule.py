@@ -1,7 +1,5 @@
 """The schedules match simple reference implementations, however many messages are stuck."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace

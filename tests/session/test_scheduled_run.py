@@ -1,7 +1,5 @@
 """A history records the steps that a schedule takes."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.core import HandlerFailed, begin

@@ -1,7 +1,5 @@
 """A session on a real protocol: commands, ids, provenance, faults, errors."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Simulations: seeded, repeatable, with faults, and always with a fair end."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Sessions with clocks: their commands, their schedules, and livelock detection."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

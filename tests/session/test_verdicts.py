@@ -1,7 +1,5 @@
 """Blame: when a violation is a bug, and when the theory predicts it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

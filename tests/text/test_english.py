@@ -1,7 +1,5 @@
 """Lists, counts and punctuation in English sentences."""
 
-from __future__ import annotations
-
 from playground.text.english import add_article, add_full_stop, format_count, join_words
 
 

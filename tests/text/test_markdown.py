@@ -1,7 +1,5 @@
 """The Markdown of narration."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.text.blocks import split_tag

@@ -1,7 +1,5 @@
 """Fixtures that give every screen test its own temporary data folder and skip needless work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

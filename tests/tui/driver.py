@@ -1,7 +1,5 @@
 """Drives the real app: keys and clicks go in, the text of the screen comes out."""
 
-from __future__ import annotations
-
 import asyncio
 import functools
 import re

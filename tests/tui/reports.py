@@ -1,7 +1,5 @@
 """The crash reports that a test's screen has written."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 

@@ -3,8 +3,6 @@
 Tests on a pseudo-terminal and in a browser run the app without these shortcuts.
 """
 
-from __future__ import annotations
-
 import gc
 from functools import cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Starts the screen in a terminal of its own, and waits for its end."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Answers are recorded, a week has a score, and missed questions come back."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

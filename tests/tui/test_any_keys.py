@@ -1,7 +1,5 @@
 """The screen survives any keys, dialogs and resizes, and its state always matches its history."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import groupby
 from random import Random

@@ -1,7 +1,5 @@
 """The audience sees what the lecturer shows, and nothing else."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

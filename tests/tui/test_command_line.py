@@ -1,7 +1,5 @@
 """The play screen's command line: errors, completion, history and pasting."""
 
-from __future__ import annotations
-
 import os
 
 from textual.events import Paste

@@ -1,7 +1,5 @@
 """The comparison screen, which runs one script on several protocols."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

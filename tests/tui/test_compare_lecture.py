@@ -1,7 +1,5 @@
 """Lecture mode for a comparison: verdicts, votes, followers and courses."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Key bindings and the theme from the user's config file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A course on the screen: from page to scenario to comparison, with one key."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from playground.cli.run import run

@@ -1,7 +1,5 @@
 """Each protocol shows its point within ten seconds of `r`, and the additions are commands."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The space-time diagram: causal order, zooming and navigation."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

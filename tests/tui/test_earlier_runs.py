@@ -1,7 +1,5 @@
 """The menu finds every earlier run, and none is lost unasked when storage is full."""
 
-from __future__ import annotations
-
 import errno
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """How the app exits on a key, a signal or an internal error, tested on a real terminal."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

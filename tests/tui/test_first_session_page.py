@@ -1,7 +1,5 @@
 """The keys of docs/first_session.md lead to the screens that it describes."""
 
-from __future__ import annotations
-
 from playground.tui.app import Playground
 from tests.helpers import blocks
 from tests.tui.driver import on_screen, starting

@@ -1,7 +1,5 @@
 """The forging sheet: an effective forgery takes a few keys, and any other can be made by hand."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.attacks.rows import Draft

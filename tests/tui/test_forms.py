@@ -1,7 +1,5 @@
 """Forms keep their layout during typing and report every error."""
 
-from __future__ import annotations
-
 from playground.tui.dialogs.form_screen import FieldRow
 from tests.tui.driver import on_screen, playing
 

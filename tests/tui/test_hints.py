@@ -1,7 +1,5 @@
 """A challenge names its hints, and their key never leaves it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A course keeps a student's attempt at a challenge, and the challenge says how it stands."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Jump mode: letters over the panes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from playground.tui.dialogs.jump import Jump

@@ -1,7 +1,5 @@
 """Nothing comes between a key and its frame, and no key costs a second frame."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Layered nodes on the screen."""
 
-from __future__ import annotations
-
 from tests.helpers import ROOT
 from tests.tui.driver import on_screen, playing
 

@@ -1,7 +1,5 @@
 """The screen shows what a step is about: its lanes, and no alarm about anything else."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

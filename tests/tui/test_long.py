@@ -1,7 +1,5 @@
 """Long tasks never block the keys: they show their progress, and esc stops them."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from pathlib import Path
 

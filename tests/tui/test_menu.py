@@ -1,7 +1,5 @@
 """From the menu to a session, and back."""
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The menu's entries and their previews."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

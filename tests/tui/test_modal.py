@@ -1,7 +1,5 @@
 """Dialogs tolerate repeated clicks."""
 
-from __future__ import annotations
-
 from textual.events import Click
 from textual.widget import Widget
 

@@ -1,7 +1,5 @@
 """Everything works with the mouse alone: forms, lists, completions and questions."""
 
-from __future__ import annotations
-
 from textual.widgets._toast import Toast
 
 from playground.tui.dialogs.form_screen import TextEntry

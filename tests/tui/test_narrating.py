@@ -1,7 +1,5 @@
 """One key leads from a run through the user's editor to a lesson."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from contextlib import nullcontext

@@ -1,7 +1,5 @@
 """What the first screen loads, tested on a real terminal."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

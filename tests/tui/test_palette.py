@@ -1,7 +1,5 @@
 """The command palette."""
 
-from __future__ import annotations
-
 from tests.tui.driver import on_screen, playing
 
 

@@ -1,7 +1,5 @@
 """Cards and panes on the play screen."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

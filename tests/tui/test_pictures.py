@@ -7,8 +7,6 @@ After an intended change, update the snapshots and check them in a browser:
 If a snapshot differs, snapshot_report.html overlays both versions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import NamedTuple

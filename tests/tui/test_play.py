@@ -1,7 +1,5 @@
 """The play screen, driven by keys, mouse and palette."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

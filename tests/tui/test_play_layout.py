@@ -1,7 +1,5 @@
 """The screen on small and large terminals, and text that contains markup or escape codes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

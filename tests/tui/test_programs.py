@@ -1,7 +1,5 @@
 """A real program on the screen."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

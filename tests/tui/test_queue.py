@@ -1,7 +1,5 @@
 """The queue: filtering, folding, and acting on several messages at once."""
 
-from __future__ import annotations
-
 from playground.text.styled_text import plain_text
 from playground.tui.widgets.queue import Queue, fit_row
 from playground.views.queue_rows import Flag, QueueRow

@@ -1,7 +1,5 @@
 """Large protocols stay readable: the essentials are visible, and the rest is one key away."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """After an internal error the session stays open, with one notice and one report."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

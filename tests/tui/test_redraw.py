@@ -1,7 +1,5 @@
 """Incremental redrawing leaves the terminal in the same state as a full redraw."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

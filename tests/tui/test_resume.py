@@ -1,7 +1,5 @@
 """A session with a very long run is resumed behind a progress dialog."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The numbered steps of docs/screen.md lead to the screens that it describes."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.helpers import ROOT

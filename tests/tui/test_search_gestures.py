@@ -1,7 +1,5 @@
 """Searches from the screen: the child process, the result, and stepping through the trace."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

@@ -1,7 +1,5 @@
 """The semester: its weeks, its page, and the progress that the menu remembers."""
 
-from __future__ import annotations
-
 from itertools import groupby
 from pathlib import Path
 

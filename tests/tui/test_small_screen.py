@@ -1,7 +1,5 @@
 """A small screen, which has no room for all panes."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The stage and the details behind it, driven by keys and clicks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Terms of the theory are explained where they appear."""
 
-from __future__ import annotations
-
 from playground.session.journal.last_session import find_latest
 from playground.text.styled_text import line, plain_text, word_at
 from playground.text.terms import link_terms, linked_terms

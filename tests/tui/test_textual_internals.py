@@ -1,7 +1,5 @@
 """Textual's private API is used in one module only."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The user's own themes, from files."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

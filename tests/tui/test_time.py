@@ -1,7 +1,5 @@
 """Running until a condition holds, the history, and comparing two steps."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.session.journal import journal

@@ -1,7 +1,5 @@
 """Keys that arrive faster than the screen responds have the same effect as slow ones."""
 
-from __future__ import annotations
-
 import asyncio
 
 from textual import events

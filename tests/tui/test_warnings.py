@@ -1,7 +1,5 @@
 """Warnings about a protocol also appear on the screen."""
 
-from __future__ import annotations
-
 import warnings
 from pathlib import Path
 

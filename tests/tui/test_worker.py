@@ -1,7 +1,5 @@
 """The search process can be killed at any time, even while it starts."""
 
-from __future__ import annotations
-
 import asyncio
 
 import psutil

@@ -1,7 +1,5 @@
 """The incremental check of detector classes agrees with `classes` on the whole run."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

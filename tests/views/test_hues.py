@@ -1,7 +1,5 @@
 """A value and the ballots of its proposer have the same colour everywhere."""
 
-from __future__ import annotations
-
 from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
 

@@ -1,7 +1,5 @@
 """Operations drawn as intervals."""
 
-from __future__ import annotations
-
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

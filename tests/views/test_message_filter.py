@@ -1,7 +1,5 @@
 """The queue's filter matches the messages whose rows contain every word."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -1,7 +1,5 @@
 """Steps are described in sentences, for any model and any node names."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

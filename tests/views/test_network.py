@@ -1,7 +1,5 @@
 """Graphs drawn in character cells."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -1,7 +1,5 @@
 """The zoomed-out view of a run."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

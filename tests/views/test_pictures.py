@@ -1,7 +1,5 @@
 """The pictures of protocols: tables and timelines of the run so far."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A property is shown by its label, and its fixed name stays discoverable."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.notation.property_names import full_title

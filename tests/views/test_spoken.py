@@ -1,7 +1,5 @@
 """The sentences for a listener, which the line mode and `play --verbose` share."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog import scenario, scenarios

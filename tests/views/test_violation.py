@@ -1,7 +1,5 @@
 """One violation drives the banner, the headline, the cards and the requests."""
 
-from __future__ import annotations
-
 import pickle
 import re
 from random import Random

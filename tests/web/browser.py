@@ -1,7 +1,5 @@
 """Drives a page in headless Chromium."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import threading

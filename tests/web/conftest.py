@@ -1,7 +1,5 @@
 """Tests of the web pages have their own data folder, as those of the screen do."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A lecturer's folder of material, from which sites are built."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 CLASS = {

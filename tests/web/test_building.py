@@ -1,7 +1,5 @@
 """What goes into a site, and what is refused before anything is written."""
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from pathlib import Path

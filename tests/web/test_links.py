@@ -1,7 +1,5 @@
 """What a link can hold, and what is refused."""
 
-from __future__ import annotations
-
 import zlib
 from base64 import urlsafe_b64encode
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Links, files and runs of one week still work after the lecturer has published again."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

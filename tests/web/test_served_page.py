@@ -1,8 +1,6 @@
 """The page of `playground serve` in headless Chromium.  Its terminal is a canvas, so what it shows
 is tested through the WebSocket, in `test_server.py`."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """`playground serve`, through its HTTP routes and its WebSocket."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """The static site in headless Chromium, from a plain host and below a path."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Exported slides in headless Chromium."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from base64 import b64encode

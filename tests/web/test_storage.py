@@ -1,7 +1,5 @@
 """The script that keeps a visitor's files, with a small stand-in for the browser's storage."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from typing import Any

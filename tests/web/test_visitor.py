@@ -1,7 +1,5 @@
 """The app as a visitor gets it, without a browser: links, reloads, files and hidden actions."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

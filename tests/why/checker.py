@@ -1,7 +1,5 @@
 """What the checks of an explanation's claims share."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from playground.core import World

@@ -4,8 +4,6 @@ Only the classes of the findings come from `playground.why`. Each check scans th
 `replay_claims` checks what is said of replays.
 """
 
-from __future__ import annotations
-
 from playground.core import Ask, Crash, Cut, Deliver, Heal, Recover
 from playground.protocol.detector import Clear
 from playground.protocol.events import Emit

@@ -5,8 +5,6 @@
 
 # ruff: noqa: T201
 
-from __future__ import annotations
-
 from collections import Counter
 
 from playground.catalog.catalog import load, names

@@ -3,8 +3,6 @@
 This is a reference against which `why` is tested, so it imports nothing from `playground.why`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from itertools import pairwise

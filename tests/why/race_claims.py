@@ -1,7 +1,5 @@
 """Carries out what `why` says about a race, in sessions of its own."""
 
-from __future__ import annotations
-
 from playground.core import Ask, Crash, Cut, Deliver, Fire, Recover
 from playground.protocol.events import Emit, Send
 from playground.protocol.role import variables

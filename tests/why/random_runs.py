@@ -4,8 +4,6 @@ Each run draws a few kinds of fault and its own rates, because a run with every 
 enough to fail in an interesting way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from random import Random

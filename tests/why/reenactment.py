@@ -4,8 +4,6 @@ This is the reference against which `why` is tested, so it imports nothing from 
 It is slow and plain: each reenactment starts from the beginning, and calls the property itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from itertools import takewhile
 from typing import Any

@@ -1,7 +1,5 @@
 """Carries out the claims that the correct code, or state that survives, avoids a failure."""
 
-from __future__ import annotations
-
 import inspect
 import re
 import warnings

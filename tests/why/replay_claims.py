@@ -4,8 +4,6 @@
 as on the screen. Nothing of the replay in `playground.why` takes part.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from contextlib import suppress

@@ -4,8 +4,6 @@ Requests are those that the form proposes, and crashed nodes recover whether or 
 it. Each run has a *twin*, with the same moves but without the faults.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The bar, `play`, `why`, slides and expectations give one run the same verdict."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.scenario import parse

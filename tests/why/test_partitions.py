@@ -1,7 +1,5 @@
 """What the banner and `why` say after an everyday partition, crash or loss."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.session.verdicts import run_to_end

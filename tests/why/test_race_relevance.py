@@ -1,7 +1,5 @@
 """A race concerns the facts that clash, and is more than a way to make a node skip its work."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Each claim of `why` about a random run comes true when it is carried out in a fresh session."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 

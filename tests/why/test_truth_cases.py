@@ -1,7 +1,5 @@
 """Runs about which a statement of `why` is easily false, each with the true one."""
 
-from __future__ import annotations
-
 from playground.catalog.catalog import load
 from playground.session.session import Session
 from playground.why import explain

@@ -2,8 +2,6 @@
 they save, and its numbers are those of the printed trace and of `play`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """What `why` says about a blocked goal is carried out in fresh sessions, on seeded random runs."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from random import Random
 

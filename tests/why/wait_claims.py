@@ -1,7 +1,5 @@
 """Checks the claims about a blocked goal by carrying them out."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from itertools import combinations, product
 

@@ -3,8 +3,6 @@
 Each function raises BadInput for an argument that has none of the accepted forms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace

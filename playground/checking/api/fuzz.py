@@ -1,7 +1,5 @@
 """The fuzzer as a library function, for the tests of a user's protocol."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import inf
 from numbers import Real

@@ -4,8 +4,6 @@ Each import of a file makes new classes. No event or record of the nodes equals 
 import, or is an instance of its class, so a property that forbids one would always hold.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
 from functools import partial

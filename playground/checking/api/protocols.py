@@ -1,7 +1,5 @@
 """Loads a protocol from any of its forms: a name, a path, a module, or a loaded protocol."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ ends if the code changes a result, as in `storage(pid)["vote"] = src`, or if a r
 more than the arguments, as a `cached_property` that reads a node's variables does.
 """
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress

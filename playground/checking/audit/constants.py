@@ -1,7 +1,5 @@
 """Collects the constants that a protocol's code names, which a short run may never produce."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import partial
 from types import FunctionType

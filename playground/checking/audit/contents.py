@@ -10,8 +10,6 @@ are equal unless something in between has changed. Classes and modules are not f
 their variables have names of their own (see `variables`).
 """
 
-from __future__ import annotations
-
 import gc
 import logging
 import sys

@@ -5,8 +5,6 @@ So what `==` ignores is lost, whether by an `__eq__` of the user's, by `compare=
 an attribute is no field. The values of the trial runs are compared with each other to notice that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from contextlib import suppress
 from functools import lru_cache, partial

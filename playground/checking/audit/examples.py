@@ -5,8 +5,6 @@ the items of the collections at another place. The examples of a place show its 
 annotation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any
 

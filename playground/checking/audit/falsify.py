@@ -6,8 +6,6 @@ correct one takes a few tries. A property is reported only after a fair test: on
 raises, runs too long, or reads values that cannot be scrambled gets the benefit of the doubt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, redirect_stderr, redirect_stdout, suppress
 from dis import opname

@@ -4,8 +4,6 @@ A profiler sees every call of a built-in method, with its object. That is too sl
 the trial uses it once for each kind of step, and for all steps once the code has written to a file.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

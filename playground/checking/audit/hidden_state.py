@@ -5,8 +5,6 @@ state of a node. Anything else that a handler changes is shared by all nodes and
 search, and survives a crash. So the verdict holds only if no step depends on it.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Collects the objects that nodes and messages hold during the trial runs."""
 
-from __future__ import annotations
-
 from dataclasses import fields
 from functools import lru_cache
 from types import CodeType

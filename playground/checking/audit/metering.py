@@ -4,8 +4,6 @@ A count of lines does so alike on every machine. Only code whose single lines ar
 that derives a key, meets the limit in seconds.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from time import process_time

@@ -3,8 +3,6 @@
 By default a goal must stay true once it holds, so any protocol would violate that one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

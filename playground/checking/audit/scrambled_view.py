@@ -4,8 +4,6 @@ Leaving the rest alone spends every change where it can matter. A property's fir
 sees a real world, and each further try may reach code that reads more.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fractions import Fraction
 from typing import Any, TypeVar

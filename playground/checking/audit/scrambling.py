@@ -4,8 +4,6 @@ The type matters: `log != [2, 1]` cannot be false for a tuple, and that is the s
 the same reason, a text in the property is used only if the roles have it too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum
 from fractions import Fraction

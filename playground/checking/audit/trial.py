@@ -6,8 +6,6 @@ the same on every machine. The first run has no faults, and fires a timer only w
 happen. The others are random, with the crashes, losses and duplicates that the model allows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Finds the sequences of inputs that stop in every run, so that their later inputs are untested."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.checking.audit.variables import locate_member

@@ -5,8 +5,6 @@ lead to. A function leads to the globals that its code names, and to the variabl
 a library's module, such as `os.environ`.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from inspect import get_annotations

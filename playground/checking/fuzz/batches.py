@@ -5,8 +5,6 @@ is sent a pickled *job* (the session and the scope), builds the same sampler fro
 pickled reports on its batch.
 """
 
-from __future__ import annotations
-
 import gc
 import pickle
 import sys

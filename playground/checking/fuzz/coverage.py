@@ -1,7 +1,5 @@
 """What the runs of a campaign without a violation have reached, as text and as JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import groupby

@@ -5,8 +5,6 @@ The fuzzer's runs use a faster engine, so nothing is reported until a session, w
 `core.step` alone, has shown the same failure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace

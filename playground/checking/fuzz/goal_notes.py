@@ -6,8 +6,6 @@ failure, each suspect is shrunk, judged and replayed here. It becomes a failure 
 with the reason why it is none, or nothing if a session does not confirm it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

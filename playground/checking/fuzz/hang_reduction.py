@@ -9,8 +9,6 @@ a dead end, the second adds the steps in which it does, and keeps those that the
 Every dead end is judged with the repairs, since a shorter run may merely wait for one of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ Many such algorithms assume a single *initiator*, but a file has no way to say s
 that input at other nodes too, and sets a failure aside if it needs one of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple

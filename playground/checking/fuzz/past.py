@@ -1,7 +1,5 @@
 """Compares the inputs of a session and of a campaign from it with the protocol's workload."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

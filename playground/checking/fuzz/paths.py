@@ -1,7 +1,5 @@
 """Looks for a random run to a condition, with every fault and request that the model allows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from playground.checking.fuzz.runs.fuzzer import Fuzzer, count_batch_steps

@@ -1,7 +1,5 @@
 """Derives what the fuzzer may do from a session."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cache, partial

@@ -5,8 +5,6 @@ number of the fuzzer's steps shows which targets runs can reach. The shortest ru
 then shrunk like a counterexample, and the faults that are left are those that the target needs.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

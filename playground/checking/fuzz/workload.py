@@ -11,8 +11,6 @@ field's values stands for one that no earlier request has. `ask.then` are the in
 submits after `ask.input`, as in a transaction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from enum import Enum

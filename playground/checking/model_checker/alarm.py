@@ -5,8 +5,6 @@ alarm ends it as Ctrl-C would. It needs the watchdog's thread; in a browser only
 checks apply.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from threading import get_ident

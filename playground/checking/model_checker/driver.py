@@ -22,8 +22,6 @@ time ends any pass, the result is not complete. A result without a violation lis
 checks that were left out, and the bounds that are tighter than the model (`caveats`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace

@@ -5,8 +5,6 @@ nodes are interchangeable. Each guess is tested during the search. If one proves
 worlds are discarded, and the search begins again with a wider field or with less symmetry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The exceptions that end a search."""
 
-from __future__ import annotations
-
 from playground.core import Action
 from playground.protocol import Pid
 from playground.protocol.containment import EndlessLoop

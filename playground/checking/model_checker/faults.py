@@ -1,7 +1,5 @@
 """Fault budgets: what the adversary may do in one run."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from playground.core import Action, Envelope

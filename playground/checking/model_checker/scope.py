@@ -1,7 +1,5 @@
 """The bounds of a search in words, with which its verdict begins."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

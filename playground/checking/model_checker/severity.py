@@ -5,8 +5,6 @@ properties that could still fail in a worse way. `Driver.verify` takes one withi
 and `--auto` with all its methods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import IntEnum, auto
 

@@ -1,7 +1,5 @@
 """Prepares the initial world of a search, and validates its bounds."""
 
-from __future__ import annotations
-
 from playground.checking.model_checker.errors import SearchError
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.result import Bounds

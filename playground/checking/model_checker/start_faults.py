@@ -4,8 +4,6 @@ Each choice of them gets its own `Start`. A crash comes before one of the node's
 outputs, and a traitor withholds all messages of its start.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace

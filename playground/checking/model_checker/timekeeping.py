@@ -16,8 +16,6 @@ Both choices hold for a block, and not for an argument, because every layer down
 consults them. All readings that are compared must come from within the same block.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Generator, Iterator
 from contextlib import AbstractContextManager, contextmanager

@@ -1,7 +1,5 @@
 """A field of a message that forgeries gave no value beyond those of honest messages."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Valence: the decisions that are still reachable from a world."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from playground.checking.model_checker.engine import run

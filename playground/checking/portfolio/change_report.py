@@ -4,8 +4,6 @@ A *change* is a user's modification of a protocol's rules. A *promise* is a safe
 protocol guarantees, and a *lemma* one that only its proof needs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from playground.catalog.settings import format_settings

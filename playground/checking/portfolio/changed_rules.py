@@ -3,8 +3,6 @@
 A *change* is a user's modification of the protocol's rules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Runs a search, and looks beyond its bounds unless the user has chosen them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

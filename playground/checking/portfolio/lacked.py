@@ -1,7 +1,5 @@
 """Names what a random run has that the runs of a search did not, as in "a second proposal"."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ higher value includes one with a lower value. None stands for any number. A boun
 difference in the model has no ladder, since each multiplies the searches to try.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

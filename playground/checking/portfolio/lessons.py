@@ -5,8 +5,6 @@ reaches from the start. A lesson has its first steps. It is played with its own 
 left out if the user has given a setting that differs.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import shlex
 from collections.abc import Callable, Mapping

@@ -4,8 +4,6 @@ Silence is only one of a traitor's choices, so a search without forgeries would 
 It still comes first, since it is far smaller, and often the only one that can be completed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

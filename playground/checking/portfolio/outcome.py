@@ -1,7 +1,5 @@
 """What a search and the random runs beside it have found, as a result, as JSON and as a file."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path

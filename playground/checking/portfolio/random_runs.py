@@ -1,7 +1,5 @@
 """The fuzzer's part in a search: a short look beyond its bounds, or a turn of `--auto`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from math import inf

@@ -6,8 +6,6 @@ supplies a short run, and a search gets just the faults and inputs of that run. 
 `recover` is searched with a crash and a recovery, and one to a timer's handler with a timeout.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace

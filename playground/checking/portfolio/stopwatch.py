@@ -1,7 +1,5 @@
 """The time limit that several searches share."""
 
-from __future__ import annotations
-
 from math import inf
 
 from playground.checking.model_checker.timekeeping import read_clock

@@ -1,7 +1,5 @@
 """The turn that one method gets, and the limits on states with which its searches begin."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from math import inf
 from typing import NamedTuple

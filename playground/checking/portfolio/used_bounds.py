@@ -1,7 +1,5 @@
 """Counts how much of each bound of a search a run uses."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Any

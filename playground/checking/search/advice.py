@@ -4,8 +4,6 @@ An exemption makes a failure pass, and fixes nothing. So none is suggested for a
 model allows, and any other comes with what it would give up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 

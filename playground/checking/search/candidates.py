@@ -9,8 +9,6 @@ message take turns. Beyond the caps, each number or other innermost part of a me
 value. Dicts with the values None serve as ordered sets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from enum import Enum

@@ -1,7 +1,5 @@
 """Replays a search's trace in a session, so that it can be undone, narrated and saved."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from playground.core import (

@@ -6,8 +6,6 @@ recoveries, the oracles' reports, the inputs that users owe and the repeated req
 command of its own. Between them runs the *live schedule*, as on `run live`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

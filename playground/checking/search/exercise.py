@@ -11,8 +11,6 @@ A known bug is measured too. Its only target is the difference, since most repea
 A step is measured by taking it again in a world with only its node, with and without the change.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 from textwrap import dedent

@@ -1,7 +1,5 @@
 """An exception in a handler, with the run that leads to it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.catalog.scenario import Scenario

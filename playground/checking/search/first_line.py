@@ -5,8 +5,6 @@ Each method makes a *claim*, the most that its own runs allow: "Complete" for a 
 `decide_first_line` weighs the two, so a new reason for doubt is one field of `Doubts` and one rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -18,8 +18,6 @@ become `run fifo 3`. Steps 6 and 7 keep their own commands, since they are too f
 Once the deadline of a given time limit has passed, the run is only folded as it is.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -12,8 +12,6 @@ A message goes to an *instance* if its layer exists many times in the receiver, 
 slot. Other messages are sent *plainly*. Dicts with the values None serve as ordered sets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from functools import lru_cache

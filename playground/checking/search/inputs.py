@@ -1,7 +1,5 @@
 """The inputs that a search may submit to nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.core import Ask

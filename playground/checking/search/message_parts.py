@@ -4,8 +4,6 @@ A part's `kind` is its declared type. Where that says nothing, as `Any` or a bar
 value itself shows what parts it has.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Names the input for want of which a user's protocol hangs, such as the Release of a lock."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

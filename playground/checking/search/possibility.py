@@ -3,8 +3,6 @@
 `portfolio.way` runs the searches, and this module has their result as a word, sentences and JSON.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Arranges a search's result for the screen, and replays the path that it found."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 

@@ -16,8 +16,6 @@ run that it finds as a `violation`, also a path to a goal. So `find_path` with `
 exactly if the goal holds at its start.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Sequence

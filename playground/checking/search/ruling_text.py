@@ -1,7 +1,5 @@
 """Puts the ruling on a missed goal into words: why its dead end is no bug."""
 
-from __future__ import annotations
-
 from playground.checking.model_checker.liveness.ruling import Ruling, Waiver
 from playground.core.assumptions import find_dispensable
 from playground.text.english import join_words

@@ -1,7 +1,5 @@
 """Saves a counterexample as a scenario or as a pytest test."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ A *fold* is one command, such as `run fifo 20`, that stands for many steps. Only
 script has a `summary`. A *fact* is a value or an output on which the explanation rests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import Any

@@ -4,8 +4,6 @@ A hand-written list may miss an attack. It is still searched first, because it i
 deep or exhaustive searches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A snapshot of a session's current state, for another process."""
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Mapping
 from dataclasses import dataclass

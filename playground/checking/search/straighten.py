@@ -9,8 +9,6 @@ To *fold* is to write consecutive deliveries as one such command. A *stretch* is
 deliveries in the fair schedule's order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import groupby

@@ -1,7 +1,5 @@
 """How a report writes the options and commands that it recommends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Byzantine nodes in a search: which nodes the adversary controls, and what it may forge."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import chain, combinations, product
 

@@ -3,8 +3,6 @@
 A *change* is a user's variant of a protocol, which overrides some of its methods.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Literal
 

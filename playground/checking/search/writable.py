@@ -6,8 +6,6 @@ So a forgery is written and read back before it is used, and what was read is us
 a field that is declared as a float has 2.0 in the search too, and not 2.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 

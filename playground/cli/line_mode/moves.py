@@ -1,7 +1,5 @@
 """The words of the line mode that change the run, or save it. Each raises BadInput."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What the line mode says: after a move only what is new, and the rest on request."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Opens a run for the line mode, and feeds it the lines from a terminal or a pipe."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import closing, suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """Prints paragraphs without styles. A terminal gets line breaks between words."""
 
-from __future__ import annotations
-
 import re
 
 from playground.cli.styled_out import StyledPrinter

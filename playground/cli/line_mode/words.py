@@ -1,7 +1,5 @@
 """The words that the line mode knows besides the notation, and its help."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

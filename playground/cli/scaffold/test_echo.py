@@ -4,8 +4,6 @@ To look for a new bug, run `playground search ./echo.py --auto`. If you add `--s
 a bug that it finds becomes another test.
 """
 
-from __future__ import annotations
-
 from playground.testing import Faults, fuzz, load, replay, search, simulate
 
 PROTOCOL = load("echo.py", __file__)

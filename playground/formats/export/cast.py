@@ -3,8 +3,6 @@
 Source  docs.asciinema.org, asciicast v2.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Exports the space-time diagram of a run as text, as the screen shows it."""
 
-from __future__ import annotations
-
 from playground.session.session import Session
 from playground.text.styled_text import make_visible, plain_text
 from playground.views.diagram import diagram_line

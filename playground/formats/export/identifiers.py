@@ -1,7 +1,5 @@
 """Converts names to identifiers for formats that have reserved words."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 

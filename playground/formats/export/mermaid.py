@@ -6,8 +6,6 @@ a note that shows its command.
 Source  mermaid.js.org, Sequence diagrams.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

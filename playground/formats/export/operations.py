@@ -6,8 +6,6 @@ operation of unknown outcome, a process continues under a new number, as in Jeps
 Source  jepsen.io, the histories of its tests.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Formats a playback and its outcome as one JSON object."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

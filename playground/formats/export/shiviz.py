@@ -5,8 +5,6 @@ Each step of a node takes two lines: the node's name and clock, then the event.
 Source  Beschastnikh et al., Debugging distributed systems (2016); the input page of ShiViz.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -7,8 +7,6 @@ identifier is changed: "host-1" becomes `host_1`.
 Source  Informal Trace Format, apalache-mc.org, ADR 015; TLC and Sequences of the TLA+ tools.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping

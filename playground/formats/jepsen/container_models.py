@@ -1,7 +1,5 @@
 """Sets, counters and queues in recorded histories."""
 
-from __future__ import annotations
-
 from collections import Counter as Counted
 from collections.abc import Hashable
 from functools import cached_property

@@ -14,8 +14,6 @@ Source  The EDN specification (github.com/edn-format/edn), plus what Clojure pri
         such as #:a{:b 1}.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Hashable

@@ -1,7 +1,5 @@
 """The entries of a recorded history: invocations and responses."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import dataclass
 

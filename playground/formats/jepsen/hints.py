@@ -3,8 +3,6 @@
 They point out a wrong initial state, an operation wrongly marked as failed, and a lack of results.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from dataclasses import replace
 from typing import Any

@@ -4,8 +4,6 @@ An entry names its object with `:key`, or starts its value with the key, as in J
 `independent`: `:write [key 1]`, `:read [key nil]`, `:cas [key [1 2]]` or `:cas [key 1 2]`.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from playground.formats.jepsen.entries import HistoryEntry

@@ -8,8 +8,6 @@ failed.
 Source  jepsen.io, knossos.core; the logs and key-value histories that come with Porcupine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Locks in recorded histories."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any
 

@@ -9,8 +9,6 @@ All other lines are skipped and counted.
 Source  jepsen.print and jepsen.store, which write these lines.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Iterator
 

@@ -7,8 +7,6 @@ The maps may be in a vector or list, or simply follow each other. Nemesis entrie
 text between the entries are skipped.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Hashable, Iterator

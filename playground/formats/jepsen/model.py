@@ -1,7 +1,5 @@
 """The base class that interprets the entries of a recorded history for one type of object."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, field

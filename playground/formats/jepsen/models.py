@@ -1,7 +1,5 @@
 """The built-in models for recorded histories, by name."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.formats.jepsen.container_models import (

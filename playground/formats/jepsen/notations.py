@@ -1,7 +1,5 @@
 """Detects the format of a recorded history from its contents, and parses it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Literal, NamedTuple

@@ -13,8 +13,6 @@ the state and optionally the call's `:value`, and returns the next state and the
 result is None, the response is expected to echo the call's value.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Source text, with conversion from offsets to lines and columns."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from dataclasses import dataclass

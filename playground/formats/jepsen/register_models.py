@@ -8,8 +8,6 @@ Each class fills in the hooks of `HistoryModel`. `start` returns the object, whi
 UNKNOWN for one that constrains nothing. An entry's `f` is the name of its operation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any, ClassVar, TypeGuard
 

@@ -4,8 +4,6 @@ This is usually the order of the lines. If each client wrote its lines on comple
 comes from the global `:index` or from `:time`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal

@@ -7,8 +7,6 @@ A *bar* is the interval of one operation, and `?` stands for a result that the u
 *outcome* has a result for each `?`, and some order of the operations explains them together.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

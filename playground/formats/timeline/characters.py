@@ -1,7 +1,5 @@
 """The characters of a timeline: look-alikes of `-`, `|`, quotes and spaces, and their widths."""
 
-from __future__ import annotations
-
 import unicodedata
 from dataclasses import dataclass
 from functools import cached_property

@@ -6,8 +6,6 @@ culprit. Then each earlier one is unchecked in turn, and stays so if there is st
 that remain are a minimal set that contradicts the culprit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Any

@@ -4,8 +4,6 @@ Each operation is a *bar* from its call to its return, `|--label--|`. One that n
 in `>`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import accumulate
 

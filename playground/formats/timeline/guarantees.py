@@ -4,8 +4,6 @@ A timeline draws each operation as a *bar* between two `|`, in a row for each cl
 history is a sequence of invocations and responses instead, so the bars' ends are put in order.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from typing import Any, NamedTuple

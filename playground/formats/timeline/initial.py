@@ -1,7 +1,5 @@
 """The initial values of a timeline: from `--init`, from a line of the file, or by default."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Sequence
 

@@ -14,8 +14,6 @@ R(1)            read       none         1
 As in Jepsen, `f` is the name of an operation, such as "read".
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Sequence

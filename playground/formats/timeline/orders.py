@@ -8,8 +8,6 @@ sequence of events says that. Timelines are small, so this is the plain search o
 any operation whose predecessors are placed, and visit each state once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from time import monotonic

@@ -11,8 +11,6 @@ followed by a result, which is never the start of another operation. Between ope
 spaces, commas, semicolons, dashes or arrows.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

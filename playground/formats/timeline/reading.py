@@ -1,7 +1,5 @@
 """Reads a timeline from a text. What is not certain is refused, or reported in a note."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field

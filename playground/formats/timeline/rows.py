@@ -9,8 +9,6 @@ sit on a dashed line, as in `---|Wx1|--->`. The text is often copied from an exa
 time axes, so those lines are recognised and skipped.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

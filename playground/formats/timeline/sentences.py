@@ -1,7 +1,5 @@
 """The sentences that explain the answer to a timeline, in terms of its clients and bars."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple

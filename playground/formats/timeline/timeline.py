@@ -1,7 +1,5 @@
 """A timeline as it was read: operations with their columns, and the object that they act on."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

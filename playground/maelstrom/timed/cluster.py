@@ -9,8 +9,6 @@ Times are in microseconds. `hosts` runs the nodes' processes and keeps the clock
 real time.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from heapq import heappop, heappush

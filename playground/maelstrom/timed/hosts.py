@@ -1,7 +1,5 @@
 """The processes of a timed run, and its one clock: virtual, or the machine's."""
 
-from __future__ import annotations
-
 import select
 from collections.abc import Iterator
 from heapq import heappop, heappush

@@ -1,7 +1,5 @@
 """The figures of a timed run that Maelstrom reports, and that Fly.io's challenges grade."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple

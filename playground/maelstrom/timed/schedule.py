@@ -4,8 +4,6 @@ A *full* schedule imitates Maelstrom's test. A *short* one is the fuzzer's own, 
 settings from the menus below, in which a repeated value is drawn more often.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from heapq import merge

@@ -9,8 +9,6 @@ microseconds. The cluster's clock includes booting the nodes; the times of the s
 result count from the end of that (`_began`).
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress

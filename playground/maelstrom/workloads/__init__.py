@@ -1,7 +1,5 @@
 """Maelstrom's workloads, by name."""
 
-from __future__ import annotations
-
 from playground.maelstrom.workloads.base import Workload
 from playground.maelstrom.workloads.counters import G_COUNTER, PN_COUNTER
 from playground.maelstrom.workloads.echo import ECHO

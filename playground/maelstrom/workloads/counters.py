@@ -1,7 +1,5 @@
 """The workloads g-counter and pn-counter: eventually consistent counters."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any

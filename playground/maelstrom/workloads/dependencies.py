@@ -12,8 +12,6 @@ rw  T3 reads x=1 too, so it has missed T2's write: T3 precedes T2
 A transaction is a list of operations (f, key, value), where f is "r" or "w".
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict, deque
 from collections.abc import Hashable, Iterator

@@ -1,7 +1,5 @@
 """The workload echo."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.maelstrom.clients import Request, read_field

@@ -5,8 +5,6 @@ entry that any client was told of, by a send or a poll, and then compare each an
 After the requests and the checkers come the final polls, and the generators of requests.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Callable, Iterator

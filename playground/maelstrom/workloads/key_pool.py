@@ -1,7 +1,5 @@
 """The keys of long kafka and txn-rw-register runs, distributed as Maelstrom's are."""
 
-from __future__ import annotations
-
 from itertools import accumulate, count
 from random import Random
 

@@ -1,7 +1,5 @@
 """The workloads broadcast and g-set: eventually consistent sets that only grow."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import count

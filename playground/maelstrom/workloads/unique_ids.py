@@ -1,7 +1,5 @@
 """The workload unique-ids."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.maelstrom.clients import Operation, Request, read_field

@@ -5,8 +5,6 @@ source of random numbers or of the time, the call also runs under a profiler tha
 (`chance`). Code that only draws something (`supervise_display`) is not checked for that.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Hashable
 from functools import lru_cache, partial

@@ -5,8 +5,6 @@ under whatever name and through whatever helper, and all randomness and time com
 functions. It slows a call down, so only protocols that import one of their modules get it.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

@@ -12,8 +12,6 @@ the call leads to the read of `x`, that to the comparison, and that to the state
 Each piece is followed once, so the analysis ends.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 from types import UnionType

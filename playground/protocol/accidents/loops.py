@@ -9,8 +9,6 @@ the running function's variables. None of the protocol's code runs for that, exc
 variable holds a collection of its own class.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Finds the files that hold a protocol's code, and keeps their text as it was when first used."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import re

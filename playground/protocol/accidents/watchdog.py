@@ -19,8 +19,6 @@ watchdog asks each thread to look at its own stack (see `_OwnLooks`).
 Without threads, as in a browser, nothing is watched.
 """
 
-from __future__ import annotations
-
 import linecache
 import os
 import sys

@@ -19,8 +19,6 @@ Source  Ahamad et al., Causal memory (1995); Bouajjani et al., On verifying caus
         (2017), for the forced edges; Terry et al., Session guarantees (1994).
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from dataclasses import replace
 from time import monotonic

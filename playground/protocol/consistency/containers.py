@@ -9,8 +9,6 @@ A *position* is the index of an invocation or a response in the history. `object
 describes the other methods, such as `pure` and `needed`.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter as Counted
 from collections.abc import Callable, Hashable, Iterable

@@ -8,8 +8,6 @@ piece that it ends with, of those of the shorter prefix before that piece. The c
 do not depend on what follows it, so they are kept for the next string that starts alike.
 """
 
-from __future__ import annotations
-
 AMBIGUOUS = 2
 """The cap on counts, since it only matters whether there is no decomposition, one, or several."""
 

@@ -1,7 +1,5 @@
 """Errors for histories that cannot be checked, and for searches that reach a limit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 

@@ -1,7 +1,5 @@
 """The consistency guarantees that a history can be checked against, by name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial

@@ -18,8 +18,6 @@ impossible; the empty `Lookahead()` prunes nothing. A *position* is the time of 
 response.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 from contextlib import suppress

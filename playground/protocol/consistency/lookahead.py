@@ -26,8 +26,6 @@ For example, a register is written once each with A, B and C. Its only read is i
     unexplained               NO_POSITION; had the read returned D, the position of its response
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterator, Sequence

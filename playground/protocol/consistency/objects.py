@@ -6,8 +6,6 @@ methods speed up checking: they identify read-only operations and derive a looka
 Source  The models of Knossos and Porcupine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar

@@ -17,8 +17,6 @@ Source  Lamport, On interprocess communication (1986); several writers as in Sha
         Multi-writer consistency conditions (2003), the weakest of their definitions.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Hashable
 from dataclasses import replace

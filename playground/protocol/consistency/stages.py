@@ -10,8 +10,6 @@ An *indeterminate* operation has an unknown outcome. It never responds, so it wo
 all later stages. Such operations are kept apart instead, in groups and with bits of their own.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -5,8 +5,6 @@ steps follow a shortest path through those three. An edge is program order, a re
 write, or a forced edge. That has an argument of its own, from edges that were known before it.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

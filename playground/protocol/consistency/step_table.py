@@ -5,8 +5,6 @@ of operation gets a number when it first occurs, and each transition is computed
 that no response can observe share one number, which merges them in the search.
 """
 
-from __future__ import annotations
-
 from sys import getsizeof
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The history of the screen's command line, kept across sessions."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

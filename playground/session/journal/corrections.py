@@ -1,7 +1,5 @@
 """Adapts a journal to a scenario that its author has corrected since the run began."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from pathlib import Path

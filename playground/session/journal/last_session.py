@@ -5,8 +5,6 @@ the order since clocks can go back. One that replaces another adds "_" and the n
 first journal, by which the run is found again.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Files that only grow, so that neither a failed write nor another window costs an earlier line."""
 
-from __future__ import annotations
-
 import errno
 import os
 import time

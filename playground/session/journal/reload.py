@@ -19,8 +19,6 @@ is a command with the position that it led to. A function that returns `Slices` 
 a generator, which yields its progress in steps so that a long reload can be shown and stopped.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Sequence

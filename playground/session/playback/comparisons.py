@@ -12,8 +12,6 @@ p1.log == A B          (A, B)         the entries of a map whose keys are consec
 A text that is neither in the notation nor a short form also matches whenever the card shows it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress

@@ -3,8 +3,6 @@
 "not" binds more tightly than "and", and that more tightly than "or".
 """
 
-from __future__ import annotations
-
 import re
 
 from playground.notation.node_names import NAME_PATTERN, name_text, parse_name

@@ -4,8 +4,6 @@ Such a handler breaks undo, saving and seeds. The steps of a script are replayed
 ends in the same world, all is well. Only otherwise are two replays compared handler by handler.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from playground.core import CannotStep

@@ -8,8 +8,6 @@ that rests on it is refused.
 A word is beyond doubt if a node can get it from somewhere: its code, the state, or an input.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from functools import cached_property
 from string import digits

@@ -12,8 +12,6 @@ passing for an answer:
   `Doubt`, and `doubts.refuse_doubts` refuses an answer that may be due to the spelling.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from fractions import Fraction

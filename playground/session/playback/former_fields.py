@@ -4,8 +4,6 @@ An expectation does not affect the run, so the file still plays to its end. In a
 person has written, the same expectation is an error, because it is more likely to be a typo.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Builds a scenario for a protocol without a script: its default workload, then a fair run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -8,8 +8,6 @@ A search merges runs that reach the same state. The matches so far are therefore
 which is part of that state.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

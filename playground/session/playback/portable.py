@@ -5,8 +5,6 @@ arguments, and its *shims* supply the random values and clocks that it sees. A s
 the type `Layers` names another protocol, whose nodes serve as lower layers of this one.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from pathlib import Path

@@ -5,8 +5,6 @@
 the nodes and the observations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from functools import partial

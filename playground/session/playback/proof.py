@@ -1,7 +1,5 @@
 """Finds the step of a run that shows the answer to a question."""
 
-from __future__ import annotations
-
 from playground.notation import commands as c
 from playground.notation.grammar import parse
 from playground.session.session import Session

@@ -9,8 +9,6 @@ ends by expecting the known verdicts.
 took. Session step n is `lines[n - 1]`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Generator, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ The fair schedule is simulated ahead to count the steps. The executed command is
 fifo N`, which a scenario can record.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 
 from playground.core import CannotStep

@@ -1,7 +1,5 @@
 """The costs that a comparison shows: those that a step's expectations check in any lane."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.catalog.comparison import ComparisonStep

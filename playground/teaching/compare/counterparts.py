@@ -7,8 +7,6 @@ The *counterpart* of a node in another lane is the first of these that exists:
     the server at the same position              S3 and p3, if each lane has one kind of server
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

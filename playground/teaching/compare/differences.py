@@ -3,8 +3,6 @@
 A *lane* is one protocol's run. A *fact* is a short text with its style, as in ("p1 waits", "warn").
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary

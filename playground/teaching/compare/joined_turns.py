@@ -4,8 +4,6 @@ A step without narration is *joined* to the next narrated one, and they are show
 is one step of the script, or one typed command, executed in all lanes.
 """
 
-from __future__ import annotations
-
 from playground.catalog.joining import Joining, NarratedStep
 from playground.teaching.compare.lanes import SideBySide
 

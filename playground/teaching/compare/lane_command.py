@@ -4,8 +4,6 @@ The work is a generator that yields how much it has done, so that the screen can
 stop it, the screen throws `Cancelled` into it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -11,8 +11,6 @@ terminal of any width. Its room is shared out in this order:
 A row that is still too long is cut at its end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal, get_args
 

@@ -8,8 +8,6 @@ Here a step is one `[[step]]` table. Users see a table that continues the previo
 of the same step, such as 5b. The lesson may stop before the script does; the rest is its *tail*.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import cached_property

@@ -7,8 +7,6 @@ Reads elsewhere are ignored, which shows on which side a read was stale.
 A client that reaches several sides belongs to none, and such clients are judged as a further group.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any

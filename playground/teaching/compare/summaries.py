@@ -1,7 +1,5 @@
 """How each lane of a comparison stands after a turn, and whether the lanes differ."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Hashable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial

@@ -1,7 +1,5 @@
 """The verdicts of all lanes of a comparison as text, with a column for each lane."""
 
-from __future__ import annotations
-
 from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import phases

@@ -7,8 +7,6 @@ A what-if has this spelling because links and followers replay a comparison from
 A write or a read copies the first one in the lane's own script, which knows its kind of request.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import count

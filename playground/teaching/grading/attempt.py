@@ -4,8 +4,6 @@ A *solver* is a search or a ready-made attack. A *claim* is the player's answer 
 the goal. A grade's `wrong` says why a run is no solution, and is "" if it is one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import cached_property

@@ -3,8 +3,6 @@
 A budget is a bound of the challenge's search command, such as `crashes=1`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Literal, assert_never, get_args

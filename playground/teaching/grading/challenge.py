@@ -11,8 +11,6 @@ A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forg
 message is not a move, but delivering it is. Searches count the same way.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import sys
 from collections.abc import Collection, Iterator, Sequence

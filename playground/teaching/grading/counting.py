@@ -3,8 +3,6 @@
 Each function looks at the steps after `first`, up to and including `last`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import assert_never
 

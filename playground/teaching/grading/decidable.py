@@ -10,8 +10,6 @@ goal) or `way` (make a condition true). A *gap* is something that a student may 
 does not try.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.catalog.program_names import is_program

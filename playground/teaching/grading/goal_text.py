@@ -1,7 +1,5 @@
 """A challenge's goal in words, and what an attempt still lacks of it."""
 
-from __future__ import annotations
-
 from playground.checking.search.request import SearchRequest
 from playground.notation.property_names import add_meaning, caption, describe_unmet, quote_title
 from playground.protocol import Property

@@ -9,8 +9,6 @@ A label of Canvas may always be a naming convention, as in "lab_1_1001_ann.toml"
 names end differently after such a label do not replace each other.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

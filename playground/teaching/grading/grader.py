@@ -15,8 +15,6 @@ A submission's *candidates* are the challenges that it may be meant for. Chosen 
 same file name and title are *versions* of one challenge.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The inputs that a challenge lets its player give, such as `p3 Get` or `* Put key=x`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

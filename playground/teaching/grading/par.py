@@ -1,7 +1,5 @@
 """Computes the par of a challenge whose file leaves it out."""
 
-from __future__ import annotations
-
 from playground.checking.model_checker.result import Result
 from playground.checking.search.failing_run import FailingRun
 from playground.teaching.grading.challenge import Task

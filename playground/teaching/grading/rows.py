@@ -1,7 +1,5 @@
 """The rows of a gradebook, and their forms as JSON and CSV."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

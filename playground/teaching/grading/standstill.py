@@ -1,7 +1,5 @@
 """Tells when an attempt at a challenge stands still: no allowed move is left, except faults."""
 
-from __future__ import annotations
-
 from playground.core import CannotStep, Fire, Tick, World
 from playground.core.enabled import enabled_actions
 from playground.core.step import perform

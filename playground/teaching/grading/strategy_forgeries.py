@@ -4,8 +4,6 @@ A strategy may falsify its state now and send it later through an unchanged hand
 copy of the node receives the same events from the moment of corruption, and the sends are compared.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from playground.core import CannotStep, Corrupt

@@ -4,8 +4,6 @@ A platform writes its label first, and the student chooses the rest of the path,
 a classmate's label. So the outermost label counts, and within it the first number.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Finds the submissions that arguments name: files, folders and patterns."""
 
-from __future__ import annotations
-
 import glob
 import os
 import re

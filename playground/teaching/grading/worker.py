@@ -1,7 +1,5 @@
 """A child process with limits on time and memory, so that one file cannot stop all grading."""
 
-from __future__ import annotations
-
 import os
 import sys
 import time

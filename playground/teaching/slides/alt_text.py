@@ -1,7 +1,5 @@
 """The alternative text of a page's figure, for screen readers."""
 
-from __future__ import annotations
-
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.slide import Text
 from playground.text.styled_text import clip, plain_text

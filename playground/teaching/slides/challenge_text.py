@@ -1,7 +1,5 @@
 """A challenge's goal and allowed moves as sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.notation.node_names import ANY_NODE

@@ -9,8 +9,6 @@ Unicode's private use area, which is no letter, space or punctuation (see `code_
 punctuation within code ends no clause. A `position` is an index inside the instruction.
 """
 
-from __future__ import annotations
-
 import re
 
 from playground.teaching.slides.code_mask import mask_code

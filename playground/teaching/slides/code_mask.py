@@ -10,8 +10,6 @@ Both have the same length, so a position in the mask is also one in the text. Th
 characters of Unicode's private use area, which ordinary text does not have.
 """
 
-from __future__ import annotations
-
 import re
 
 from playground.notation.command_help import SCREEN_HELP

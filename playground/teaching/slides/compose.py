@@ -3,8 +3,6 @@
 An *alarm* is a line with failing verdicts. `abridge(line, size, n)` wraps to at most n rows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 

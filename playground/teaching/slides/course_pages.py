@@ -1,7 +1,5 @@
 """The pages of a course's part that is text, and no script."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from playground.catalog.course import CoursePlace

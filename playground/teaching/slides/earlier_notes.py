@@ -1,7 +1,5 @@
 """Removes the speaker notes that an export in the other format has left in a folder."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

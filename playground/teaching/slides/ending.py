@@ -1,7 +1,5 @@
 """The last pages of a lesson: the conclusion, under the whole run unless that is too long."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

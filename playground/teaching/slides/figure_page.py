@@ -3,8 +3,6 @@
 Most text takes the same room, so that lifelines stay in place from page to page.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.teaching.slides.compose import (

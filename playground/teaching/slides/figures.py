@@ -3,8 +3,6 @@
 `now` is a picture's drawing after a step, and `then` that before it, which tells what has changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Writes slides into a folder: SVG files, one page that shows them all, and any speaker notes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from html import escape

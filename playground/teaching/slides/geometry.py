@@ -1,7 +1,5 @@
 """The outlines of shapes, in whole pixels. Each writer draws them with its own primitives."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 TOOTH_LENGTH = 18

@@ -13,8 +13,6 @@ The patterns search the sentence's *mask*, in which each character of code is re
 its kind, such as `COMMAND` or `NAMED_KEY`. Positions in the mask and in the text are the same.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

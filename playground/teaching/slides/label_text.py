@@ -12,8 +12,6 @@ There are four tests for saying little, two of a variable's value and two of a l
     has_initial_value  a part such as "term 0" or "ballot (0,none)"
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

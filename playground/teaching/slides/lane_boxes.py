@@ -9,8 +9,6 @@ choice takes the least loss: first between the two arrangements of a box, and th
 sizes, of which all boxes share one. Without any loss, the largest size wins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple

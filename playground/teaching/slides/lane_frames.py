@@ -5,8 +5,6 @@ drawn. It also says which lanes are *featured* with diagrams of their own. Two l
 the script argues that a node cannot tell their runs apart.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

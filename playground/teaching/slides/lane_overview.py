@@ -10,8 +10,6 @@ A *lane* is one of the compared protocols, and a *side* is a part of its partiti
     2 ABD       [ box ]   ⌇   [ box ]
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Two lanes of a comparison as two diagrams side by side, and the nodes that see no difference."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from playground.protocol import Pid

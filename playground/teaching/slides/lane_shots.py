@@ -10,8 +10,6 @@ A step may choose figures by name (`frame.figures`), and the overview or its own
 and `has_partition` if one is at any time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from math import ceil

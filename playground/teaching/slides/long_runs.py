@@ -7,8 +7,6 @@ have recovered and decided, and a table of that would seem to contradict its con
 Only the export's own choices give way. A step with `figure = "run"` gets the run at any length.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

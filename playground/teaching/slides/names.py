@@ -5,8 +5,6 @@ prints such a node in bold, but not in "atomic commit" or "a message". `hues` kn
 and nodes, and `hues.paint` splits a text at each value, to give that the tag of its colour.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -12,8 +12,6 @@ The sentences after an instruction may depend on it, and there are two cases:
 A `Line` is styled text: a tuple of *cells*, each of which is a text and the tag of its style.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum, auto

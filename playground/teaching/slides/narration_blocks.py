@@ -1,7 +1,5 @@
 """Narration as the paragraphs of a page, in which lists, headings and code keep their form."""
 
-from __future__ import annotations
-
 from playground.teaching.slides.names import mark_names
 from playground.teaching.slides.narration import omit_instructions
 from playground.text.blocks import Paragraph

@@ -4,8 +4,6 @@ A page says what is shown, and fits on one 16:9 slide. Its figure is drawn alrea
 wrapped, so that each writer can use the paragraphs, lists and tables of its own format.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 

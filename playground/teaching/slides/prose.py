@@ -4,8 +4,6 @@ SVG does not wrap text, so lines are broken here with the metrics that Arial, He
 Liberation Sans share. Other scripts get generous estimates.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ A snapshot's `track` has the run's steps from `track.start` on. A `DiagramPage` 
 by index, a `Beat` has the narration's words and the last step, and a `Focus` says what stands out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

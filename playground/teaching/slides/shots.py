@@ -8,8 +8,6 @@ A `run` is a snapshot after one step of the script, and `run.before` the state b
 it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Each text is signed as `files/signing.py` describes, and an image has its checks
 later export thereby recognises what it may replace or delete.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A slide as a list of placed elements. All lengths are pixels at 1920x1080."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ verdict is a word such as "holds" or "violated", and a goal is *stuck* if it is 
 "livelock".
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property

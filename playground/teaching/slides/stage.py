@@ -7,8 +7,6 @@ changed it, and otherwise None. A *beat* is a step of the script, with the words
 and the fields that it chooses (see `snapshots`).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import ceil

@@ -8,8 +8,6 @@ figure that has been chosen but not yet drawn. The page of a question must not g
 So it hides new verdicts, and if an output is the answer, it shows the run `paused` before that.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -5,8 +5,6 @@ each bare run of a line to the length of the whole line, and centres a line by i
 every run is a <tspan>, and lines are placed by their left end.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from collections.abc import Iterator, Sequence

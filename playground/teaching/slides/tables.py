@@ -1,7 +1,5 @@
 """Draws a table in proportional text."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import accumulate
 

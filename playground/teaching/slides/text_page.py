@@ -1,7 +1,5 @@
 """Pages of text: a course's own pages, a protocol's rules and a lesson's conclusion."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Lays out the table of a page of text. Its cells wrap, and a rule follows each row."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import ceil
 

@@ -1,7 +1,5 @@
 """The pages that begin a course, a week and a lesson."""
 
-from __future__ import annotations
-
 from playground.teaching.slides.compose import wrap_caption, wrap_title
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, PageKind

@@ -6,8 +6,6 @@ only remarked on, unless the lesson may be about it. `run.known` are the verdict
 slide has shown already.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from playground.notation.property_names import quote_title

@@ -1,7 +1,5 @@
 """A single figure of whole runs. A diagram that is wider than a slide continues in further rows."""
 
-from __future__ import annotations
-
 from playground.catalog.scenario import ScenarioStep
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide

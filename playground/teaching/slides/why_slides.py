@@ -4,8 +4,6 @@ An `Explanation` is summed up in *points*: one for the failure, and one for each
 several `wordings`, from the longest to the shortest, and *cites* the `steps` that it refers to.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

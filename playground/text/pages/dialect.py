@@ -9,8 +9,6 @@ What is recognised but not drawn, such as a formula, becomes a token of the type
 content is the source, which is shown as it is, and its `info` is a key of `UNDRAWN`.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from typing import NamedTuple

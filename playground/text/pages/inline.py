@@ -1,7 +1,5 @@
 """Reads the text within a block: emphasis, code, links, images and line breaks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Reads the Markdown of a page into blocks, and notes what of it is not drawn."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterator

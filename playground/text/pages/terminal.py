@@ -4,8 +4,6 @@ An image is its description and the name of its file. A link is underlined, and 
 the page. A table for which there are too few columns is a list.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 from urllib.parse import unquote

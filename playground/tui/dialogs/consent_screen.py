@@ -1,7 +1,5 @@
 """The question whether a Python file or a program may run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

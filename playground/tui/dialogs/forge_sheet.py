@@ -5,8 +5,6 @@ named draft with the result of trying it. The left list has the attacks; its las
 holds the user's own draft. The right list has the fields of one draft, and edits them.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import ClassVar

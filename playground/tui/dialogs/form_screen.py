@@ -1,7 +1,5 @@
 """The form dialog: typed fields, validated on each key press, and the resulting command."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The content of the help and of the glossary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import Literal, NamedTuple

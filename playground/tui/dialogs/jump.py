@@ -1,7 +1,5 @@
 """Jump mode, which labels each part of the screen with a letter that focuses it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from string import ascii_lowercase, ascii_uppercase
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The base class of modal dialogs."""
 
-from __future__ import annotations
-
 from textual import on
 from textual.await_complete import AwaitComplete
 from textual.screen import ModalScreen, ScreenResultType

@@ -3,8 +3,6 @@
 An item may carry a value, which the dialog returns when the item is chosen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import ClassVar, NamedTuple
 

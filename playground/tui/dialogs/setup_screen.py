@@ -1,7 +1,5 @@
 """The set-up form, as the menu and the play screen open it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The dialogs for a run whose journal can't be written."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from playground.session.journal.last_session import LastSession

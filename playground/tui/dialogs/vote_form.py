@@ -1,7 +1,5 @@
 """The form for entering the vote counts of a large audience."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from playground.catalog.scenario import Question

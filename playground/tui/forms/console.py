@@ -1,7 +1,5 @@
 """The traitor console: a form with one row per receiver, to choose what that node is sent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Forms for crashes, timers, partitions, clocks, random steps and moving through the history."""
 
-from __future__ import annotations
-
 import re
 from functools import partial
 

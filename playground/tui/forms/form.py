@@ -4,8 +4,6 @@ A form is rebuilt from its current values, because fields can depend on each oth
 message determines its fields. This package does not depend on the screen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Forms to submit a request to a node, and to replay a message."""
 
-from __future__ import annotations
-
 from playground.notation.commands import ReplayCommand, Selector
 from playground.notation.node_names import name_text
 from playground.protocol import Event, Input, Pid

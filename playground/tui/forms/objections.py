@@ -1,7 +1,5 @@
 """Marks what a dialog offers if the rules of the open challenge forbid it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from playground.text.styled_text import Line, line, make_visible

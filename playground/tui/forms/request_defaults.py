@@ -1,7 +1,5 @@
 """The default values of the request form."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

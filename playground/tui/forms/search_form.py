@@ -1,7 +1,5 @@
 """The form for a search: its target and its bounds."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Any

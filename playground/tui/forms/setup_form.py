@@ -1,7 +1,5 @@
 """The form for a protocol's sizes, options and known bugs."""
 
-from __future__ import annotations
-
 import inspect
 import shlex
 from collections import Counter

@@ -1,7 +1,5 @@
 """Suggests commands for the current state, for the palette and for completion."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import chain, islice

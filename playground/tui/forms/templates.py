@@ -1,7 +1,5 @@
 """Command templates for verbs such as `forge`, which have too many forms to list."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress

@@ -7,8 +7,6 @@ which it can be edited, "nothing" (drop it), "nothing more" (also stay silent to
 (hold it).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import islice

@@ -11,8 +11,6 @@ input for idle nodes, and *cues*, which are commands for given steps, such as {1
 cue is the only command here that is a string.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from textual.screen import ModalScreen

@@ -1,7 +1,5 @@
 """The command line, which accepts the commands of scripts and completes them from the state."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Sequence

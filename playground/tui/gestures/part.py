@@ -1,7 +1,5 @@
 """What a gesture may ask of the screen, and the base class of all gestures."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Coroutine
 from typing import Any, Protocol
 

@@ -1,7 +1,5 @@
 """What `enter` would do with the selection, or why it can do nothing."""
 
-from __future__ import annotations
-
 from playground.core import Ask, Elapse, Fire, Tick, World, why_undeliverable
 from playground.core.enabled import why_link_full
 from playground.session.spelling import spell

@@ -6,8 +6,6 @@ finds it in the help. The other places go to the actions with the highest priori
 the details needs no place: the footer adds it if there is room.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.text.styled_text import width

@@ -1,7 +1,5 @@
 """Converts between Textual's key names, printed key labels and the spellings in config files."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 

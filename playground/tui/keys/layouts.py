@@ -1,7 +1,5 @@
 """Maps keys on Cyrillic and Greek keyboards to the Latin keys in the same position."""
 
-from __future__ import annotations
-
 from textual import events
 from textual.dom import DOMNode
 

@@ -4,8 +4,6 @@ Borrowed actions are not among its bindings. A config file may have given one of
 action of the screen's own, which then takes precedence.
 """
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections.abc import Sequence
 from typing import ClassVar

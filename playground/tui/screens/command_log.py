@@ -1,7 +1,5 @@
 """Feeds the log pane with every command, whatever its source."""
 
-from __future__ import annotations
-
 from playground.notation.commands import NavigationCommand
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.session.open_session import OpenSession

@@ -1,7 +1,5 @@
 """A comparison that a review has opened at a missed question."""
 
-from __future__ import annotations
-
 from playground.teaching.compare.lanes import SideBySide
 from playground.text.styled_text import line, make_visible
 from playground.tui.keys.actions import COMPARE_ACTIONS, key_of

@@ -4,8 +4,6 @@ Within a family, a protocol or a week is the *head* of a *group*, whose lessons 
 below it. Matches are never grouped.
 """
 
-from __future__ import annotations
-
 from playground.catalog.entries import LOCAL_FAMILY, Entry, group_lessons
 from playground.text.english import format_count
 from playground.text.styled_text import Line, clip_line, line, make_visible

@@ -1,7 +1,5 @@
 """A compact preview of a scenario's first screen, for the menu."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The lecturer's notes, which follow the lecture on a terminal that the audience does not see."""
 
-from __future__ import annotations
-
 import time
 from typing import ClassVar
 

@@ -9,8 +9,6 @@ The *story* is the script's narration, and the *prompt* its question or task. Th
 nodes as cards with their messages. The code trace has the id "effect".
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from textual.app import ComposeResult

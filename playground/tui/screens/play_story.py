@@ -4,8 +4,6 @@ The rows above are reserved for a whole session, so that the cards stay in place
 and whatever else does not fit go below, where they take rows from the picture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from playground.text.elision import elide_line

@@ -1,7 +1,5 @@
 """The title bar of the play screen."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import product
 

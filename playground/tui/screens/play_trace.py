@@ -1,7 +1,5 @@
 """Fills the pane with the code that the current message would run, or that a past step ran."""
 
-from __future__ import annotations
-
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.keys.actions import key_of
 from playground.tui.screens.play_layout import PlayLayout

@@ -1,7 +1,5 @@
 """Answering a script's question with a number key or a click."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 
 from textual import events

@@ -1,7 +1,5 @@
 """The page before a missed question, which retells its lesson up to there."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import PurePath

@@ -1,7 +1,5 @@
 """The page of a week's score, from which its missed questions are asked again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The lines that tell a student how an attempt at a challenge stands."""
 
-from __future__ import annotations
-
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui import host
 from playground.tui.keys.actions import key_of

@@ -1,7 +1,5 @@
 """The narration and the questions of a comparison's script."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 from playground.catalog.catalog import ProtocolFile

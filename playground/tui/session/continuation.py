@@ -1,7 +1,5 @@
 """Decides what the action `next` does, for the screen and the line mode alike."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from playground.tui.session.narrator import ScriptNarrator

@@ -5,8 +5,6 @@ only if the step's expectations hold there. A user who has *left* the script, by
 their own, may still arrive in that state. The narration is then shown again.
 """
 
-from __future__ import annotations
-
 from playground.core import World
 from playground.session.branch import Branch
 from playground.session.playback.expectations import Expectation, compare, flatten

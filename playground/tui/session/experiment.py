@@ -1,7 +1,5 @@
 """Turns the moves of a demo's experiment into commands."""
 
-from __future__ import annotations
-
 from playground.catalog.protocol_file import ProtocolFile
 from playground.notation import commands as c
 from playground.notation.grammar import parse

@@ -6,8 +6,6 @@ which keys are handled. So do the replays that tell whether a violation outside 
 Only one computation is alive at a time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cached_property, partial
 from time import perf_counter

@@ -4,8 +4,6 @@ Each function writes a `LecturePlace` to the file that those screens poll. There
 thing that can be presented: a course's text page, a single run, and a comparison.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

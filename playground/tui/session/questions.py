@@ -1,7 +1,5 @@
 """The state of a script's questions: the votes, and whether each answer has been revealed."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections import Counter
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Plays a script in advance, so that a lecture can reserve the room that its later steps need."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from playground.catalog.program_names import is_program

@@ -1,7 +1,5 @@
 """A review: the missed questions, asked again one after another, each within its lesson."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """The narration of a scenario that a review has opened at a missed question."""
 
-from __future__ import annotations
-
 from playground.session.playback.playback import Playback
 from playground.tui.keys.actions import key_of
 from playground.tui.session.narrator import ScriptNarrator

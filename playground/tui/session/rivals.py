@@ -4,8 +4,6 @@ With a single proposer, for example, no two values can compete. The form then na
 has a second one, its *rival*.
 """
 
-from __future__ import annotations
-
 import shlex
 from contextlib import suppress
 from typing import Any

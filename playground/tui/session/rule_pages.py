@@ -1,7 +1,5 @@
 """The protocol's rules within a narration: as pages of the script, and on request."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections.abc import Iterable
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Proposes the file for a saved run, and protects the files that a person has written."""
 
-from __future__ import annotations
-
 import os
 import re
 from contextlib import suppress

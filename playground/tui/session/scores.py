@@ -1,7 +1,5 @@
 """The score of a course's week, and the page that shows it after the week's last part."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path

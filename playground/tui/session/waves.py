@@ -6,8 +6,6 @@ result, for which the narrator's `wave` is None. In a comparison, a lane with fe
 its result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from textual.screen import Screen

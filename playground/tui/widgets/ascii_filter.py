@@ -1,7 +1,5 @@
 """Replaces the screen's signs with ASCII, for terminals and fonts that lack them."""
 
-from __future__ import annotations
-
 from rich.segment import Segment
 from textual.color import Color
 from textual.filter import LineFilter

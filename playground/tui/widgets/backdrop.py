@@ -1,7 +1,5 @@
 """A cheap background container for panes, and a helper that sets a widget's height."""
 
-from __future__ import annotations
-
 from textual.containers import Container
 from textual.widget import Widget
 

@@ -1,7 +1,5 @@
 """The one-line bars around the panes: titles, buttons and keys."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import accumulate
 from typing import ClassVar

@@ -1,7 +1,5 @@
 """Keeps selected text readable with 256 colours, to which a dark tint rounds as a medium grey."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from rich.color import Color as RichColor

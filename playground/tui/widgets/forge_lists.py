@@ -5,8 +5,6 @@ receivers, each field, and each item within a field. A row's `place` is its path
 and its `tree` is its value. The row that adds an item to a list has no tree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from textual import events

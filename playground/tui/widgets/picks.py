@@ -1,7 +1,5 @@
 """Single-choice and multiple-choice inputs, with the choices side by side."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import ClassVar

@@ -10,8 +10,6 @@ that is no failure. The *valence* says which decisions are still possible, as in
 `is_news` is false for a stuck goal that only restates who is cut off.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import accumulate, chain, repeat
 

@@ -1,7 +1,5 @@
 """Panes of wrapped text, including the narration and the log."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import chain

@@ -1,7 +1,5 @@
 """The queue of messages in flight, with the reason why any of them cannot be delivered."""
 
-from __future__ import annotations
-
 from typing import ClassVar, NamedTuple
 
 from playground.text.elision import elide, elide_line

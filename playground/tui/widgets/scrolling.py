@@ -1,7 +1,5 @@
 """A list that scrolls instantly, without scrollbars, and can highlight a line."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from dataclasses import dataclass
 from typing import ClassVar

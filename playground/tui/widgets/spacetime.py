@@ -5,8 +5,6 @@ so `_exact` remembers which of that row's steps is selected. The *present* is th
 screen shows; the rows after it have been undone. Only the visible rows are ever drawn.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import ceil
 from typing import ClassVar, NamedTuple

@@ -6,8 +6,6 @@ so does the *band* below the stage, which holds the protocol's picture. The stag
 the rest is enough for one. Off the script, it also gets the rows that the band leaves blank.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

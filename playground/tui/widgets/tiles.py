@@ -1,7 +1,5 @@
 """A container that puts each child in a given region."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from textual.geometry import NULL_OFFSET, NULL_SPACING, Region, Size

@@ -1,7 +1,5 @@
 """A protocol's system model in sentences: its timing, links, crashes and Byzantine nodes."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator
 from typing import Any

@@ -4,8 +4,6 @@ A stated reason takes the place of the node's changes. A message has all its fie
 arrives or is tampered with, and only its label where it is sent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby, pairwise
 

@@ -1,7 +1,5 @@
 """Tells the state of a node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.text.english import join_words

@@ -1,7 +1,5 @@
 """Puts the signs of labels and values into words. Quoted strings stay as they are."""
 
-from __future__ import annotations
-
 import re
 
 from playground.text.ascii import SUBSCRIPT, to_ascii

@@ -8,8 +8,6 @@ On a low screen, the cards and the messages in flight may leave no row at all. T
 names the narrated messages instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.text.elision import elide_line

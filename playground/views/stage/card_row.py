@@ -8,8 +8,6 @@ A *deck* is the nodes that share a card: one, unless there are too many to draw.
 first of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from itertools import pairwise

@@ -15,8 +15,6 @@ Equal nodes are labelled alike: a bug's name or a plain status that one card has
 out on all, or the others would seem to differ.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

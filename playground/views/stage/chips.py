@@ -5,8 +5,6 @@ A chip is the box that stands for a message in flight, or for several equal ones
 part of the route, so they give way to the value (see `message_labels`).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

@@ -15,8 +15,6 @@ several equal ones. *Folded* messages are blocked ones that are only counted. A 
 between two sides of a partition, and a node's *door* is where a message's path meets its line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from fractions import Fraction
 from math import ceil, floor

@@ -4,8 +4,6 @@ A *wall* is the vertical line between two sides of a partition. The *now line* i
 stands for the present.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from itertools import pairwise

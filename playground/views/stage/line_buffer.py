@@ -1,7 +1,5 @@
 """One line of the history, which knows where there is still room for text."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ A card of two lines deals its columns out to them in turn, so a field never chan
 a result. A plain status and a bug's name have columns of their own, so equal nodes show them alike.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from itertools import chain, zip_longest

@@ -8,8 +8,6 @@ A delivered chip slides to its row of the history (`past`), which appears as it 
 history, it slides into its receiver's card.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.session.step_record import StepRecord

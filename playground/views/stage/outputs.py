@@ -8,8 +8,6 @@ own, with the star on the lifeline, as in row 8:
        │              │         Decided A ★
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from playground.text.elision import fit_event

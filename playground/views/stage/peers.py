@@ -1,7 +1,5 @@
 """What matters most on a card. No rank depends on a value, so that fields keep their places."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.text.styled_text import Line, line

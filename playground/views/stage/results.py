@@ -1,7 +1,5 @@
 """The last row of a card: the request that its node works on, or its decision or reply."""
 
-from __future__ import annotations
-
 from playground.core.requests import ClientRequest
 from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR

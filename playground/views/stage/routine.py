@@ -6,8 +6,6 @@ refusal keeps its row, and the first round of heartbeats is drawn until the seco
 Each step's *trace* follows from the one before, so a live run never scans its routine again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator, Mapping
 from typing import NamedTuple
 

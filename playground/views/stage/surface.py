@@ -4,8 +4,6 @@ The grid has one string for each column of the terminal. A wide character is in 
 and its second holds "". Writing text leaves no half of one behind, so every row keeps its width.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from itertools import groupby

@@ -11,8 +11,6 @@ A `VariableRow` has its value as text in `now`. A collection also has its entrie
 a collection of records has a `table`, whose first row names their fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 

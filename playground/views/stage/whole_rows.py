@@ -9,8 +9,6 @@ line, after a sign on its node's lifeline, and is wrapped if it is too long even
         │         │         ★ Decided B
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 

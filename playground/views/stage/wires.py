@@ -15,8 +15,6 @@ lifelines. `scene.traffic` has the sends to draw, the keys of the blocked messag
 counted (`folded`, by receiver), and the number of all others (`omitted`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property, lru_cache
 from itertools import pairwise

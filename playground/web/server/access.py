@@ -1,7 +1,5 @@
 """Where the server is reached, and which pages may connect to it."""
 
-from __future__ import annotations
-
 import socket
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """A process that runs the app for the server.  They exchange lines of JSON: `[kind, value]`."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """Shows the lecture to any number of viewers, from one rendering for each of two sizes."""
 
-from __future__ import annotations
-
 import asyncio
 from itertools import zip_longest
 

@@ -1,7 +1,5 @@
 """Renders the lecture as whole frames, so that a follower can join or catch up at any time."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The entry point of the server's child processes.  They end with their input."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

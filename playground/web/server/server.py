@@ -1,7 +1,5 @@
 """The routes of the server: the page, its files, its WebSocket and its downloads."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import html

@@ -3,8 +3,6 @@
 Output is binary.  Everything else is JSON, `[kind, value]`, in both directions.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator, Coroutine, Mapping

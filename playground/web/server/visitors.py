@@ -1,7 +1,5 @@
 """Gives each viewer an app of its own, in a folder of its own."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -5,8 +5,6 @@ fetch the pinned packages, *rehearse* by running the app once under Node.js, and
 the bytecode from that run. The rehearsal also takes the picture that is shown while the site loads.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Packs Python's file system into one download, which `static/python.js` unpacks."""
 
-from __future__ import annotations
-
 import gzip
 import io
 import json

@@ -1,7 +1,5 @@
 """The pinned third-party files of the site, fetched by the user's own npm and pip, and cached."""
 
-from __future__ import annotations
-
 import hashlib
 import importlib.util
 import shutil

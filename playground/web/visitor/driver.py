@@ -1,7 +1,5 @@
 """A Textual driver for a terminal on a web page.  It needs neither threads nor signals."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A visitor's surroundings: one folder, which is the working directory, and downloads."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from itertools import chain, count

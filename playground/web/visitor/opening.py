@@ -8,8 +8,6 @@ A name may be that of an included entry, of a file that the lecturer shares with
 the visitor's own. Anybody can write a link, so it opens no other file, and its replay is bounded.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

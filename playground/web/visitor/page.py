@@ -4,8 +4,6 @@ Both sides send `[kind, value]`.  The page sends stdin, resize, action, upload a
 app sends output, place, keys, copy, link, download and ended.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Any, NamedTuple

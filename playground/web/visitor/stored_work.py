@@ -7,8 +7,6 @@ A *journal* records a visitor's run, so that it can be resumed. Its header names
 a copy of its source, or else the protocol and its set-up. Its lines are the steps taken since.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress

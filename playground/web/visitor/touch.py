@@ -1,7 +1,5 @@
 """The keys that a screen offers, for the buttons that a page shows on a touch screen."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from textual.screen import Screen

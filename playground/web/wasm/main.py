@@ -1,7 +1,5 @@
 """The entry point of the web worker that runs the app."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable

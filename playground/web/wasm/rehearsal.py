@@ -4,8 +4,6 @@ That checks the lecturer's files, takes the picture that is shown during the sta
 which modules are worth compiling: compiling them in the browser would double the wait.
 """
 
-from __future__ import annotations
-
 import importlib.util
 import json
 import marshal

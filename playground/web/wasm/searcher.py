@@ -1,7 +1,5 @@
 """The entry point of a web worker that searches."""
 
-from __future__ import annotations
-
 import os
 import pickle
 from base64 import b64decode, b64encode

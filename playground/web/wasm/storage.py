@@ -1,7 +1,5 @@
 """Mirrors a visitor's journals and files into the browser's storage, which the page writes."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path

@@ -6,8 +6,6 @@ two predecessors, and the move itself. With each earlier move goes its number of
 messages on any path from it, by which the ranking tells a short path from a long one.
 """
 
-from __future__ import annotations
-
 from playground.core import Ask, Crash, Envelope, Fire, Recover
 from playground.protocol import Pid
 from playground.session.transitions import MessageAction

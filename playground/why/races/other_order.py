@@ -14,8 +14,6 @@ continue a blocked run. Each step of the replay knows the `move` at which it was
 that it `repeats`, if any. An *effect* is a message that a node sends, or an output.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import product, takewhile
 from typing import Any, NamedTuple

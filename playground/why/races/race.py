@@ -8,8 +8,6 @@ knows which of them deliver and drop each message. The moves from `end` on were 
 blocked run, so the reader has no number for them.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from playground.core import Crash, Envelope

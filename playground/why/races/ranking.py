@@ -15,8 +15,6 @@ whose `move` sent it. `order` is the happened-before relation: `order.past(move)
 led to a move, and `order.trace_back(message)` the chain of moves whose messages triggered this one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 

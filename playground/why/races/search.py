@@ -22,8 +22,6 @@ whose `move` sent it. An `OtherOrder`, called `flipped` here, is a flip with the
 replay. The generators yield the number of replayed steps, and return their result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.core import Crash

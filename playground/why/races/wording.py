@@ -11,8 +11,6 @@ The last row is the *difference*: the messages and outputs that a node has only 
 (`gained`) or only in the run (`spared`), or else its fields, or the order of what it does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from playground.core import Envelope, Fire, World

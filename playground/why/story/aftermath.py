@@ -1,7 +1,5 @@
 """Puts into words what a run has recorded about a fault."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice
 from typing import NamedTuple, assert_never

@@ -1,7 +1,5 @@
 """Says whether the faults have changed an answer, if a replay without them shows that."""
 
-from __future__ import annotations
-
 from playground.core import World
 from playground.core.requests import ClientRequest
 from playground.protocol.replies import reply_rule

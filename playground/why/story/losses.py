@@ -1,7 +1,5 @@
 """Finds the steps at which a run has lost the commands of its unanswered requests."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from playground.core.requests import ClientRequest

@@ -1,7 +1,5 @@
 """What the nodes would do if a run went on without a repair, and what they would still wait for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 The choice never reads a sentence. It goes by what the run has recorded about its step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Puts a story together: for a run in which nothing fails, and for the run up to a failure."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Says what came of a run's requests."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.core.client_programs import required_inputs

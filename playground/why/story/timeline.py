@@ -4,8 +4,6 @@ A reason is always quoted if a fault points to its step: where a node went on wi
 message, met the faulty one, recovered, or gave up the last copy of a request.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from operator import itemgetter

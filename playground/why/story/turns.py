@@ -3,8 +3,6 @@
 A report of the failure detector counts as a timeout, since it stands for one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Sequence
 
 from playground.core import Ask, Crash, Fire, World

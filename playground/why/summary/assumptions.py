@@ -1,7 +1,5 @@
 """Names the assumptions of a model as a textbook does, and says why a violation is no bug."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from playground.core import World

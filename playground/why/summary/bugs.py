@@ -5,8 +5,6 @@ Its two results, `wrong` with the bug and `right` without it, are compared. A `P
 statement for a slide, in several wordings from which the first that fits is taken.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -13,8 +13,6 @@ is set for a goal that failed only for a while, and `bug.steps` are the steps at
 matters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.notation.property_names import caption, quote_title

@@ -4,8 +4,6 @@ A *move* is a step of the recorded run. The *details* of an event are the parts 
 as a ballot and a value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from playground.core import Ask, Corrupt, Crash, Cut, Deliver, Envelope, Fire, Recover

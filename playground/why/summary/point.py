@@ -1,7 +1,5 @@
 """One statement of a summary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

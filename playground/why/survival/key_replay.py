@@ -15,8 +15,6 @@ on pressing keys in vain. And a script, or a user who picks messages and timers,
 the second it is not, and all moves up to the last picked one are the user's own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 from typing import Literal

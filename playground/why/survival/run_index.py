@@ -8,8 +8,6 @@ request or a timeout.
 All lists of moves are in ascending order, so that a question about a fault takes a binary search.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence

@@ -17,8 +17,6 @@ A function that returns `Slices[T]` is a generator that yields its progress, so 
 little at a time. `yield from` calls it, and gives its result of type T.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import re
 from collections import Counter

@@ -10,8 +10,6 @@ in their names, would let the node go on. A peer whose answer has been counted d
 A peer that does not answer is never blamed, since it may have nothing to tell.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.core import Envelope

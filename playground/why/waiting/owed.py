@@ -13,8 +13,6 @@ For example, a coordinator that recovers sends its decision at once, and so owes
 sends entries only after it has won new votes, and so does not.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

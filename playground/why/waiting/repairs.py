@@ -13,8 +13,6 @@ Every repair is a real run of the protocol. Its missing messages are only candid
 whether they would let a node go on.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Tests of the search as a library for users' own tests."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

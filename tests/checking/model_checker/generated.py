@@ -1,7 +1,5 @@
 """Small protocols, models and fault budgets generated from a seed."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from functools import cache
 from random import Random

@@ -10,8 +10,6 @@ Everywhere the network is a multiset, arrival takes a message away, nothing is l
 fire at any time; but in two_phase messages are a set that only grows, as in Lamport's TwoPhase.tla.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from playground.core import World, begin

@@ -1,7 +1,5 @@
 """The reference search: visits every reachable world breadth first, using only the core."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

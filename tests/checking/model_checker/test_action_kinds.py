@@ -1,7 +1,5 @@
 """Tests that no kind of action is silently ignored by walks or by the renaming of nodes."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that a search on a cluster gives the same result as on one machine."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -1,7 +1,5 @@
 """Tests that a complete search omits no run by mistake."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.checking.model_checker.exhaustive import breadth_first

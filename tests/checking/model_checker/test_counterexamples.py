@@ -1,7 +1,5 @@
 """Tests that counterexamples are short, readably ordered, and valid in the core."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from random import Random
 

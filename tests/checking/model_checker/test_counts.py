@@ -1,7 +1,5 @@
 """Tests of state counts that other model checkers have confirmed."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.checking.model_checker.engine import run

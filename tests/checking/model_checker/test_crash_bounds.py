@@ -1,7 +1,5 @@
 """Facts about crashes that are bounded role by role."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog.catalog import load

@@ -3,8 +3,6 @@
 Any such state could be the one that violates a property.  The reference runs use no search code.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from random import Random

@@ -1,7 +1,5 @@
 """Tests that the search agrees with the reference search and with `core.step`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """Tests of goals: dead ends, livelocks and valence."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

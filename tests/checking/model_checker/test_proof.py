@@ -1,7 +1,5 @@
 """Tests that proofs cover every state of a search, and never prove a false property."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

@@ -1,7 +1,5 @@
 """Tests of proofs and detected symmetry against a full search, on random protocols."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from itertools import permutations
 from random import Random

@@ -1,7 +1,5 @@
 """Tests that symmetry reduction removes states but no violations."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.checking.model_checker.engine import run

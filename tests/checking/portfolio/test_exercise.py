@@ -1,7 +1,5 @@
 """A change passes only if a completed search has exercised it. No test depends on the time."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from math import inf

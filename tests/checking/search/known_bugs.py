@@ -1,7 +1,5 @@
 """The searches that find the known bugs, as the manual lists them."""
 
-from __future__ import annotations
-
 from docs.generate import bugs
 
 PAGE = bugs.FILE.read_text(encoding="utf-8")

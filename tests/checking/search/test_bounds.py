@@ -1,7 +1,5 @@
 """Facts about protocols/searched.toml: how far each protocol was searched, as its page says."""
 
-from __future__ import annotations
-
 import pytest
 
 from docs.generate import bounds

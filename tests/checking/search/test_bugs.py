@@ -1,7 +1,5 @@
 """Facts about docs/bugs.md: every known bug is found as it says."""
 
-from __future__ import annotations
-
 import pytest
 
 from docs.generate import bugs

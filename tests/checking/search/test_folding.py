@@ -1,7 +1,5 @@
 """Counterexamples are shrunk, folded, explained and saved without losing their failure."""
 
-from __future__ import annotations
-
 from functools import cache
 from math import inf
 from pathlib import Path

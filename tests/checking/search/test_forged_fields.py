@@ -1,7 +1,5 @@
 """The values with which a field is forged, and the report of fields that get no new one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

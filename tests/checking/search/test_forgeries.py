@@ -1,7 +1,5 @@
 """Tests of docs/forgeries.md: the violations that forgeries cause under each authentication."""
 
-from __future__ import annotations
-
 import pytest
 
 from docs.generate import forgeries

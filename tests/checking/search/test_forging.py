@@ -1,7 +1,5 @@
 """Forgeries that are derived for protocols without a list of their own."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

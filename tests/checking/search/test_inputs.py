@@ -1,7 +1,5 @@
 """Tests that the inputs which a report quotes can be given to `--ask`."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.checking.search.counterexample import spell_input

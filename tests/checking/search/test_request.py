@@ -1,7 +1,5 @@
 """Parsing the screen's search commands, and their reports."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

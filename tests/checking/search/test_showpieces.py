@@ -1,7 +1,5 @@
 """Every showpiece is reachable from the initial state, and holds at the end of the path found."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

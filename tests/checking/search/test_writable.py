@@ -1,7 +1,5 @@
 """Whatever its type, a field is forged in a run that can be replayed, or is named as unvaried."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of the exported space-time diagram."""
 
-from __future__ import annotations
-
 from playground.catalog.catalog import load
 from playground.formats.export.drawing import as_text
 from playground.session.session import Session

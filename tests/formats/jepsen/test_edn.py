@@ -1,7 +1,5 @@
 """Tests of the EDN parser and its errors."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Hashable
 from decimal import Decimal

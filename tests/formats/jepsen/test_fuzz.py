@@ -1,7 +1,5 @@
 """Any input file gives a verdict or a one-sentence error."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable, Hashable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests of how Jepsen, Knossos and Porcupine histories are interpreted."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Hashable
 from pathlib import Path

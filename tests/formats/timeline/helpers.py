@@ -1,7 +1,5 @@
 """Random timelines, and a checker that tries every permutation and shares no code with ours."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, permutations
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The answers to random timelines are those of trying every permutation."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from hypothesis import given, settings

@@ -1,7 +1,5 @@
 """Random timelines survive drawing and decoration, and damaged ones never cause a traceback."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Rows without bars: what is read, and what is refused with which message."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

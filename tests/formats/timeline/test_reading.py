@@ -1,7 +1,5 @@
 """The notation of timelines: what is read, and what is refused with which message."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Histories for tests: written by hand, drawn at random, recorded from a simulated service."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import replace
 from itertools import combinations, count, permutations, product

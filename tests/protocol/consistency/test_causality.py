@@ -1,7 +1,5 @@
 """Causal consistency, session guarantees, convergence."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from random import Random

@@ -1,7 +1,5 @@
 """The guarantees of `lincheck` agree with their definitions, and so form a hierarchy."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 from math import inf

@@ -1,7 +1,5 @@
 """Tests of how operations are recorded and described."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.protocol.consistency.errors import BadHistory

@@ -1,7 +1,5 @@
 """Tests of linearizability: against brute force, on textbook histories, and on long ones."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from dataclasses import replace
 from random import Random

@@ -1,7 +1,5 @@
 """Sequential, FIFO and one-copy serializable histories."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import count
 from typing import Any

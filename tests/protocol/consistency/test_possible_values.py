@@ -1,7 +1,5 @@
 """The explanation of a stale read names the values that it could have returned."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 from typing import Any

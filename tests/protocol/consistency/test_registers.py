@@ -1,7 +1,5 @@
 """Safe, regular and atomic registers."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 import pytest

@@ -4,8 +4,6 @@ This shares no code with the checkers. Operations are named by their index in a 
 no failed operations and no reads without a result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache

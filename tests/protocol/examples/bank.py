@@ -1,8 +1,6 @@
 """Bank: branches send each other money, and none of it is ever lost."""
 # ruff: noqa: E701, E702
 
-from __future__ import annotations
-
 from playground.protocol import (
     Ask,
     Input,

@@ -1,8 +1,6 @@
 """Ben-Or: consensus by coins, here without faults (Ben-Or, 1983)."""
 # ruff: noqa: E701, E702
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from playground.protocol import (

@@ -1,7 +1,5 @@
 """Carried letters: a word arrives in order, whatever the links do, as a transport carries it."""
 
-from __future__ import annotations
-
 import letters
 
 from playground.protocol import Ask, Layers, Model, Nodes, Role, layer

@@ -1,8 +1,6 @@
 """Certificates: a notary shows the signatures of a majority, whom nobody has to trust then."""
 # ruff: noqa: E701
 
-from __future__ import annotations
-
 from playground.protocol import (
     Ask,
     Decision,

@@ -1,8 +1,6 @@
 """Entries: a leader copies its log, whose entries are records."""
 # ruff: noqa: E701, E702
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum
 from typing import Any, NamedTuple

@@ -1,8 +1,6 @@
 """Gossip: whoever has heard the news picks somebody to pass it on to."""
 # ruff: noqa: E701
 
-from __future__ import annotations
-
 from playground.protocol import (
     Ask,
     Choice,

@@ -1,8 +1,6 @@
 """Letters: p1 spells a word to p2, which needs links that keep their order."""
 # ruff: noqa: E701
 
-from __future__ import annotations
-
 from playground.protocol import (
     Ask,
     Input,

@@ -1,8 +1,6 @@
 """A ring whose members are called whatever somebody calls them."""
 # ruff: noqa: E701, E702
 
-from __future__ import annotations
-
 from playground.protocol import (
     Ask,
     Input,

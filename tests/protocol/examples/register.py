@@ -1,8 +1,6 @@
 """Register: a server holds one value, and clients read and write it."""
 # ruff: noqa: E701
 
-from __future__ import annotations
-
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, pids, registers, upon
 from playground.protocol.registers import Read, Returned, Write, Written
 

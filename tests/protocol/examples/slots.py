@@ -1,8 +1,6 @@
 """Slots: a log whose slots are filled by consensus, one instance for each."""
 # ruff: noqa: E701, E702
 
-from __future__ import annotations
-
 from playground.protocol import (
     Ask,
     Clash,

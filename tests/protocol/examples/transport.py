@@ -1,8 +1,6 @@
 """Transport: brings each message once and in order, over links that do neither."""
 # ruff: noqa: E701, E702
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.protocol import (

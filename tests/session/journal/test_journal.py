@@ -1,7 +1,5 @@
 """The journal restores a session however the process ended."""
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys

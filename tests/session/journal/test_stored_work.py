@@ -1,7 +1,5 @@
 """What the playground stores survives failed writes, other windows and another installation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager

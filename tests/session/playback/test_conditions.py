@@ -1,7 +1,5 @@
 """A condition means what its author would expect, or is refused."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import permutations
 

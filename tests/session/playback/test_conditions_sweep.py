@@ -1,7 +1,5 @@
 """In every protocol, a condition that is made of what the screen shows means what is shown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

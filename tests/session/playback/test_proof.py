@@ -1,7 +1,5 @@
 """A question may name the step that shows its answer."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

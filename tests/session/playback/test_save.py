@@ -1,7 +1,5 @@
 """Saved sessions keep the narration of their script."""
 
-from __future__ import annotations
-
 from itertools import islice
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Running until a condition holds, and the changes between two steps."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """Side by side: one script of faults on several protocols."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

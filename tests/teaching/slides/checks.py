@@ -1,7 +1,5 @@
 """What must be true of every slide, and helpers to build and read decks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cached_property
 from itertools import combinations

@@ -1,7 +1,5 @@
 """Records short runs, and draws their diagrams as slides do."""
 
-from __future__ import annotations
-
 import re
 
 from playground.catalog import catalog, scenarios

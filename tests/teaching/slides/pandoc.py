@@ -1,7 +1,5 @@
 """Runs Pandoc on exported Markdown, and reads its syntax tree."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Iterator

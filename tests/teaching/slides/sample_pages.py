@@ -1,7 +1,5 @@
 """Pages for the writers, including some whose text looks like markup."""
 
-from __future__ import annotations
-
 import random
 import string
 from typing import Any

@@ -1,7 +1,5 @@
 """What a diagram labels and emphasises, and that its labels and arrows mislead nobody."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from math import hypot
 

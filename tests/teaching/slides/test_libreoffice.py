@@ -1,7 +1,5 @@
 """LibreOffice opens the exported slides, and prints them as they were laid out."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

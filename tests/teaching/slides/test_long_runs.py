@@ -1,7 +1,5 @@
 """What stands in for a run with too many arrows."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog import scenarios

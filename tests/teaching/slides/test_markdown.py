@@ -1,7 +1,5 @@
 """The Markdown writer: its slides, its handout and its folder. Pandoc reads what it writes."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

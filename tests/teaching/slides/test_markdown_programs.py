@@ -1,7 +1,5 @@
 """Exported Markdown in the real Pandoc and TeX."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path

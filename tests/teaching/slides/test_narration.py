@@ -1,7 +1,5 @@
 """Slides leave out the instructions that work only on the screen or in a shell."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

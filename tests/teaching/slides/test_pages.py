@@ -1,7 +1,5 @@
 """The list of pages that all writers share: its order, rules, notes, verdicts and weeks."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

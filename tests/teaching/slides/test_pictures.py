@@ -1,7 +1,5 @@
 """The protocol's pictures and the stage on slides."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """PowerPoint files, read back with python-pptx."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from cProfile import Profile

@@ -1,7 +1,5 @@
 """The single figure of a run, which `export --to svg` writes."""
 
-from __future__ import annotations
-
 import re
 from itertools import combinations
 from xml.etree import ElementTree

@@ -1,7 +1,5 @@
 """The slide that explains a failure."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

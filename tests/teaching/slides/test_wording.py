@@ -1,7 +1,5 @@
 """The words that the program itself puts on slides."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import get_args

@@ -1,7 +1,5 @@
 """The words of the included lessons, challenges and courses make sense on a slide."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterator

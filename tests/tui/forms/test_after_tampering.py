@@ -3,8 +3,6 @@
 It needs no screen, so it reaches many more states and choices than `test_any_keys.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice

@@ -1,7 +1,5 @@
 """Command templates are valid as they stand, in every protocol."""
 
-from __future__ import annotations
-
 import pytest
 
 from playground.catalog import catalog

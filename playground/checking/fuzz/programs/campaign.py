@@ -9,8 +9,6 @@ Maelstrom's options, such as the request rate, and asks for its full test as one
 *complaint* is a failure that has no counterexample, such as too few successful requests.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress

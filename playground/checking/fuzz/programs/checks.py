@@ -1,7 +1,5 @@
 """What the runs of a program have really checked, so that a pass claims no more."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from typing import NamedTuple

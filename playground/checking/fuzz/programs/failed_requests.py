@@ -5,8 +5,6 @@ which can also be saved. That replay sends the request alone, and if it then suc
 more of the requests that came before it. They go one at a time, so a race is not repeated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from itertools import permutations

@@ -5,8 +5,6 @@ is asked, as in `finish`. That takes many steps, so only some runs settle, unles
 promises convergence. Each run has a seed of its own, and starts with new processes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

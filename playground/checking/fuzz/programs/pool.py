@@ -1,7 +1,5 @@
 """Runs several timed runs at once. In real time they mostly wait, so threads suffice."""
 
-from __future__ import annotations
-
 import resource
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait

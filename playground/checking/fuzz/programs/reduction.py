@@ -1,7 +1,5 @@
 """Shrinks a program's failure, and tries to confirm it by replay."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 

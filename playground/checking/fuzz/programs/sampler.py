@@ -1,7 +1,5 @@
 """The fuzzer of a program in virtual time as a campaign's Sampler."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 

@@ -8,8 +8,6 @@ answer. Only a shorter run that violates the same property is kept, so the resul
 whatever those guesses were.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -12,8 +12,6 @@ The rates below are heuristics.  Those that a run draws for itself are often zer
 with every kind of fault seldom gets far.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

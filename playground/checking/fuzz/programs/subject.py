@@ -1,7 +1,5 @@
 """The program that a campaign tests, and what all its kinds of run share."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from playground.catalog.program_file import ProgramFile

@@ -1,7 +1,5 @@
 """A timed run in words and as JSON."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import asdict, dataclass
 from typing import Any

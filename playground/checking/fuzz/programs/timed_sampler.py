@@ -7,8 +7,6 @@ steps of a session that repeats it.
 The classes implement `Sampler` and `Reduction` of `model_checker/random_runs/campaign.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from dataclasses import replace

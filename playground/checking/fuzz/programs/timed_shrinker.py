@@ -5,8 +5,6 @@ it tries candidates from the boldest cut to the most modest, and starts again fr
 violates the same property. Only simpler candidates are tried, and none twice, so it ends.
 """
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing

@@ -13,8 +13,6 @@ of actions. A *crash point* makes a node crash after some of the effects of its 
 between two messages of a broadcast. `run.now` is None in a model without clocks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ A node is *sequential* if it is a client, or if the workload gives it a sequence
 separate entries for one node may overlap, so such a node is not.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress

@@ -12,8 +12,6 @@ the side, then their replies, and so on; each such generation is a *hop*. `adver
 fires a timer of these nodes that may depose a leader.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.checking.fuzz.runs.adversary import Adversary

@@ -21,8 +21,6 @@ replies make up the next hop. `adversary.recovery` is set once a node has sent m
 recovered, that is, has asked its peers for help.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from operator import attrgetter
 

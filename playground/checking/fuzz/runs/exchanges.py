@@ -11,8 +11,6 @@ it has not delivered stays in flight, for later phases.
 A tuple of options below is a menu from which one value is drawn, so a repeated value is likelier.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.checking.fuzz.runs.policy import Policy

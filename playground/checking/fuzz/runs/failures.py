@@ -9,8 +9,6 @@ Apart from what traitors do, nothing else goes wrong, so the run has almost sett
 A tuple of options below is a menu from which one value is drawn.
 """
 
-from __future__ import annotations
-
 from playground.checking.fuzz.runs.adversary import Adversary
 from playground.checking.fuzz.runs.rates import Rates
 from playground.checking.fuzz.runs.strategies import BURST_STEPS, Strategy

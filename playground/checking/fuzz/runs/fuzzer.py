@@ -14,8 +14,6 @@ goals if missing them would count against the protocol.
 A batch depends only on the plan, the seed and its number, so any process can run it.
 """
 
-from __future__ import annotations
-
 import gc
 from collections import Counter
 from collections.abc import Callable

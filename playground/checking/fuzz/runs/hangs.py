@@ -6,8 +6,6 @@ evidence that the run's inputs are enough for the goal (`enough_inputs`).
 A *trial* judges one hang. It is slow and hangs are common, so `HangFilter` rations the trials.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple

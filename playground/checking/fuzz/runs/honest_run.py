@@ -4,8 +4,6 @@ Shrinking edits a run, so it cannot remove a traitor whose part the honest nodes
 in quite another order. A short campaign can, if the bug is not hard to find.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Inputs for random runs: the workload, repeated at other nodes and with other values."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -14,8 +14,6 @@ given up, `ask_again` starts another ballot.
 run to an omen that an exhaustive search has found.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

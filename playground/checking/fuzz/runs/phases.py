@@ -14,8 +14,6 @@ A run whose goals are checked gets only the workload and repetitions of it. Othe
 removing a server, may rightly put a goal out of reach.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

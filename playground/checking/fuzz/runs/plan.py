@@ -1,7 +1,5 @@
 """What the fuzzer may do to a protocol, and what it checks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal

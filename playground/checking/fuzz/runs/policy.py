@@ -1,7 +1,5 @@
 """Random settings that a run keeps, and passes on to the runs that continue it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Sequence
 from random import Random
 from typing import Any, TypeVar

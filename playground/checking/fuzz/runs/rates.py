@@ -1,7 +1,5 @@
 """The probabilities of faults, which the adversary applies to every step."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

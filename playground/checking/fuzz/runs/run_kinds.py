@@ -11,8 +11,6 @@ that has had the fewest steps for its share, so no kind gets ahead of its share 
 Shares are relative: the first three add up to 1, and those of deep and operated runs come on top.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 RunKind = Literal["fresh", "liveness", "resumed", "deep", "operated"]

@@ -1,7 +1,5 @@
 """Continues a run without faults and without new requests, until it reaches its goals."""
 
-from __future__ import annotations
-
 from playground.checking.fuzz.runs.adversary import Adversary
 from playground.checking.model_checker.random_runs.safety import Check
 from playground.core import Action, Deliver

@@ -5,8 +5,6 @@ This module tries each with the fuzzer's caches and limits, and says whether it 
 same way. For a missed goal, that takes a liveness check at the end of every attempt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from copy import copy

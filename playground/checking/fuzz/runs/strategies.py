@@ -15,8 +15,6 @@ of fault seldom gets far enough to break anything. A tuple below is a menu from 
 drawn, and a repeated value is drawn more often.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from functools import partial

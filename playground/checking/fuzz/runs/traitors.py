@@ -6,8 +6,6 @@ current view, say, with the value of an earlier one. It keeps the original's typ
 could have made it, with the signatures in it, is checked when it is sent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any

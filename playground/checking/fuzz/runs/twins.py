@@ -5,8 +5,6 @@ are always well-formed (Bano et al., "Twins: BFT Systems Made Robust", 2021). Th
 action, so a failure counts only if it recurs when the twins' messages are forged instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from playground.checking.fuzz.runs.adversary import Adversary

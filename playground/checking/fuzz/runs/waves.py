@@ -12,8 +12,6 @@ come from the run's *policy*, the random settings that a run passes on to those 
 tuple below is a menu from which one value is drawn.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import attrgetter
 

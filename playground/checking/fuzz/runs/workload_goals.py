@@ -10,8 +10,6 @@ checks that goal only in runs that keep to the workload. `with_workload_goals` m
 before a campaign, and `is_missed_by_requests` repeats the test with the requests of a failure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice, permutations

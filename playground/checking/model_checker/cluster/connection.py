@@ -10,8 +10,6 @@ A worker runs its tasks in a *child* process, which `relay` starts and polls. Th
 *greeting*, whose reply shows whether the worker has the same code.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import pickle

@@ -4,8 +4,6 @@ A worker notes each file that protocol code opens or looks for, and sends its ha
 reply. It wraps those functions because an audit hook would slow down every call of `id`.
 """
 
-from __future__ import annotations
-
 import builtins
 import io
 import os

@@ -4,8 +4,6 @@ A `Share` is one of these searches: a block of random walks, or the whole exhaus
 `WorkerTask` runs it on a worker.
 """
 
-from __future__ import annotations
-
 import pickle
 import time
 import weakref

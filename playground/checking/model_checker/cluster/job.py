@@ -4,8 +4,6 @@ Values are pickled and functions are referenced by module and name, so no code i
 unpickled only after its protocol has been loaded.
 """
 
-from __future__ import annotations
-
 import pickle
 import sys
 from collections.abc import Callable, Iterable, Mapping

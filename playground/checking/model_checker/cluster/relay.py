@@ -1,7 +1,5 @@
 """Runs in the event loop of a Dask worker, which stays free to answer while its children work."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from time import monotonic

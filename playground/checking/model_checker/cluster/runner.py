@@ -5,8 +5,6 @@ Python version, the hashes of newly loaded modules and data files, its kind and 
 first three, the client checks that the child runs the same protocol.
 """
 
-from __future__ import annotations
-
 import pickle
 import sys
 import warnings

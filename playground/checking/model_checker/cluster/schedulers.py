@@ -1,7 +1,5 @@
 """The ways to list workers and call functions on them. The caller enforces timeouts."""
 
-from __future__ import annotations
-
 import logging
 import os
 import socket

@@ -6,8 +6,6 @@ every module that it loads, apart from the standard library and LIBRARIES. A wor
 hashes with each reply, and the client compares them with its own before it uses that reply.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The worker side: runs one search, and reports its progress."""
 
-from __future__ import annotations
-
 import pickle
 from dataclasses import replace
 from itertools import islice

@@ -25,8 +25,6 @@ is *shifted* if it equals an earlier one but for higher ballots. Worlds here are
 integer with bit fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@
 proves a dead end, so one that runs into its limit leaves the question open.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import reduce
 from math import ceil

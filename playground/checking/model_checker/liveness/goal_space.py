@@ -14,8 +14,6 @@ A world is one integer (`packed.layout`). `i` is the index of a node, a *body* i
 `bits` are the bits on which its moves depend. A budget's `at` is the position of its lowest bit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 

@@ -13,8 +13,6 @@ space is often infinite, so the cheap searches come first:
 Each of them reports only real failures. If that is a lesser one, the driver takes a second look.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from math import inf

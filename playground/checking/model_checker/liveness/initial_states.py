@@ -1,7 +1,5 @@
 """The worlds after all inputs, with and without a crash during one of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

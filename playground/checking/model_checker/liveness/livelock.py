@@ -9,8 +9,6 @@ A cycle counts only if it is *fair*: it handles everything that is pending at it
 any protocol would have a livelock, in which a timer fires forever while a message waits.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

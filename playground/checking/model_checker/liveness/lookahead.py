@@ -9,8 +9,6 @@ A world is a *suspect* if its lookahead runs out of worlds. That is no proof: si
 retransmit for ever, it forgets messages to crashed nodes, and skips worlds with two equal messages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from playground.checking.model_checker.liveness.goal_space import GoalSpace

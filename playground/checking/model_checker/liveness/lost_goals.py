@@ -3,8 +3,6 @@
 A goal is *lasting* if it must keep holding once it is reached. Worlds are packed integers here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

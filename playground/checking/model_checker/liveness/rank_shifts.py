@@ -7,8 +7,6 @@ amount is a multiple of a *period*, which depends on the numbers of nodes. This 
 protocol compares these numbers only with each other, which the verdict says.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection
 from math import lcm

@@ -4,8 +4,6 @@ An output without `@answers` may mean "done" or "busy, ask again". The judge can
 no client repeat its request for it. If a repetition would end a dead end, that is in doubt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from playground.checking.model_checker.liveness.judge import ROUND_STEPS, judge_run

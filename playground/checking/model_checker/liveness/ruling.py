@@ -1,7 +1,5 @@
 """The decision on a missed goal, which `judge.py` makes and a search's result carries."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property

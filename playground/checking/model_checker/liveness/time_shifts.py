@@ -6,8 +6,6 @@ world gets a key with these distances in place of all times, and only the first 
 expanded. The caller must discard its result if a handler or the goal has read a clock.
 """
 
-from __future__ import annotations
-
 from playground.checking.model_checker.packed.body import Body
 from playground.checking.model_checker.packed.space import Space
 from playground.core.network import sort_envelopes

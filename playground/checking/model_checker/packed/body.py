@@ -1,7 +1,5 @@
 """One node's part of a world: its fields, its timers, its clock and its faults."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from functools import lru_cache
 from sys import getsizeof

@@ -57,8 +57,6 @@ records nothing for a whole step records nothing for a part of it. That holds fo
 in `playground.protocol`, but a subclass of `Observation` could break it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ transition table of its own. A world is one integer (`layout`), `i` is the index
 `bits` are the bits of a world on which that node's moves depend.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The fields of a packed world other than its messages."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.checking.model_checker.packed.networks import BitAllocator, Interned

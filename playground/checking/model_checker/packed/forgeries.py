@@ -1,7 +1,5 @@
 """Precomputes the forgeries that the adversary can make."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from playground.core import Envelope, World

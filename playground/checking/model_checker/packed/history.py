@@ -5,8 +5,6 @@ of all traces. Each distinct history gets a number, which a packed world (one in
 bit field. So appending events adds the difference of two such numbers to the world.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from operator import add
 from typing import Any

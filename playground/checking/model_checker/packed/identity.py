@@ -4,8 +4,6 @@ Python equates named tuples of different classes, and 1 with True.  A handler ca
 so a search that merged them would miss states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fractions import Fraction
 from typing import Any

@@ -20,8 +20,6 @@ is known by its index `i` in `pids`. What a `World` keeps in `ghosts` is stored 
 observations that are sets as facts, and those that are sequences of events as the *history*.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.checking.model_checker.errors import unsupported_action

@@ -26,8 +26,6 @@ The invariant is that a node's moves depend on no bits outside its mask, because
 by those bits. The order of the moves decides which of several shortest counterexamples is found.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -23,8 +23,6 @@ They also have masks: `inbox[i]` has the bits of the messages to node `i`, and `
 that are set only in a world in which some counter has overflowed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any, NamedTuple, TypeVar

@@ -4,8 +4,6 @@ In `ask c Put then Get`, the Get waits for the answer to the Put. A crash also e
 Get that only ever follows a crash is hardly tested. So only an answer counts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 

@@ -21,8 +21,6 @@ bits, such as its state, the budgets and the time, and those of its messages. Th
 involve all nodes: the end of a round and the passing of time. They have their own entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 from typing import NamedTuple

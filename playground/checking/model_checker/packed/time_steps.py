@@ -11,8 +11,6 @@ now            none                       2, and the time until the first future
 A *body* is one state of a node. A world holds the number of each node's body.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from playground.checking.model_checker.packed.layout import BitLayout

@@ -25,8 +25,6 @@ of the fault budgets. Its *share* is how much of those budgets it may spend (see
 that a step adds to the history.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import cache

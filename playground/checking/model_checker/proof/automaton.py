@@ -9,8 +9,6 @@ A set of messages is an integer with a bit for each (`Messages`), so `inbox & ~t
 `inbox` that have not been tried. `traced` are the events that a step adds to the history.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple

@@ -9,8 +9,6 @@ A state is an integer with a bit field for what remains of each budget; `left` s
 bits. Amounts are tuples with one number per budget, and are added and compared item by item.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 from operator import add, le, sub

@@ -15,8 +15,6 @@ A representative is an integer with only its node's bits, so `|` combines severa
 and after a step, so for it a node's steps fall into classes too.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Deterministic accounting of work, so that search and proof alternate reproducibly."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 # Rough costs, in transitions of the breadth-first search. They only divide the time between the

@@ -1,7 +1,5 @@
 """Sets of messages as the bits of an integer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from playground.checking.model_checker.packed.forgeries import Forgery

@@ -9,8 +9,6 @@ A proof explores *regions*, each of which stands for many worlds (see the packag
 has a `Space` of its own, and takes the model, the faults and the work done from the search's.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

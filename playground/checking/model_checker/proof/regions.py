@@ -5,8 +5,6 @@ It stands for every world that combines one state per node. So a property that h
 reachable regions holds in every run; the package's docstring has the argument.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from typing import NoReturn

@@ -13,8 +13,6 @@ the fault budgets that it may spend (`budgets`). A node's state is a packed inte
 the bits of those budgets. Its *closure* is all the states that it can reach within the round.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterable, Sequence
 from functools import cache

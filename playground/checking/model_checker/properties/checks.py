@@ -16,8 +16,6 @@ reduction there are none. The kinds of property are "always" (an invariant), "ev
 and "between" (a condition on the worlds before and after a step).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

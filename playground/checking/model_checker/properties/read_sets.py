@@ -11,8 +11,6 @@ A world is one integer with bit fields for each node. A `Body` is the state of a
 `Facts` are what observations have recorded at it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial, reduce
 from itertools import filterfalse, repeat

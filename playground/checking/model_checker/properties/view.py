@@ -5,8 +5,6 @@ world it is given. To learn which fields of a node it uses, the role's `__getatt
 for the duration of one evaluation. The patch affects all threads, so a lock guards it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress

@@ -12,8 +12,6 @@ A *tally* is what a batch has done and found. A failure is *decisive* if no late
 better result, as with a safety violation; see `Campaign._record`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass

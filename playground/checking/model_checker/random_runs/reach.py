@@ -9,8 +9,6 @@ record, and the range of "ballot[0]" is reported. Otherwise it is a sequence, an
 length is.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter

@@ -6,8 +6,6 @@ A step at any other node then costs one lookup. The invariant is that a key cove
 property has read, so the cache is emptied when a further node is watched.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable
 from contextlib import suppress
 from itertools import compress, count

@@ -1,7 +1,5 @@
 """What some batches of random runs have done and found."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple, get_args

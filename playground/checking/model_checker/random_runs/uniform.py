@@ -5,8 +5,6 @@ one is enabled and worth taking. Only the drawn moves are tested, since a test m
 A walk never spends more of a budget than an exhaustive search with the same faults may.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from random import Random

@@ -6,8 +6,6 @@ from a generator that is seeded with the seed and the walk's number, so it is th
 worker it runs. A violation is shrunk and confirmed by `core.step` before it is reported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from math import inf

@@ -25,8 +25,6 @@ which is its state, its *facts*, which observations have recorded at it, and its
 `packed.layout`). `seen` maps each stored world to its predecessor.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from itertools import combinations, pairwise, permutations

@@ -10,8 +10,6 @@ that Prepare, in the renamed state, with the renamed Promise. A protocol in whic
 special fails this test as soon as the search meets the difference.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Renames nodes in states, messages and actions."""
 
-from __future__ import annotations
-
 from typing import Any, assert_never
 
 from playground.checking.model_checker.errors import unsupported_action

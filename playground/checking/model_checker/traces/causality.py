@@ -5,8 +5,6 @@ respects the happens-before relation gives each node the same events, so `reorde
 topologically, and always continues with the action whose latest cause is the most recent.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Sequence
 from typing import assert_never

@@ -13,8 +13,6 @@ skips it, "redirect" takes a similar message, and "repair" also adds the steps t
 call for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from copy import copy
 from dataclasses import dataclass

@@ -17,8 +17,6 @@ These are guesses. They are safe because the attempt refuses every action outsid
 only a replay that fails like the original is used.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple, Protocol, Self
 

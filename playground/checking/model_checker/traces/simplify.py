@@ -1,7 +1,5 @@
 """The order in which traces count as simpler, and edits that may make a trace simpler."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 

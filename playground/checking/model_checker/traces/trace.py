@@ -1,7 +1,5 @@
 """Reconstructs traces of core actions from packed worlds."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import reduce
 

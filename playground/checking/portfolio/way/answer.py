@@ -18,8 +18,6 @@ That search is the answer for a bare protocol which starts without a timeout, if
 that the fitted inputs have made the plain search too large.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ A term grows with each timeout, and a clock with each request. That no run has r
 at any depth, which covers ballots, vectors and the keys of a log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -6,8 +6,6 @@ protocol may declare more. One that the protocol refuses, or that the script doe
 skipped. So a dependence is reported only with evidence, and may be missed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

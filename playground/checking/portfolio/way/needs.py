@@ -4,8 +4,6 @@ They are counted in the run, since the search that found it may have allowed mor
 just these bounds then confirms that typing them gives the answer, and finds a shortest run.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A condition that is asked of a session's state, and the two ways to look for a run to it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace

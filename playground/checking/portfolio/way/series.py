@@ -1,7 +1,5 @@
 """Searches for a path with rising bounds, on the ladders of `--auto`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any

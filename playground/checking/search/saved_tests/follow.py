@@ -8,8 +8,6 @@ A *variation* departs further from the lines. Whatever it does, its steps are or
 run's own faults and inputs, and a session executes them. So any failure that it shows is real.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Callable
 from random import Random

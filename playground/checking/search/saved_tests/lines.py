@@ -4,8 +4,6 @@ An id such as m7 shifts as soon as the protocol sends one more message, and so d
 fold such as `run fifo 7`. These lines mean the same events after such an edit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from playground.checking.search.folding import ScriptLine

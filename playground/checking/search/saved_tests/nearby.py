@@ -8,8 +8,6 @@ A variation must not accuse a fixed protocol of what was never promised. So it c
 failure is a bug, or needs no more than the saved run did.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

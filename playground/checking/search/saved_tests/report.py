@@ -1,7 +1,5 @@
 """The texts of a saved test: its failure, and the warning with which it may pass."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from playground.checking.search.saved_tests.follow import Follower, Miss

@@ -5,8 +5,6 @@ knows that kind, it may have been renamed, so every kind that the run does not n
 *distance* of a fitting event is the number of the line's fields whose values it lacks.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress

@@ -6,8 +6,6 @@ A *lane* is one protocol's run. Its *marks* are short lines such as "✗ inconsi
 boxes. While `asking`, a question is open, and only earlier verdicts are shown.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

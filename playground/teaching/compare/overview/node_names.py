@@ -1,7 +1,5 @@
 """Finds and highlights the names of nodes in the drawn overview of a comparison."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator, Mapping
 

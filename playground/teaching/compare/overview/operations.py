@@ -1,7 +1,5 @@
 """Words a store's read or write for the overview of a comparison, as in "read → A ✗ stale"."""
 
-from __future__ import annotations
-
 from math import inf
 
 from playground.protocol.consistency.history import History, Operation, format_value

@@ -5,8 +5,6 @@ which cannot know what the user does next, shows what the slides show, and an un
 forget standings. Each one adds the new steps to a copy of the earlier tracks.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -7,8 +7,6 @@ side of the partition, and a line for each *answer*: a request with its outcome,
 step. `asking` says that a question to the audience is open.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple

@@ -6,8 +6,6 @@ step. A *phase* is a part of a run in which the sides of the network stay the sa
 *store* if its clients read and write, and a goal is *stuck* if it is blocked or in a livelock.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

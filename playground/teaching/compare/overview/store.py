@@ -24,8 +24,6 @@ For example, if A and then B are written to a register, and a read returns B:
     first     None, A                      no copy: it never holds B, which was read
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """A run along one branch of a session's history, with the state after each of its steps."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -4,8 +4,6 @@ Where directions matter, a point is a complex number, so that a product with `1j
 right angle.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Literal, NamedTuple

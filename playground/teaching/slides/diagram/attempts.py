@@ -1,7 +1,5 @@
 """Marks a repetition: each attempt has a heading, such as its ballot, and every other is shaded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

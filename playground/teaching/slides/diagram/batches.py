@@ -8,8 +8,6 @@ the earlier events that sent the same on its link, which tells a retransmission 
 A *fan* is the part of a batch that has one sender, or one receiver.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 

@@ -3,8 +3,6 @@
 A figure has room for only some captions. So all are listed first, and `layout` keeps them by rank.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from enum import IntEnum

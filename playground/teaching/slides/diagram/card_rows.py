@@ -11,8 +11,6 @@ drops rows by their `Need`, until the rest fit.
 A field's *rank* says how much it matters in this run; see `fields`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from enum import IntEnum
 from typing import NamedTuple

@@ -11,8 +11,6 @@ From the strongest, the needs are FAULT (the node is down or a traitor), NEWS (m
 and changed), ASKED (mentioned or chosen), CHANGED, CONTEXT, and PEER (only for comparison).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import groupby
 from typing import NamedTuple

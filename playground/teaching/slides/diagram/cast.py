@@ -3,8 +3,6 @@
 Empty lifelines would say the same less clearly. No links are drawn, since they are not yet known.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol import Pid

@@ -7,8 +7,6 @@ An event stays between its neighbours on its lifeline, after its causes and befo
 Inputs, outputs and faults keep their order, and nothing crosses a vertical line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from math import copysign, hypot

@@ -4,8 +4,6 @@
 whose nodes are on different sides of a partition.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

@@ -14,8 +14,6 @@ its `subjects`: a moment, an event, or equal messages. It becomes a `Placeable` 
 where it may stand. `traffic.py` defines routine and salient messages, outlines and attempts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from math import dist

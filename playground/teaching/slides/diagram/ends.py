@@ -4,8 +4,6 @@ At the left is its name, with its role below. At the right is its *card*, a box 
 state. Lengths are pixels, and the `y` of a text is its baseline.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 

@@ -16,8 +16,6 @@ An *outline* is the overview of a long run, in which `traffic` draws the routine
 *ring* marks the event of a violation, or the decisive one. A caption needs its first `least` rows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol import Pid

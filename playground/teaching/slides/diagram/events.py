@@ -6,8 +6,6 @@ A *moment* is a step that concerns all nodes, such as the end of a round. A *mis
 message was not handled, or that a step lost messages or crashed a node midway.
 """
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass, field
 from typing import Literal

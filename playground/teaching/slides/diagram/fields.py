@@ -8,8 +8,6 @@ A *variable* is an attribute of the role. A card's rows may show variables under
 script that checks the variable `n` may be about the row "ballot". That row is then its *proxy*.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Sequence

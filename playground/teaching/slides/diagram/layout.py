@@ -20,8 +20,6 @@ A figure's *own steps* are those that its slide is about. `Positions` places ste
 scale, and a `Layout` has their final pixels. A smaller `Rank` marks a more important caption.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The background of a diagram: its lifelines, and the partitions between them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import NamedTuple

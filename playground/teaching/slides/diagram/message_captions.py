@@ -24,8 +24,6 @@ of the slide's narration. `focus.view` is "step" for one step of a script, "over
 run, and "row" for a part of a figure that labels everything.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -9,8 +9,6 @@ the label ends at its event instead, and begins after the previous one. `positio
 it. A label that finds none is left out: it would mislead in any other place.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

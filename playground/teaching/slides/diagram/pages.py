@@ -5,8 +5,6 @@ ways, of which a `Focus` chooses one. Its width is shared out from the outside i
 and their cards take what they need, and the lifelines get the rest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from copy import copy
 

@@ -6,8 +6,6 @@ previous page's steps, so that its words have a figure. And a crash in mid-step 
 step that it interrupts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from playground.session.verbs import StepVerb

@@ -9,8 +9,6 @@ Each proposed value has a colour, its *hue*. `hues.find(text)` returns that of t
 text, or "", and so it also tells whether the text has a value.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 from enum import IntEnum

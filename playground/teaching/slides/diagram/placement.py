@@ -7,8 +7,6 @@ The label takes the cheapest. It may also leave out its last rows, at a high cos
 dropped if it finds no room even then.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 from typing import NamedTuple

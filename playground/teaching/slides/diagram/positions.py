@@ -24,8 +24,6 @@ Distances are pixels. To fit a figure's width, those of arrows and events are mu
 *scale*, while captions keep their size.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import ceil, copysign

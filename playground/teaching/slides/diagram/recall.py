@@ -9,8 +9,6 @@ that. *Flying* messages are earlier ones that stay in flight throughout. A *valu
 script proposes or writes, such as A. Narration can name a message by its kind, or by a value in it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from playground.teaching.slides.diagram.batches import list_batches

@@ -8,8 +8,6 @@ recorder then corrects that step's messages and outputs. A *crash point* is such
 in advance, and happens within the node's next step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import chain
 from typing import assert_never

@@ -1,7 +1,5 @@
 """The rings that mark the events of a violation, and a decisive event."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ A spot is a point and a shift of the label from it. `across` and `down` are 0 fo
 centred on the point, and 1 for one that lies wholly to its right, or below it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from playground.teaching.slides.diagram.arrows import Arrow

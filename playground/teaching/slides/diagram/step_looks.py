@@ -1,7 +1,5 @@
 """How a diagram shows each kind of step. mypy lists `find_look` if a kind is missing there."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Literal, NamedTuple, assert_never
 

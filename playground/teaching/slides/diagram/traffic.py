@@ -20,8 +20,6 @@ the most important first. A *batch* is the equal messages of one phase, such as 
 *fan* those of them with one sender or receiver. The limits below trade detail against clutter.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 

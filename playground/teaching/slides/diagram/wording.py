@@ -8,8 +8,6 @@ the words of the narration under a figure.
 Widths are in pixels. They trade the detail of one label against the number of labels that fit.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Sequence
 from typing import assert_never

@@ -1,7 +1,5 @@
 """Writes pages as Markdown for Pandoc and Quarto: slides, a handout, and their figures."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

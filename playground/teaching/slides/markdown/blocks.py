@@ -1,7 +1,5 @@
 """Paragraphs, lists, code, tables and images as Pandoc's Markdown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from itertools import groupby

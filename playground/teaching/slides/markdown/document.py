@@ -1,7 +1,5 @@
 """A Markdown file: its YAML header, and its parts."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from textwrap import indent

@@ -4,8 +4,6 @@ Neither shrinks a picture to the room that the text leaves. Lengths are pixels a
 were measured in the default themes, with the settings of `slides.py`.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from playground.teaching.slides.page import Block, Image, Page, Paragraph, Table

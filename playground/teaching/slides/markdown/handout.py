@@ -4,8 +4,6 @@ Slides repeat a step's narration under each of its figures, and a figure over ea
 text. A handout prints each once. Figures are numbered, so that text can refer to an earlier one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from functools import partial
 from itertools import pairwise

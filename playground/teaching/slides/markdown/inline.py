@@ -3,8 +3,6 @@
 Only what could be markup is escaped, because a lecturer will read and edit the result.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The files that the Markdown refers to: the pages' figures, and a course's images."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Sequence

@@ -4,8 +4,6 @@ Pandoc takes the highest heading that has text under it for that of slides. So a
 has nothing under it, and its text and notes go to the next slide.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import count
 from textwrap import indent

@@ -5,8 +5,6 @@ can move to any deck. For those in code, and those that TeX has no sign for, a p
 pdflatex what to print. Other scripts need a font.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from itertools import groupby

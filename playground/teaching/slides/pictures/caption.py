@@ -1,7 +1,5 @@
 """Shortens a picture's docstring to a caption of one row."""
 
-from __future__ import annotations
-
 import re
 
 from playground.protocol.pictures import Drawing, Picture, Table

@@ -7,8 +7,6 @@ nodes touch, and no link runs through a node.
 Points and sizes are complex numbers: the real part goes right, and the imaginary part down.
 """
 
-from __future__ import annotations
-
 from cmath import rect
 from collections.abc import Collection, Iterator, Sequence
 from itertools import combinations, pairwise

@@ -5,8 +5,6 @@ each box, and each arrow's label finds one on its arrow. Points and extents are 
 `node` is the extent of a box.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import NamedTuple

@@ -6,8 +6,6 @@ which gets the columns as the rows of the transposed table. The headings, the ro
 further row and column always stay, even if they do not fit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from itertools import groupby
 from typing import NamedTuple

@@ -7,8 +7,6 @@ units of the font size, which is then chosen so that the whole fits. If even the
 large, labels wrap, and then bars are left out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby
 from math import inf

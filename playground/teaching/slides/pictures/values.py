@@ -1,7 +1,5 @@
 """The text of a value in a picture."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from playground.text.styled_text import Line, line, make_visible

@@ -5,8 +5,6 @@ placeholders, tables and links. Paragraphs and figures are written as XML, becau
 no API for bullets, arrowheads or transparency, and measures a whole group for each shape added.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

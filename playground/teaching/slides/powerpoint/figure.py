@@ -1,7 +1,5 @@
 """Renders a page's figure as one group of shapes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from playground.teaching.slides.alt_text import describe_figure

@@ -7,8 +7,6 @@ Placeholder 0 is the title, and 1 the body. The last argument of `render_body` a
 the top ("t"), centre ("ctr") or bottom ("b") of its shape; "l" and "r" align a line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The units, colours and strings of DrawingML, the XML in which PowerPoint describes shapes."""
 
-from __future__ import annotations
-
 from html import escape
 from typing import NamedTuple
 

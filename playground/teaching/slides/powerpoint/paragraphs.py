@@ -1,7 +1,5 @@
 """Renders text as PowerPoint's paragraphs, which it wraps and numbers itself."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

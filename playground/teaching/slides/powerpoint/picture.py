@@ -4,8 +4,6 @@ python-pptx's `add_picture` refuses the JPEG files of many cameras, which hold s
 searches the whole presentation for each picture.
 """
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from pptx.opc.constants import RELATIONSHIP_TYPE

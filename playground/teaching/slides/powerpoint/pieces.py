@@ -5,8 +5,6 @@ They are recognised by their geometry, so this works for every kind of figure. W
 recognised stays a piece of its own, and looks the same.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from math import dist

@@ -4,8 +4,6 @@ For each new slide and page of notes, python-pptx searches all earlier ones for 
 That takes quadratic time, so both are added here, under the number of their page.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from io import BytesIO
 

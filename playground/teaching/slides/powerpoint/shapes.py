@@ -1,7 +1,5 @@
 """Renders outlines as PowerPoint's own lines, boxes, ovals and freeforms."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle

@@ -4,8 +4,6 @@ A PowerPoint file is a ZIP archive of parts. The checksum covers them all, and i
 document's identifier. A program that saves the file either drops it or changes what it covers.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Adds the table of a page of text as a PowerPoint table."""
 
-from __future__ import annotations
-
 from pptx.slide import Slide
 
 from playground.teaching.slides.powerpoint.markup import Area, parse, render_fill, to_emu

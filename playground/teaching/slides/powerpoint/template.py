@@ -6,8 +6,6 @@ Styles refer to the theme by DrawingML's names: the colours "tx1" and "tx2" are 
 is its second light one, and the fonts "+mj" and "+mn" are those for headings and for body text.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pptx

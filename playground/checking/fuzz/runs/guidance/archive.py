@@ -13,8 +13,6 @@ A *projection* keeps a small part of the state, such as the shape of each node's
 states share a cell. A run is saved as its `Adversary`, which holds the run and can be forked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from heapq import heapify, heappush, heapreplace

@@ -24,8 +24,6 @@ A cell counts as entered only when one of its columns has changed, so the work f
 on what the phase did, and a run that stays in a cell does not visit it again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from random import Random
 from typing import NamedTuple

@@ -14,8 +14,6 @@ An `Outline` is a field's value taken apart. Its `items` are the items in it, an
 indexes of the nodes that it names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Sequence
 
 from playground.checking.fuzz.runs.guidance.shapes import MAX_SIZE, Outline

@@ -17,8 +17,6 @@ maps a state to its cell. The table of fields has an `Outline` of each node's va
 are its values by key or index.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence, Sized
 from itertools import chain
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Evaluates the projections that a protocol declares with `@projection`."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator
 from typing import Any, TypeVar
 

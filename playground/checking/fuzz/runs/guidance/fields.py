@@ -11,8 +11,6 @@ A `Run` has these numbers in `bodies`, one for each node. An *item* is a record,
 entry, or a *payload*, which is a text that an input carried. `colours` explains a `Colouring`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Set
 from typing import Any, NamedTuple
 

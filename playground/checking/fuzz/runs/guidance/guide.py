@@ -16,8 +16,6 @@ An `Adversary` drives one run, and stands for it in an archive. A cell is a pair
 identifies its projection, and a value. `run_kinds.py` describes deep and operated runs.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from random import Random
 

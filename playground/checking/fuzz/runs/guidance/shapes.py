@@ -14,8 +14,6 @@ A value is first taken apart into an `Outline`, which sets its numbers, names an
 Results are hashes. They differ between processes, so they may be compared only for equality.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from enum import Enum
 from typing import Any, Literal

@@ -4,8 +4,6 @@ Counting a vote from an older term, or shortening a log, is then a kind of its o
 direction of each change is kept, never a value, so a protocol has a bounded number of kinds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping
 from typing import Any, Literal
 
