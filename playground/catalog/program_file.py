@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from playground.catalog.program_names import program_name
 from playground.catalog.protocol_file import ProtocolFile
@@ -17,8 +17,6 @@ from playground.maelstrom.settling import Abandoned
 from playground.protocol import Event, Map, Message, Nodes, Pid
 from playground.protocol.pictures import Picture
 from playground.text.errors import BadInput
-
-E = TypeVar("E", bound=Event)
 
 MAX_SHOWN_LENGTH = 1000
 """The most characters of a message that stand in for its preview."""
@@ -55,7 +53,9 @@ class ProgramFile(ProtocolFile):
     def _import_sibling(self, ending: str) -> None:
         """Return None: a program has no bug or strategy modules, so nothing is imported."""
 
-    def namesakes(self, base: type[E], name: str, fields: Collection[str] = ()) -> list[type[E]]:
+    def namesakes[E: Event](
+        self, base: type[E], name: str, fields: Collection[str] = ()
+    ) -> list[type[E]]:
         """Return the event classes with this name, starting with one that has exactly these fields.
 
         A program declares no message types, so any name and fields are accepted.

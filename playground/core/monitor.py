@@ -7,7 +7,7 @@ recovery or corruption changes which nodes a query returns, so then every proper
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from playground.core.errors import MeasureFailed, PropertyFailed
 from playground.core.network import Envelope
@@ -22,7 +22,6 @@ from playground.protocol.measures import Measure, Number
 from playground.protocol.observations import InFlight, Observation, granted
 from playground.values import Record
 
-R = TypeVar("R", bound=Role)
 Verdicts = list[tuple[Property, Verdict]]
 
 
@@ -104,7 +103,7 @@ class _WatchedProperty:
         return has_read
 
 
-class _TrackedNodes(Sequence[R]):
+class _TrackedNodes[R: Role](Sequence[R]):
     """The nodes of a role, as a sequence that records that a property has read that role.
 
     Only access to an element is recorded. The length changes only in steps after which every
@@ -150,7 +149,7 @@ class _TrackedView(SystemView):
         self._read = read
         self._sees = sees
 
-    def members(self, role: type[R]) -> list[R]:
+    def members[R: Role](self, role: type[R]) -> list[R]:
         return self._world.members(role)
 
     def crashed(self, role: type[Role]) -> frozenset[Pid]:
@@ -171,7 +170,7 @@ class _TrackedView(SystemView):
         granted(messages, self._sees)
         return self._world.network
 
-    def _wrap_nodes(self, role: type[R], nodes: list[R]) -> Sequence[R]:
+    def _wrap_nodes[R: Role](self, role: type[R], nodes: list[R]) -> Sequence[R]:
         return _TrackedNodes(nodes, role, self._read)
 
 

@@ -1,15 +1,13 @@
 """The `System` that properties, measures and pictures read, however the state is stored."""
 
 from collections.abc import Iterable, Sequence, Set
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from playground.core.network import Envelope
 from playground.protocol import Message, Pid, Role
 from playground.protocol.containment import NODE_LOOKUP_HINT
-from playground.protocol.observations import F, InFlight, Observation, Trace
+from playground.protocol.observations import InFlight, Observation, Trace
 from playground.protocol.role import describe_other_import, list_other_imports
-
-R = TypeVar("R", bound=Role)
 
 
 class SystemView:
@@ -22,31 +20,31 @@ class SystemView:
 
     __slots__ = ()
 
-    def all(self, role: type[R]) -> Sequence[R]:
+    def all[R: Role](self, role: type[R]) -> Sequence[R]:
         return self._wrap_nodes(role, self._find_members(role))
 
-    def up(self, role: type[R]) -> Sequence[R]:
+    def up[R: Role](self, role: type[R]) -> Sequence[R]:
         return self._list_except(role, self.crashed(role))
 
-    def correct(self, role: type[R]) -> Sequence[R]:
+    def correct[R: Role](self, role: type[R]) -> Sequence[R]:
         return self._list_except(role, self.traitors())
 
-    def _list_except(self, role: type[R], pids: Set[Pid]) -> Sequence[R]:
+    def _list_except[R: Role](self, role: type[R], pids: Set[Pid]) -> Sequence[R]:
         nodes = self._find_members(role)
         return self._wrap_nodes(role, [n for n in nodes if n.pid not in pids] if pids else [*nodes])
 
-    def _find_members(self, role: type[R]) -> list[R]:
+    def _find_members[R: Role](self, role: type[R]) -> list[R]:
         """Raises TypeError if the nodes are of another import, or a property would always hold."""
         nodes = self.members(role)
         if not nodes and any(map(self.members, list_other_imports(role))):
             raise TypeError(describe_other_import(role))
         return nodes
 
-    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+    def seen[F](self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
         facts: frozenset[tuple[Pid, F]] = self.recorded(observation)
         return facts
 
-    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
+    def told[F](self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
         events: tuple[tuple[Pid, F], ...] = self.recorded(trace)
         return events
 
@@ -58,7 +56,7 @@ class SystemView:
     def __getitem__(self, key: object) -> NoReturn:
         raise TypeError(f"the system has no items; {NODE_LOOKUP_HINT}")
 
-    def members(self, role: type[R]) -> list[R]:
+    def members[R: Role](self, role: type[R]) -> list[R]:
         """Return the nodes and layers of a role, in setup order."""
         raise NotImplementedError
 
@@ -78,6 +76,6 @@ class SystemView:
         """Return all envelopes in flight, in a network's order, to a reader of `messages`."""
         raise NotImplementedError
 
-    def _wrap_nodes(self, role: type[R], nodes: list[R]) -> Sequence[R]:
+    def _wrap_nodes[R: Role](self, role: type[R], nodes: list[R]) -> Sequence[R]:
         """Return the answer to a query for nodes. A subclass may wrap it to record reads."""
         return nodes

@@ -2,28 +2,25 @@
 
 from collections.abc import Callable, Collection
 from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction, signature, unwrap
-from typing import Any, Concatenate, TypeVar, overload
+from typing import Any, Concatenate, overload
 
 from playground.protocol.containment import point_at
 from playground.protocol.events import Event, Input, Message, Output, Pid, Tick, Timer
-
-R = TypeVar("R")
-F = TypeVar("F", bound=Callable[..., None])
 
 Heard = tuple[str, type[Event]]
 """A layer name and an event class; the name is "" for events of any origin."""
 
 
 @overload
-def upon[**P](
+def upon[R, **P](
     event: Callable[P, Message],
 ) -> Callable[[Callable[Concatenate[R, Pid, P], None]], Callable[Concatenate[R, Pid, P], None]]: ...
 @overload
-def upon[**P](
+def upon[R, **P](
     event: Callable[P, Timer] | Callable[P, Input] | Callable[P, Output] | Callable[P, Tick],
 ) -> Callable[[Callable[Concatenate[R, P], None]], Callable[Concatenate[R, P], None]]: ...
 @overload
-def upon(event: type[Output], *, of: str) -> Callable[[F], F]: ...
+def upon[F: Callable[..., None]](event: type[Output], *, of: str) -> Callable[[F], F]: ...
 def upon(event: Any, *, of: str = "") -> Any:
     """Declare a method as the handler of an event.
 

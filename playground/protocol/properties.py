@@ -4,7 +4,7 @@ from abc import ABC
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from inspect import cleandoc
-from typing import Any, Literal, Protocol, TypeVar, get_args
+from typing import Any, Literal, Protocol, get_args
 from warnings import warn
 
 from playground.protocol.accidents.calls import supervise
@@ -18,11 +18,9 @@ from playground.protocol.execution import pair_layers, stack
 from playground.protocol.labels import describe_distinctly, describe_in_full
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.non_verdicts import review_result
-from playground.protocol.observations import F, InFlight, Observation, Trace
+from playground.protocol.observations import InFlight, Observation, Trace
 from playground.protocol.role import Role
 from playground.values import Instant
-
-R = TypeVar("R", bound=Role)
 
 NO_REASON = "its function returned False"
 """The explanation of a false verdict that has neither a Clash nor a docstring."""
@@ -31,22 +29,22 @@ NO_REASON = "its function returned False"
 class System(Protocol):
     """The read-only view of the system that a property receives."""
 
-    def all(self, role: type[R]) -> Sequence[R]:
+    def all[R: Role](self, role: type[R]) -> Sequence[R]:
         """Return all nodes of a role, up or down, in setup order."""
 
-    def up(self, role: type[R]) -> Sequence[R]:
+    def up[R: Role](self, role: type[R]) -> Sequence[R]:
         """Return the nodes of a role that are up."""
 
-    def correct(self, role: type[R]) -> Sequence[R]:
+    def correct[R: Role](self, role: type[R]) -> Sequence[R]:
         """Return the nodes of a role that are not corrupted, whether up or down."""
 
     def local_time(self, pid: Pid) -> Instant:
         """Return the time on a node's local clock. Requires the timing model "timed"."""
 
-    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+    def seen[F](self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
         """Return the facts of an observation, which the property must list in `sees`."""
 
-    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
+    def told[F](self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
         """Return the events of a trace in order. The property must list the trace in `sees`."""
 
     def in_flight[M: Message](self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Generator, Sequence
 from inspect import GEN_CREATED, getgeneratorstate
 from time import perf_counter
-from typing import TypeVar
 
 from playground.core import CannotStep
 from playground.notation import commands as c
@@ -13,9 +12,7 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.values import pause_gc, replace
 
-T = TypeVar("T")
-
-Slices = Generator[int, None, T]
+type Slices[T] = Generator[int, None, T]
 """A generator that yields the amount of work done so far and returns its result."""
 
 MIN_SLICE_STEPS = 16

@@ -9,7 +9,7 @@ also selected by the name of that original.
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import permutations, product
-from typing import Any, TypeVar, assert_never
+from typing import Any, assert_never
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.silence import make_silent_to
@@ -35,8 +35,6 @@ from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text.errors import BadInput, describe_unknown
 from playground.values import naturally, replace, text
-
-E = TypeVar("E", bound=Event)
 
 EventPatterns = dict[type[Event], dict[str, Any]]
 """Kinds of events, each with the values that some of its fields must have."""
@@ -349,7 +347,7 @@ class Resolver:
         chosen: Any = known[strategy]
         return Corrupt(pid, make_silent_to(chosen, role._ignores) if role._ignores else chosen)
 
-    def build(self, base: type[E], name: str, fields: c.Fields) -> E:
+    def build[E: Event](self, base: type[E], name: str, fields: c.Fields) -> E:
         """Build an event from its name and fields. Raises BadInput if a field is missing."""
         kind: Any
         kind, values = next(iter(self.event_patterns(base, name, fields).items()))

@@ -8,12 +8,10 @@ import sys
 from collections.abc import Callable
 from time import process_time
 from types import FrameType
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.checking.model_checker.timekeeping import is_overdue
 from playground.protocol.containment import is_protocol_module
-
-T = TypeVar("T")
 
 MAX_SECONDS = 2.0
 """The processor time of one guard, which is usually done in a fiftieth of that."""
@@ -40,7 +38,7 @@ class LineMeter:
     def __init__(self, lines: int) -> None:
         self._lines_left = lines
 
-    def call(self, function: Callable[..., T], *arguments: Any) -> T:
+    def call[T](self, function: Callable[..., T], *arguments: Any) -> T:
         """Call a function. Raises OutOfLines, even if the function itself has caught that."""
         outer = sys.gettrace()
         sys.settrace(self._enter)

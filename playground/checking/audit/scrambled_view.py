@@ -6,7 +6,7 @@ sees a real world, and each further try may reach code that reads more.
 
 from collections.abc import Sequence
 from fractions import Fraction
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.checking.audit.constants import collect_constants, list_members
 from playground.checking.audit.examples import Examples, Place
@@ -19,8 +19,6 @@ from playground.protocol import Instant, Map, Message, Pid, Role
 from playground.protocol.execution import with_fields
 from playground.protocol.observations import InFlight, Observation, granted
 from playground.values import replace
-
-R = TypeVar("R", bound=Role)
 
 ALIKE_SHARE = 0.35
 """The share of worlds in which nodes get the same values, as two leaders of one term have."""
@@ -84,7 +82,7 @@ class ScrambledView(SystemView):
         self._traitors = self._scramble_pids(_TRAITORS, world.corrupt)
         self._skews = {pid: self._scramble(_CLOCKS, Fraction()) for pid in world.nodes}
 
-    def members(self, role: type[R]) -> list[R]:
+    def members[R: Role](self, role: type[R]) -> list[R]:
         return self._world.members(role)
 
     def crashed(self, role: type[Role]) -> frozenset[Pid]:

@@ -6,14 +6,12 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from queue import Empty
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import psutil
 
 from playground.children import Child, connect_to_parent
 from playground.text.errors import BadInput
-
-T = TypeVar("T")
 
 POLL_SECONDS = 0.02
 
@@ -41,7 +39,7 @@ class Worker:
     def __init__(self) -> None:
         self._child: _LimitedChild | None = None
 
-    def run(self, job: Callable[[], T], limits: JobLimits) -> T:
+    def run[T](self, job: Callable[[], T], limits: JobLimits) -> T:
         """Return the result of a picklable job. Raises BadInput if it fails or exceeds a limit."""
         try:
             self._child = self._child or _LimitedChild()

@@ -2,11 +2,9 @@
 
 from collections.abc import Callable, Hashable, Sequence
 from random import Random
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.core import Envelope
-
-T = TypeVar("T")
 
 WEIGHTS = (0, 0.3, 1, 1, 3)
 """The weights that a kind of move, timer or input may get. Switching some kinds off leaves more
@@ -29,7 +27,7 @@ class Policy:
         self._random = random
         self._settings: dict[Hashable, Any] = {}
 
-    def get(self, name: Hashable, options: Sequence[T]) -> T:
+    def get[T](self, name: Hashable, options: Sequence[T]) -> T:
         """Return a setting, which is drawn from `options` the first time."""
         if name not in self._settings:
             self._settings[name] = self._random.choice(options)
@@ -40,7 +38,7 @@ class Policy:
         """Return the speed of a message's kind, which decides a race between messages."""
         return self.get(("speed", type(envelope.message)), SPEEDS)
 
-    def select_kind(self, things: Sequence[T], kind_of: Callable[[T], type]) -> list[T]:
+    def select_kind[T](self, things: Sequence[T], kind_of: Callable[[T], type]) -> list[T]:
         """Draw a kind by its weight and return the things of that kind, if any has a weight."""
         kinds = list(dict.fromkeys(map(kind_of, things)))
         weights = [self.get(kind, WEIGHTS) for kind in kinds]

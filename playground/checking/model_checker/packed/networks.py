@@ -25,14 +25,12 @@ that are set only in a world in which some counter has overflowed.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from playground.core import Action, Envelope
 from playground.core.network import Link
 from playground.core.world import Rules
 from playground.protocol import Pid
-
-T = TypeVar("T")
 
 Steps = tuple[Any, ...]
 """Compiled moves. Their form is known only to the network that has compiled them."""
@@ -163,7 +161,7 @@ class Interned[T]:
         return found
 
 
-class SequenceField(Interned[T]):
+class SequenceField[T](Interned[T]):
     """A field that holds a link's queue or the history. `extend` appends to one of its values.
 
     The field's bits hold only the number of a sequence; 0 is the empty one. `at` is their offset.

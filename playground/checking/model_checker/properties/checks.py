@@ -30,7 +30,7 @@ from playground.checking.model_checker.packed.networks import (
 from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.properties.read_sets import VerdictCache
 from playground.protocol import Property, Verdict
-from playground.protocol.observations import F, InFlight, Observation, OfOutputs, Trace
+from playground.protocol.observations import InFlight, Observation, OfOutputs, Trace
 
 MIN_BATCH_SIZE = 16
 """The number of worlds below which checking them one by one is faster."""
@@ -264,7 +264,7 @@ def find_vacuous(space: Space, properties: Iterable[Property]) -> tuple[str, ...
     return tuple(p.name for p in safe if p.sees and empty.issuperset(p.sees))
 
 
-def _observed_values(space: Space, observation: Observation[F]) -> Iterator[Collection[object]]:
+def _observed_values[F](space: Space, observation: Observation[F]) -> Iterator[Collection[object]]:
     """Yield every value that an observation had in any world, per node or as a trace."""
     k = space.behaviour.observation_index(observation)
     if isinstance(observation, Trace):

@@ -9,7 +9,7 @@ from bisect import bisect_left
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from threading import RLock
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.checking.model_checker.errors import PropertyRaised
 from playground.checking.model_checker.packed.space import Space
@@ -19,9 +19,6 @@ from playground.protocol import Instant, Pid, Property, Role, Verdict
 from playground.protocol.containment import describe_exception
 from playground.protocol.observations import InFlight, Observation, Trace, granted
 from playground.protocol.role import has_read_clock
-
-R = TypeVar("R", bound=Role)
-
 
 Field = tuple[type[Role], str]
 """A role, and the name of one of its fields."""
@@ -107,7 +104,7 @@ class View(SystemView):
         self._space = space
         self._world = world
 
-    def members(self, role: type[R]) -> list[R]:
+    def members[R: Role](self, role: type[R]) -> list[R]:
         return [node for node, _ in self._parts(role)]
 
     def crashed(self, role: type[Role]) -> set[Pid]:
@@ -150,7 +147,7 @@ class View(SystemView):
         self.read |= self._space.traffic
         return sort_envelopes(self._space.network.contents(self._world), self._space.fifo)
 
-    def _parts(self, role: type[R]) -> list[tuple[R, bool]]:
+    def _parts[R: Role](self, role: type[R]) -> list[tuple[R, bool]]:
         """Return the nodes and layers of a role, each with whether its node is down."""
         space = self._space
         found: list[tuple[R, bool]] = []

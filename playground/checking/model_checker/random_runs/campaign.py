@@ -17,7 +17,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from math import inf
 from time import sleep
-from typing import Literal, NamedTuple, Protocol, TypeVar
+from typing import Literal, NamedTuple, Protocol
 
 from playground.checking.model_checker.alarm import pause_alarms
 from playground.checking.model_checker.errors import Stopped
@@ -28,8 +28,6 @@ from playground.checking.model_checker.timekeeping import (
     read_clock,
     stop_if_overdue,
 )
-
-R_co = TypeVar("R_co", covariant=True)
 
 Poll = Callable[[], None]
 """A function that work calls often, and that may raise an exception to end it."""
@@ -67,17 +65,17 @@ class Batch(NamedTuple):
     allowance: float
 
 
-class Reduction(Protocol[R_co]):
+class Reduction[R](Protocol):
     """Shrinks a failure, and then confirms it as a counterexample."""
 
     def shrink(self, poll: Poll) -> Iterator[int]:
         """Yield the length of the failing run whenever it changes. Stopped ends this early."""
 
-    def confirm(self, minimal: bool) -> R_co:
+    def confirm(self, minimal: bool) -> R:
         """Replay the run in its last form. `minimal` says whether shrinking ran to its end."""
 
 
-class Sampler(Protocol[R_co]):
+class Sampler[R](Protocol):
     """A source of random runs."""
 
     def count_steps(self, number: int) -> float:
@@ -86,7 +84,7 @@ class Sampler(Protocol[R_co]):
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
         """Run a batch up to its first safety violation. `tally` includes every finished run."""
 
-    def reduce(self, failure: Failure) -> Reduction[R_co]:
+    def reduce(self, failure: Failure) -> Reduction[R]:
         """Prepare to shrink and confirm a failure."""
 
 
@@ -159,7 +157,7 @@ def run_within(sampler: Sampler[object], batch: Batch, tally: Tally, poll: Poll)
         sampler.run_batch(batch.number, tally, poll_within_allowance)
 
 
-class Campaign[R_co]:
+class Campaign[R]:
     """Call `sample`, then `conclude`. `progress` may raise Stopped, which acts like Ctrl-C.
 
     stopped  why sampling ended, unless a failure or the end of the batches did
@@ -169,7 +167,7 @@ class Campaign[R_co]:
     """
 
     def __init__(
-        self, sampler: Sampler[R_co], budget: Budget, progress: Callable[[Status], None]
+        self, sampler: Sampler[R], budget: Budget, progress: Callable[[Status], None]
     ) -> None:
         self._sampler = sampler
         self._budget = budget
@@ -215,7 +213,7 @@ class Campaign[R_co]:
         self.seconds = self._budget.clock() - self._began
 
     @pause_alarms()
-    def conclude(self) -> R_co | None:
+    def conclude(self) -> R | None:
         """Shrink and confirm the failure, if there is one. Ctrl-C and the deadline end only the
         shrinking.
         """

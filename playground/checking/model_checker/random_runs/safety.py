@@ -10,7 +10,7 @@ from collections.abc import Callable, Hashable, Iterable
 from contextlib import suppress
 from itertools import compress, count
 from operator import itemgetter, ne
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.checking.model_checker.errors import PropertyRaised
 from playground.checking.model_checker.packed.behaviour import Behaviour
@@ -21,8 +21,6 @@ from playground.protocol import Instant, Pid, Property, Role
 from playground.protocol.containment import Overrun, bounded, describe_exception
 from playground.protocol.observations import InFlight, Observation, granted
 from playground.values import Record, replace
-
-R = TypeVar("R", bound=Role)
 
 MAX_CACHED_VERDICTS = 20_000
 """The maximum number of cached verdicts per property."""
@@ -215,7 +213,7 @@ class _View(SystemView):
         self._state = state
         self.tampered = state.tampered
 
-    def members(self, role: type[R]) -> list[R]:
+    def members[R: Role](self, role: type[R]) -> list[R]:
         behaviour = self._check.behaviour
         numbers = self._state.bodies
         found: list[R] = []
@@ -252,7 +250,7 @@ class _View(SystemView):
         granted(messages, self._check.property.sees)
         return sort_envelopes(self._state.network, self._check.behaviour.start.rules.model.fifo)
 
-    def parts(self, role: type[R]) -> list[tuple[R, bool]]:
+    def parts[R: Role](self, role: type[R]) -> list[tuple[R, bool]]:
         parts = self._check.behaviour.parts
         bodies = self._state.bodies
         nodes = self._check.read_nodes(role, self._state.strategies)

@@ -1,7 +1,7 @@
 """Evaluates the projections that a protocol declares with `@projection`."""
 
 from collections.abc import Hashable, Iterable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from playground.checking.model_checker.errors import SearchError
 from playground.checking.model_checker.random_runs.runner import Run
@@ -12,8 +12,6 @@ from playground.protocol import Instant, Pid, Role
 from playground.protocol.containment import describe_exception
 from playground.protocol.observations import InFlight, Observation, granted
 from playground.protocol.projections import Projection
-
-R = TypeVar("R", bound=Role)
 
 
 def project_state(projection: Projection, run: Run) -> Hashable:
@@ -52,7 +50,7 @@ class _RunView(SystemView):
         self._sees = projection.sees
         self.tampered = run.tampered
 
-    def members(self, role: type[R]) -> list[R]:
+    def members[R: Role](self, role: type[R]) -> list[R]:
         parts = self._run.runner.behaviour.parts
         bodies = enumerate(self._run.bodies)
         return [node for i, body in bodies for node, _ in parts(i, body, role)]
