@@ -17,6 +17,7 @@ from weakref import WeakKeyDictionary
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.protocol import Message, Signed, digest
+from playground.protocol.signatures import read_annotations
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.errors import BadInput
@@ -85,7 +86,7 @@ def _formulas(message: Message, name: str) -> Iterator[Formula]:
     functions: list[Any] = [f for f in vars(module).values() if inspect.isfunction(f)]
     # `Digest` is an alias of str. So `-> Digest` is stored as str, or as text if the module
     # postpones its annotations.
-    hashes = [f for f in functions if f.__annotations__.get("return") in (str, "Digest")]
+    hashes = [f for f in functions if read_annotations(f).get("return") in (str, "Digest")]
     others = [other for other in message.names() if other != name]
     value = text(getattr(message, name))
     # A field with the same value would make any function that returns its argument a hash.

@@ -11,7 +11,6 @@ import json
 import re
 import shlex
 from collections.abc import Mapping
-from inspect import signature
 from typing import TYPE_CHECKING, Any, NamedTuple
 from warnings import warn
 
@@ -19,6 +18,7 @@ from playground.catalog.changes import SEPARATOR, Change
 from playground.catalog.settings import format_settings, parse_settings
 from playground.notation.property_names import short_titles
 from playground.protocol import Layers
+from playground.protocol.signatures import read_signature
 from playground.shell import quote
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unknown
@@ -127,7 +127,7 @@ def _list_needs(protocol: ProtocolFile, bug: Bug, setup: Mapping[str, Any]) -> l
     """Return a bug's needs, such as ["noop=false", "n>=4"]. They may be a function of settings."""
     needs: object = bug.needs
     if callable(needs):
-        parameters = signature(needs).parameters
+        parameters = read_signature(needs).parameters
         needs = needs(**{name: _read_setting(protocol, name, setup) for name in parameters})
     if not isinstance(needs, str) or not re.fullmatch(_NEEDS, needs):
         raise BadInput(f'needs should be settings such as "noop=false n>=4", not {needs!r}')

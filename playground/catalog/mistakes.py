@@ -1,4 +1,4 @@
-"""Warns of mistakes in a user's protocol that raise no error, but make its results misleading."""
+"""Finds mistakes in a user's protocol that raise no error, but make its results misleading."""
 
 from __future__ import annotations
 
@@ -15,11 +15,13 @@ from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import bundled_files
 from playground.catalog.source_file import SourceFile
 from playground.catalog.unused_functions import find_unused_functions
-from playground.notation.value_types import types_in
+from playground.notation.value_types import classes_in, types_in
 from playground.protocol import Role
-from playground.protocol.accidents.sources import find_definition
+from playground.protocol.accidents.sources import cite_member, find_definition
 from playground.protocol.remarks import Remark
 from playground.protocol.typed_values import fields_of
+from playground.text.errors import BadInput
+from playground.values import FROZENDICT, NO_FROZENDICT
 
 if TYPE_CHECKING:
     from playground.catalog.protocol_file import ProtocolFile
@@ -53,6 +55,17 @@ def warn_of_mistakes(protocol: ProtocolFile) -> None:
     """Give every warning about the source of a user's protocol, however that was loaded."""
     for remark in list_mistakes(protocol):
         remark.warn()
+
+
+def refuse_frozendicts(protocol: ProtocolFile) -> None:
+    """Raise BadInput if a role, an event or a record in them declares a frozendict."""
+    field_types = [kind for role in protocol.roles for kind in fields_of(role).values()]
+    records = classes_in(*protocol.events.values(), *field_types).values()
+    for owner in (*reversed(records), *protocol.roles):  # a record before those that hold it
+        for name, kind in fields_of(owner).items():
+            if FROZENDICT in types_in(kind):
+                field = f"{owner.__name__}.{name}{cite_member(owner, name)}"
+                raise BadInput(f"{field} {NO_FROZENDICT}")
 
 
 def _find_addresses(protocol: ProtocolFile) -> Iterator[Remark]:

@@ -21,7 +21,9 @@ _FOREIGN_FOLDERS = ("target", "vendor", "node_modules", "testdata", "store")
 """Folders with dependencies and output.  Maelstrom writes its results to store."""
 
 _IMPORT = re.compile(r"^.*\b(?:import|require|require_relative)\b.*$", re.MULTILINE)
-_PYTHON_IMPORT = re.compile(r"^(?:from (\w+)[\w.]* import |import ([\w., ]+))", re.MULTILINE)
+_PYTHON_IMPORT = re.compile(
+    r"^(?:lazy )?(?:from (\w+)[\w.]* import |import ([\w., ]+))", re.MULTILINE
+)
 _TYPESCRIPT_IMPORT = re.compile(r"""\b(?:from|import|require)[\s(]*["'](\.[^"']*)""")
 
 

@@ -40,6 +40,7 @@ from playground.protocol.typed_values import (
 )
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
+from playground.values import NO_FROZENDICT
 
 Classes = Mapping[str, type[Any]]
 """The event and record classes, by name, that may appear in a field of type Any."""
@@ -186,6 +187,8 @@ def _conform_record(
 
 
 def _find_record_class(tree: Tree, name: str, kind: Any, known: Classes) -> type[Any]:
+    if name == "frozendict":  # the text of such a value in a workload
+        raise TypeMismatch(f"a field {NO_FROZENDICT}")
     base = class_of(kind)
     allowed = {key: each for key, each in known.items() if issubclass(each, base)}
     if has_fields(base):
@@ -194,6 +197,8 @@ def _find_record_class(tree: Tree, name: str, kind: Any, known: Classes) -> type
             allowed.setdefault(Tagged.__name__, Tagged)
     elif base in TYPE_NAMES or base in (tuple, frozenset, Map):  # these are no records
         raise _make_mismatch(tree, kind)
+    elif not allowed and base is not object:
+        raise TypeMismatch(f"a command can't express a {base.__name__}; use a Record or a tuple")
     if name not in allowed:
         noun = "value" if base is object else base.__name__.lower()
         raise TypeMismatch(describe_unknown(noun, name, allowed))

@@ -1,11 +1,12 @@
 """The `@upon` decorator, which binds a role's methods to events."""
 
 from collections.abc import Callable, Collection
-from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction, signature, unwrap
+from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction, unwrap
 from typing import Any, Concatenate, overload
 
 from playground.protocol.containment import point_at
 from playground.protocol.events import Event, Input, Message, Output, Pid, Tick, Timer
+from playground.protocol.signatures import read_signature
 
 Heard = tuple[str, type[Event]]
 """A layer name and an event class; the name is "" for events of any origin."""
@@ -50,7 +51,7 @@ def own_handlers(role: type[Any], many: Collection[str] = ()) -> dict[Heard, str
             if (layer, event) in own:
                 problem = f"{role.__name__} handles {event.__name__} twice"
                 raise point_at(TypeError(problem), handler)
-            given = list(signature(unwrap(handler)).parameters)
+            given = list(read_signature(unwrap(handler)).parameters)
             key = given[1:2] if layer in many else []  # the instance's key may have any name
             expected = _parameters(event, key)
             if given != expected:

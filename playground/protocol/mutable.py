@@ -8,12 +8,13 @@ from dataclasses import MISSING, Field
 from functools import partial
 from typing import Any, NoReturn
 
+from playground.protocol.signatures import read_annotations
 from playground.protocol.typed_values import annotations_of, arguments_of
 
 
 def check_defaults(role: type[Any]) -> None:
     """Raise TypeError for a field of this class body whose default is mutable."""
-    for name, annotation in role.__annotations__.items():
+    for name, annotation in read_annotations(role).items():
         declared = vars(role).get(name)
         value = _default_value(declared)
         if isinstance(value, Hashable) or "ClassVar" in str(annotation):

@@ -14,8 +14,7 @@ Only `typed_values` uses this module. A type in normal form is one of these:
 import builtins
 import sys
 import typing
-from annotationlib import Format, get_annotations
-from collections import abc
+from collections import ChainMap, abc
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from types import GenericAlias, NoneType, UnionType
@@ -32,6 +31,7 @@ from typing import (
 )
 
 from playground.protocol.events import deadline, moment, ranked
+from playground.protocol.signatures import read_annotations
 from playground.protocol.type_checking import find_guarded_names
 from playground.values import Map, names_of
 
@@ -75,7 +75,7 @@ class Scope:
 
 def read_own(scope: Scope) -> dict[str, Any]:
     """Return the types that a function or the body of a class declares, by name."""
-    written = get_annotations(scope.owner, format=Format.FORWARDREF)  # a name may be missing
+    written = read_annotations(scope.owner)
     return {name: normalise(annotation, scope) for name, annotation in written.items()}
 
 
@@ -99,7 +99,9 @@ def normalise(annotation: Any, scope: Scope) -> Any:
     origin = get_origin(annotation) or annotation
     args = get_args(annotation)
     if isinstance(annotation, ForwardRef):
-        return normalise(annotation.__forward_arg__, scope)
+        # For `Later[int]`, Python keeps the text of `Later`, and `int` under a name of its own.
+        parts = getattr(annotation, "__extra_names__", None)
+        return _expand_quoted(annotation.__forward_arg__, scope, parts)
     if isinstance(annotation, str):
         return _expand_quoted(annotation, scope)
     if type(origin).__name__ == "TypeAliasType":  # of `typing` or of `typing_extensions`
@@ -131,12 +133,12 @@ def split_marks(kind: Any) -> tuple[Any, tuple[Any, ...]]:
     return kind, ()
 
 
-def _expand_quoted(source: str, scope: Scope) -> Any:
+def _expand_quoted(source: str, scope: Scope, parts: dict[str, Any] | None = None) -> Any:
     if source in scope.expanding:
         return Any
     names: Any = scope
     try:
-        annotation = eval(source, {}, names)
+        annotation = eval(source, {}, ChainMap(parts or {}, names))
     except Exception as error:  # any expression may stand there, and Python never evaluates it
         if scope.is_strict and isinstance(error, NameError):
             raise

@@ -12,7 +12,7 @@ role that the node holds in an ordinary field, so the template's protocol suppli
 import sys
 from collections.abc import Callable, Container, Iterator, Mapping
 from dataclasses import replace
-from inspect import Parameter, signature
+from inspect import Parameter
 from types import ModuleType
 from typing import Any, NamedTuple
 
@@ -20,6 +20,7 @@ from playground.protocol.accidents.calls import supervise
 from playground.protocol.model import Model
 from playground.protocol.nodes import Layers, Nodes
 from playground.protocol.role import Role
+from playground.protocol.signatures import read_signature
 from playground.protocol.typed_values import parameters_of
 from playground.values import Map
 
@@ -40,7 +41,7 @@ def with_layers(
     Each lower protocol gets the arguments that it shares with setup(), except one that would stack
     it on itself. `find` resolves a reference to a protocol, such as its name.
     """
-    parameters = signature(setup).parameters
+    parameters = read_signature(setup).parameters
     hints = parameters_of(setup)
     values = {name: parameter.default for name, parameter in parameters.items()} | dict(given)
     arguments = dict(given)

@@ -1,7 +1,5 @@
 """Finds the names that a module defines only under `if TYPE_CHECKING:`, for its annotations."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import sys

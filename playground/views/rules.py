@@ -8,7 +8,7 @@ A *departure* is code that its rules do not describe: a subclass, a known bug or
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
-from inspect import cleandoc, get_annotations
+from inspect import cleandoc
 from types import FunctionType, ModuleType
 from typing import NamedTuple
 
@@ -18,6 +18,7 @@ from playground.catalog.protocol_index import bundled_files, name_module
 from playground.catalog.rules import StatedRules, read_rules
 from playground.protocol import Role
 from playground.protocol.role import kinds
+from playground.protocol.signatures import read_annotations
 from playground.protocol.typed_values import choices_of, parameters_of
 from playground.session.session import Session
 from playground.text.english import add_full_stop, join_words
@@ -232,5 +233,5 @@ def _list_members(classes: Iterable[type]) -> list[str]:
     for each in classes:
         code = vars(each).items()
         names += [name for name, value in code if isinstance(value, FunctionType | property)]
-        names += get_annotations(each)
+        names += read_annotations(each)
     return [name for name in dict.fromkeys(names) if not name.startswith("__")]

@@ -1,7 +1,5 @@
 """A protocol behaves the same however its types are spelt."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path
@@ -152,6 +150,8 @@ SPELLINGS = {
     "quoted": Spelling("'{kind}'"),
     "postponed": Spelling("{kind}", header=POSTPONED),
     "type checking": Spelling("{name}", "if TYPE_CHECKING:\n    {name} = {kind}", POSTPONED),
+    "deferred": Spelling("{name}", "if TYPE_CHECKING:\n    {name} = {kind}"),
+    "deferred generic": Spelling("Later[{kind}]", "if TYPE_CHECKING:\n    Later = Same"),
     "nested": Spelling("Final[Annotated[Same['{name}'], 0]]", ALIAS, POSTPONED),
     "statement": Spelling("{name}", "type {name} = {kind}"),
 }

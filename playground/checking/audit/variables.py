@@ -7,15 +7,15 @@ a library's module, such as `os.environ`.
 
 import sys
 from collections.abc import Iterable, Iterator, Mapping
-from inspect import get_annotations
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from playground.checking.audit.contents import is_own, is_reserved
 from playground.protocol import Role
 from playground.protocol.accidents.sources import find_definition
+from playground.protocol.signatures import read_annotations
 
-_ROLE_TABLES = frozenset(get_annotations(Role))
+_ROLE_TABLES = frozenset(read_annotations(Role))
 """The class variables that the playground keeps in every role."""
 
 _UNWATCHED_MODULES = frozenset({"sys", "random", "playground"})
@@ -71,7 +71,7 @@ def list_reached(function: FunctionType, names: Iterable[str]) -> Iterator[tuple
 def locate_member(kind: type, name: str) -> tuple[str, int]:
     """Return the file and line that declare a member of a class, or else the class."""
     own = [base for base in kind.__mro__ if is_own(base)] or [kind]
-    declaring = (b for b in own if name in vars(b) or name in get_annotations(b))
+    declaring = (b for b in own if name in vars(b) or name in read_annotations(b))
     owner = next(declaring, own[0])
     file = find_file(owner)
     return file, find_definition(file, f"{owner.__name__}.{name}")

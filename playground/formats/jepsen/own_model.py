@@ -26,6 +26,7 @@ from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.model import HistoryModel, parse_initial_state
 from playground.protocol.consistency.history import Invocation, Operation
 from playground.protocol.consistency.objects import Sequential
+from playground.protocol.signatures import read_signature
 from playground.text.errors import BadInput
 from playground.values import Map, text
 
@@ -40,7 +41,7 @@ def load_model(path: str) -> type[HistoryModel]:
             "`def pop(state): return state[1:], state[0]`"
         )
     _require_hashable(module.initial, path, "initial")
-    takes_value = {name: len(inspect.signature(f).parameters) > 1 for name, f in functions.items()}
+    takes_value = {name: len(read_signature(f).parameters) > 1 for name, f in functions.items()}
 
     class FileModel(_OwnModel):
         name = module.__name__

@@ -8,14 +8,14 @@ from collections.abc import Iterator
 from contextlib import suppress
 from functools import lru_cache
 from importlib.util import resolve_name
-from inspect import get_annotations
 from types import FunctionType, ModuleType
 
 from playground.protocol.containment import is_protocol_module
+from playground.protocol.signatures import read_annotations
 
 _INSTALLATION_FOLDERS = ("site-packages", "dist-packages")
 
-_FROM_IMPORT = re.compile(r"\n *from ([\w.]+) import")  # "^" would be tried at every character
+_FROM_IMPORT = re.compile(r"\n *(?:lazy )?from ([\w.]+) import")  # "^" is much slower
 
 texts: dict[str, str] = {}
 """The text of each file. An author may edit a file while its old code still runs."""
@@ -114,7 +114,7 @@ def cite_member(kind: type, name: str) -> str:
     """Return " (ring.py:12)" for a field or method that protocol code declares, and else ""."""
     for base in kind.__mro__:
         file = getattr(sys.modules.get(base.__module__), "__file__", None)
-        is_declared = name in vars(base) or name in get_annotations(base)
+        is_declared = name in vars(base) or name in read_annotations(base)
         if file and is_declared and is_protocol_module(base.__module__):
             return f" ({name_place(file, find_definition(file, f'{base.__name__}.{name}'))})"
     return ""
