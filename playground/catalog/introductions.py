@@ -11,10 +11,11 @@ shows it without faults; an alias such as "paxos normal case" may mark it.
 Files are only searched, not loaded, because the screen asks before it draws its first frame.
 """
 
+from collections.abc import Iterator
 from functools import cache, lru_cache
 from pathlib import Path
 
-from playground.catalog import course, courses, protocol_index, scenarios
+from playground.catalog import course, courses, order, protocol_index, scenarios
 from playground.catalog.course import CourseFile, CoursePlace
 from playground.catalog.entries import (
     NORMAL_CASE,
@@ -48,12 +49,15 @@ def find_introduced(script: Path, place: CoursePlace | None = None) -> frozenset
 
 def _is_listed_first(entry: Entry, script: Path) -> bool:
     """Check whether the menu lists a bundled lesson first among those of its protocol."""
-    if not _is_bundled(script):
+    if not (_is_bundled(script) and entry.protocol.startswith(f"{entry.family}/")):
         return False
-    siblings = map(_describe, sorted(script.parent.glob("*.toml")))
-    own = [each for each in siblings if each.protocol == entry.protocol]
-    is_in_protocols_family = entry.protocol.startswith(f"{entry.family}/")
-    return is_in_protocols_family and min(own, key=rank_lesson).name == entry.name
+    siblings = sorted(  # in the menu's order, so that few files are read
+        script.parent.glob("*.toml"),
+        key=lambda path: order.find_position(f"{entry.family}/{path.stem}"),
+    )
+    own = (each for each in map(_describe, siblings) if each.protocol == entry.protocol)
+    rank = rank_lesson(entry)
+    return not any(rank_lesson(each) < rank for each in own)
 
 
 def _is_bundled(script: Path) -> bool:
@@ -72,22 +76,29 @@ def _read_semester() -> CourseFile:
 
 def _find_introduced_in(place: CoursePlace) -> frozenset[str]:
     """Return the protocols that this part of a course introduces."""
-    part_of = assign_introductions(place.file)
-    return frozenset(name for name, number in part_of.items() if number == place.number)
+    if place.script is None:
+        return frozenset()
+    entry = _describe(place.script)
+    remaining = frozenset(_list_taught(entry, place.script))
+    for rival in _list_rivals(place, _is_lesson(entry)):
+        remaining = remaining.difference(_list_taught(_describe(rival), rival))
+        if not remaining:
+            break
+    return remaining
 
 
-def assign_introductions(file: CourseFile) -> dict[str, int]:
-    """Return the part of a course, counted from 0, that introduces each protocol that it plays."""
-    lessons: dict[str, int] = {}
-    others: dict[str, int] = {}
-    for place in file.places:
-        if place.script is None:
-            continue
-        entry = _describe(place.script)
-        firsts = lessons if _is_lesson(entry) else others
-        for name in _list_taught(entry, place.script):
-            firsts.setdefault(name, place.number)
-    return others | lessons  # a lesson wins, even over an earlier comparison or challenge
+def _list_rivals(place: CoursePlace, is_lesson: bool) -> Iterator[Path]:
+    """Yield the scripts of a course that introduce their protocols in preference to this part.
+
+    The nearest earlier ones come first. They mostly settle it, so that few files are read.
+    """
+    for earlier in reversed(place.file.places[: place.number]):
+        if earlier.script and (not is_lesson or _is_lesson(_describe(earlier.script))):
+            yield earlier.script
+    if not is_lesson:  # a lesson wins, even over an earlier comparison or challenge
+        for later in place.file.places[place.number + 1 :]:
+            if later.script and _is_lesson(_describe(later.script)):
+                yield later.script
 
 
 def _describe(script: Path) -> Entry:

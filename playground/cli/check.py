@@ -269,7 +269,7 @@ def _validate(name: str) -> Mask:
 
     Return the setting, if any, that keeps a scenario's known bug from showing.
     """
-    from playground.teaching.slides.frames import check_figures
+    from playground.teaching.slides.scripts import check_figures
 
     if comparisons.exists(name):
         check_figures(open_comparison(name))

@@ -25,6 +25,15 @@ These terms are used throughout. The module on the right has the details.
     fate          what became of a fault                                              survival
 """
 
+# Python runs this file before any module of the package, such as `analysis`.
+__lazy_modules__ = [
+    "playground.why.answer",
+    "playground.why.explanation",
+    "playground.why.replay",
+    "playground.why.story.report",
+    "playground.why.wording",
+]
+
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.answer import Answer, answer_why
 from playground.why.explanation import Explanation

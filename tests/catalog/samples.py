@@ -1,4 +1,6 @@
-"""A scenario file that several tests read."""
+"""A scenario file and a helper that several tests use."""
+
+from playground.catalog.introductions import find_introduced
 
 DUEL = """\
 title    = "A duel"
@@ -27,3 +29,13 @@ ask = { question = "Who wins?", choices = ["A", "B"], answer = "A" }
 agreement = "holds"
 outside = []
 """
+
+
+def list_introductions(course):
+    """Return the part of a course, counted from 0, that introduces each protocol."""
+    scripted = (place for place in course.places if place.script)
+    pairs = [
+        (name, each.number) for each in scripted for name in find_introduced(each.script, each)
+    ]
+    assert len(dict(pairs)) == len(pairs), "a protocol is introduced twice"
+    return dict(pairs)

@@ -7,11 +7,12 @@ import pytest
 
 from playground.catalog import course, protocol_index, scenarios
 from playground.catalog.entries import list_installed
-from playground.catalog.introductions import assign_introductions, find_introduced
+from playground.catalog.introductions import find_introduced
 from playground.catalog.resolver import find_candidates
 from playground.catalog.rules import StatedRules, read_rules
 from playground.views.explain.page_text import split_sections
 from tests.advice import describe_missing_normal_case, describe_missing_rules
+from tests.catalog.samples import list_introductions
 
 MAX_RULES = 7
 MAX_WORDS = 120
@@ -106,7 +107,7 @@ def test_a_course_prefers_a_lesson_to_an_earlier_comparison_or_challenge(tmp_pat
     names = ["accepted_is_not_decided", "coordinator_dies", "px_duel", "px_happy"]
     parts = "".join(f'[[part]]\nminutes = 1\nplay = "{name}"\n' for name in names)
     (tmp_path / "c.toml").write_text(f'title = "C"\n{parts}')
-    firsts = assign_introductions(course.load(tmp_path / "c.toml"))
+    firsts = list_introductions(course.load(tmp_path / "c.toml"))
     assert firsts == {"consensus/paxos": 2, "commit/two_phase_commit": 1}
 
 

@@ -6,13 +6,13 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import catalog, course, courses
-from playground.catalog.introductions import assign_introductions
 from playground.catalog.rules import read_rules
 from playground.session.session import Session
 from playground.text.markdown import style_prose
 from playground.text.styled_text import plain_text
 from playground.views.rules import collect_sheets
 from tests.advice import describe_missing_rules
+from tests.catalog.samples import list_introductions
 from tests.cli.running import Cli
 
 FIRST_RULE = "1. The client sends its Request to the server, and sets a timer."
@@ -131,7 +131,7 @@ def test_rules_that_amend_those_of_another_protocol_are_followed_by_them(name, b
 def test_the_semester_states_the_rules_of_each_protocol_once(cli: Cli) -> None:
     status, out, _ = cli("semester")
     assert status == 0
-    played = assign_introductions(course.load(courses.find(courses.SEMESTER)))
+    played = list_introductions(course.load(courses.find(courses.SEMESTER)))
     assert out.count("\nRules: ") == len(played)
     for name in played:
         rules = read_rules(catalog.load(name).doc)

@@ -24,12 +24,11 @@ from playground.teaching.slides.frames import (
     describe_commands,
     describe_unmet,
     explain_expected,
-    follow,
     join_paragraphs,
-    list_figures,
 )
 from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Paragraph
+from playground.teaching.slides.scripts import follow, list_figures
 from playground.teaching.slides.snapshots import Recorder, Snapshot
 from playground.teaching.slides.why_slides import CAP_CONSISTENCY
 from playground.text.styled_text import line

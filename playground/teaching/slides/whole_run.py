@@ -7,7 +7,7 @@ from playground.teaching.slides import figures
 from playground.teaching.slides.compose import wrap_alarms
 from playground.teaching.slides.diagram.lifelines import MARGINS
 from playground.teaching.slides.diagram.summary import Focus
-from playground.teaching.slides.frames import check_figures, explain_failure, follow, list_steps
+from playground.teaching.slides.frames import explain_failure
 from playground.teaching.slides.prose import (
     TextRow,
     abridge,
@@ -17,6 +17,7 @@ from playground.teaching.slides.prose import (
     space_out,
     wrap_paragraphs,
 )
+from playground.teaching.slides.scripts import check_figures, follow, list_steps
 from playground.teaching.slides.slide import (
     MARGIN,
     MIN_SIZE,
