@@ -1,4 +1,4 @@
-"""Start-up of `playground --help` and `playground list`, compared with bare Typer programs."""
+"""Start-up of the commands, compared with bare Typer programs."""
 
 import sys
 from collections.abc import Iterator
@@ -10,6 +10,9 @@ from benchmarks.installed import as_installed
 from benchmarks.measure import ROOT, Figure, cpu_of
 
 TARGET = 1.3
+LESSON_TARGET = 3.0
+"""The target ratios without a protocol, and for a command that loads a lesson."""
+
 COMMANDS = 10
 
 HELP = '''
@@ -54,24 +57,40 @@ def another() -> None:
     """Another command."""
 '''
 
+ONE_ARGUMENT = '''
+"""A bare program with one argument. Typer imports pydantic to convert it."""
+import typer
+
+app = typer.Typer()
+
+@app.command()
+def greet(name: str) -> None:
+    """Print a name."""
+    print(name)
+'''
+
 
 def figures(scale: float) -> Iterator[Figure]:
     times = max(3, int(15 * scale))
-    with TemporaryDirectory() as folder:
-        for argument, source in (
-            ("--help", HELP + "".join(COMMAND.format(i=i) for i in range(COMMANDS))),
-            ("list", LIST.format(root=str(ROOT))),
-        ):
-            program = Path(folder) / "bare.py"
-            program.write_text(source + "\napp()\n")
-            ours = [sys.executable, "-m", "playground", argument]
-            bare = [sys.executable, str(program), argument]
-            with as_installed():
-                pairs = [(cpu_of(ours), cpu_of(bare)) for _ in range(times + 1)][1:]
-            yield Figure(
-                f"playground {argument}",
-                f"{1e3 * median(a for a, _ in pairs):.0f} ms",
-                f"{1e3 * median(b for _, b in pairs):.0f} ms",
-                median(a / b for a, b in pairs),
-                TARGET,
-            )
+    many_commands = HELP + "".join(COMMAND.format(i=i) for i in range(COMMANDS))
+    yield compare(["--help"], many_commands, TARGET, times)
+    yield compare(["list"], LIST.format(root=str(ROOT)), TARGET, times)
+    for command in ("check", "play", "why"):
+        yield compare([command, "px_duel"], ONE_ARGUMENT, LESSON_TARGET, times)
+
+
+def compare(arguments: list[str], source: str, target: float, times: int) -> Figure:
+    """Time a command against a bare program, which gets the last of its arguments."""
+    with TemporaryDirectory() as folder, as_installed():
+        program = Path(folder) / "bare.py"
+        program.write_text(source + "\napp()\n")
+        ours = [sys.executable, "-m", "playground", *arguments]
+        bare = [sys.executable, str(program), arguments[-1]]
+        pairs = [(cpu_of(ours), cpu_of(bare)) for _ in range(times + 1)][1:]
+    return Figure(
+        f"playground {' '.join(arguments)}",
+        f"{1e3 * median(a for a, _ in pairs):.0f} ms",
+        f"{1e3 * median(b for _, b in pairs):.0f} ms",
+        median(a / b for a, b in pairs),
+        target,
+    )

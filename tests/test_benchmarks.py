@@ -45,6 +45,7 @@ def test_a_figure_says_whether_its_target_is_met() -> None:
 def test_the_bare_programs_have_commands_to_show() -> None:
     assert startup.COMMAND.format(i=3).count("def command3") == 1
     compile(startup.HELP + startup.COMMAND.format(i=3), "bare.py", "exec")
+    compile(startup.ONE_ARGUMENT, "bare.py", "exec")
     compile(startup.LIST.format(root="."), "bare.py", "exec")
 
 

@@ -3,9 +3,11 @@
 import tomllib
 from collections import Counter
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
+from playground.catalog import introductions, scenarios
 from playground.catalog.entries import KINDS, list_installed, read_topics
 from playground.catalog.introductions import find_introduced
 from playground.catalog.resolver import find_candidates, find_exact_kind
@@ -153,3 +155,10 @@ def test_an_edited_lesson_introduces_its_new_protocol(tmp_path) -> None:
         (tmp_path / protocol).touch()
         script.write_text(f'title = "T"\nprotocol = "{protocol}"\n', "utf-8")
         assert find_introduced(script) == {str((tmp_path / protocol).resolve())}
+
+
+def test_a_later_lesson_reads_only_a_few_of_its_neighbours(monkeypatch) -> None:
+    described = Mock(wraps=introductions._describe)
+    monkeypatch.setattr(introductions, "_describe", described)
+    assert find_introduced(scenarios.find("px_duel")) == frozenset()
+    assert 1 < described.call_count < 20
