@@ -10,6 +10,7 @@ from typing import Any, NoReturn
 
 from playground.protocol.signatures import read_annotations
 from playground.protocol.typed_values import annotations_of, arguments_of
+from playground.values import FROZENDICT, NO_FROZENDICT
 
 
 def check_defaults(role: type[Any]) -> None:
@@ -17,7 +18,10 @@ def check_defaults(role: type[Any]) -> None:
     for name, annotation in read_annotations(role).items():
         declared = vars(role).get(name)
         value = _default_value(declared)
-        if isinstance(value, Hashable) or "ClassVar" in str(annotation):
+        is_constant = "ClassVar" in str(annotation)
+        if type(value) is FROZENDICT and not is_constant:
+            _refuse(f"{role.__name__}.{name} {NO_FROZENDICT}")
+        if isinstance(value, Hashable) or is_constant:
             continue
         on_disk = isinstance(declared, Field) and "stable" in declared.metadata
         problem = f"{role.__name__}.{name} can't hold a mutable {type(value).__name__}"

@@ -3,6 +3,7 @@
 import ast
 import builtins
 import sys
+from annotationlib import get_annotations
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import lru_cache
@@ -32,6 +33,15 @@ def find_guarded_names(module: ModuleType) -> Mapping[str, Any]:
                 for name in _list_bound_names(statement):
                     names.setdefault(name, Any)
     return names
+
+
+def require_defined_names(kind: type, module: ModuleType) -> None:
+    """Raise NameError for a misspelt or unimported name in the annotations of a module's class."""
+    try:
+        get_annotations(kind)
+    except NameError as error:
+        if error.name not in find_guarded_names(module):
+            raise
 
 
 def _import_if_safe(name: str, *arguments: Any) -> ModuleType:

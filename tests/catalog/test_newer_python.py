@@ -1,5 +1,6 @@
 """A user's protocol may use what is new in Python 3.14 and 3.15."""
 
+import builtins
 import importlib
 import re
 import sys
@@ -7,6 +8,8 @@ import sys
 import pytest
 
 from playground.catalog.modules import import_file, list_sources
+from playground.checking.model_checker.errors import SearchError
+from playground.checking.model_checker.packed.identity import Collisions, Interner
 from playground.cli.run import run
 from playground.maelstrom.sources import list_python_packages
 from playground.protocol.accidents.sources import read_files
@@ -145,7 +148,7 @@ ENTRY = "class Entry(Record):\n    counts: frozendict[str, int]"
         ({"asked": "frozendict[str, int]", "amount": "frozendict()"}, r"Add.amount \(tally.py:6"),
         ({"sent": "tuple[frozendict, ...] | None"}, r"Sync.total \(tally.py:9"),
         ({"sent": "Entry", "later": ENTRY}, r"Entry.counts \(tally.py:23"),
-        ({"field": "total: Map = frozendict()"}, "tally.py:11"),
+        ({"field": "total: Map = frozendict()"}, "tally.py:11.*Counter.total"),
         ({"handler": "self.total = frozendict()"}, "tally.py:16"),
         ({"handler": "self.send(Sync(frozendict()), to='p2')"}, "Counter.sync"),
         ({"asked": "Map", "amount": "frozendict(a=1)"}, "Add.amount"),
@@ -155,6 +158,18 @@ def test_a_frozendict_in_a_field_is_refused_in_favour_of_a_map(write, capsys, pa
     assert run(["search", str(write(**parts))]) == 2
     error = capsys.readouterr().err
     assert re.search(place, error) and re.search("frozendict.*use a Map", error)
+
+
+def test_a_search_tells_the_orders_of_an_undeclared_frozendict_apart():
+    one, other = frozendict_of("ab"), frozendict_of("ba")
+    numbers = Interner()
+    assert [numbers.number((each,)) for each in (one, other, frozendict_of("ab"))] == [0, 1, 0]
+    with pytest.raises(SearchError, match="use a Map"):
+        Collisions().check([(one,), (other,)])
+
+
+def frozendict_of(keys):
+    return builtins.frozendict.fromkeys(keys)
 
 
 def test_a_constant_may_be_a_frozendict(write):
@@ -188,6 +203,15 @@ def test_an_annotation_may_name_a_later_class_or_one_for_the_type_checker(write)
     assert fields_of(module.Counter)["total"] == module.Entry | int
     assert fields_of(module.Sync)["total"] == tuple[module.Entry, ...]
     assert search(protocol).complete
+
+
+@pytest.mark.parametrize(
+    ("field", "name"),
+    [("total: Entri | int = 0", "Entri"), ("MOST: ClassVar[int] = 3", "ClassVar")],
+)
+def test_a_name_that_a_role_never_gets_is_reported(write, field, name):
+    with pytest.raises(BadInput, match=f"tally.py:12: .*name '{name}' is not defined"):
+        load(write(field=field))
 
 
 def test_a_comprehension_may_unpack(write):

@@ -12,7 +12,7 @@ from msgspec import Struct
 from msgspec.structs import astuple
 
 from playground.checking.model_checker.errors import SearchError
-from playground.values import FixedSet
+from playground.values import FROZENDICT, NO_FROZENDICT, FixedSet
 
 _EQUIVALENT_TYPES = ({int, Fraction}, {frozenset, FixedSet})
 
@@ -34,7 +34,9 @@ def find_difference(a: Any, b: Any) -> tuple[Any, Any] | None:
         # Iterating over a FixedSet would sort it.
         members = {member: member for member in frozenset.__iter__(b)}
         pairs = [(member, members[member]) for member in frozenset.__iter__(a)]
-    elif isinstance(a, dict):
+    elif kind is FROZENDICT and [*a] != [*b]:
+        return a, b
+    elif isinstance(a, (dict, FROZENDICT)):
         pairs = zip((*a, *a.values()), (*b, *b.values()), strict=True)
     elif names := getattr(kind, "__dataclass_fields__", None):
         pairs = [(getattr(a, name, None), getattr(b, name, None)) for name in names]
@@ -88,6 +90,8 @@ class Collisions:
             first = self._first.setdefault(value, value)
             if first is value or (parts := find_difference(first, value)) is None:
                 continue
+            if type(parts[0]) is FROZENDICT:
+                raise SearchError(f"an event {NO_FROZENDICT}")
             both = " and ".join(sorted(map(repr, parts)))
             if all(type(part).__module__ != "builtins" for part in parts):
                 raise SearchError(
