@@ -17,7 +17,7 @@ from weakref import WeakKeyDictionary
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.protocol import Message, Signed, digest
-from playground.protocol.signatures import read_annotations
+from playground.protocol.written_types import read_annotations
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.errors import BadInput

@@ -18,7 +18,7 @@ from playground.catalog.changes import SEPARATOR, Change
 from playground.catalog.settings import format_settings, parse_settings
 from playground.notation.property_names import short_titles
 from playground.protocol import Layers
-from playground.protocol.signatures import read_signature
+from playground.protocol.written_types import read_signature
 from playground.shell import quote
 from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unknown

@@ -6,7 +6,7 @@ from typing import Any, Concatenate, overload
 
 from playground.protocol.containment import point_at
 from playground.protocol.events import Event, Input, Message, Output, Pid, Tick, Timer
-from playground.protocol.signatures import read_signature
+from playground.protocol.written_types import read_signature
 
 Heard = tuple[str, type[Event]]
 """A layer name and an event class; the name is "" for events of any origin."""

@@ -8,8 +8,8 @@ from dataclasses import MISSING, Field
 from functools import partial
 from typing import Any, NoReturn
 
-from playground.protocol.signatures import read_annotations
 from playground.protocol.typed_values import annotations_of, arguments_of
+from playground.protocol.written_types import read_annotations
 from playground.values import FROZENDICT, NO_FROZENDICT
 
 

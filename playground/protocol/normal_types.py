@@ -31,8 +31,8 @@ from typing import (
 )
 
 from playground.protocol.events import deadline, moment, ranked
-from playground.protocol.signatures import read_annotations
 from playground.protocol.type_checking import find_guarded_names
+from playground.protocol.written_types import read_annotations
 from playground.values import Map, names_of
 
 MARKS = ("pid", ranked, moment, deadline)

@@ -20,8 +20,8 @@ from playground.protocol.accidents.calls import supervise
 from playground.protocol.model import Model
 from playground.protocol.nodes import Layers, Nodes
 from playground.protocol.role import Role
-from playground.protocol.signatures import read_signature
 from playground.protocol.typed_values import parameters_of
+from playground.protocol.written_types import read_signature
 from playground.values import Map
 
 

@@ -18,8 +18,8 @@ from playground.catalog.protocol_index import bundled_files, name_module
 from playground.catalog.rules import StatedRules, read_rules
 from playground.protocol import Role
 from playground.protocol.role import kinds
-from playground.protocol.signatures import read_annotations
 from playground.protocol.typed_values import choices_of, parameters_of
+from playground.protocol.written_types import read_annotations
 from playground.session.session import Session
 from playground.text.english import add_full_stop, join_words
 from playground.text.markdown import style_prose

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from playground.checking.audit.contents import is_own, is_reserved
 from playground.protocol import Role
 from playground.protocol.accidents.sources import find_definition
-from playground.protocol.signatures import read_annotations
+from playground.protocol.written_types import read_annotations
 
 _ROLE_TABLES = frozenset(read_annotations(Role))
 """The class variables that the playground keeps in every role."""

@@ -26,7 +26,7 @@ from playground.formats.jepsen.entries import HistoryEntry
 from playground.formats.jepsen.model import HistoryModel, parse_initial_state
 from playground.protocol.consistency.history import Invocation, Operation
 from playground.protocol.consistency.objects import Sequential
-from playground.protocol.signatures import read_signature
+from playground.protocol.written_types import read_signature
 from playground.text.errors import BadInput
 from playground.values import Map, text
 

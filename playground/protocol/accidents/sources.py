@@ -11,7 +11,7 @@ from importlib.util import resolve_name
 from types import FunctionType, ModuleType
 
 from playground.protocol.containment import is_protocol_module
-from playground.protocol.signatures import read_annotations
+from playground.protocol.written_types import read_annotations
 
 _INSTALLATION_FOLDERS = ("site-packages", "dist-packages")
 
