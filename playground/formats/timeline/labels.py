@@ -328,6 +328,7 @@ def format_value(value: Any) -> str:
         return f"[{', '.join(map(format_value, value))}]"
     if value == NOTHING:
         return "nothing"
-    if re.fullmatch(_WORD, value) and not is_empty(value):
+    looks_underlined = value.endswith("__")
+    if re.fullmatch(_WORD, value) and not (is_empty(value) or looks_underlined):
         return str(value)
     return f"'{value}'" if '"' in value else f'"{value}"'

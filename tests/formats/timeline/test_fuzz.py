@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from playground.cli.lincheck_timeline_json import report
@@ -101,6 +101,7 @@ def test_any_text_is_read_or_refused(text: str) -> None:
 
 
 @settings(max_examples=300)
+@example("R", "__", "|")
 @given(VERBS, st.lists(LABEL_SCRAPS, max_size=5).map("".join), st.sampled_from(["|", ">"]))
 def test_any_label_is_read_or_refused(verb: str, rest: str, end: str) -> None:
     check_or_refuse(f"|--{verb}{rest}--{end}")
