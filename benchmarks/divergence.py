@@ -68,7 +68,7 @@ def _record_scenarios(protocol: str) -> Iterator[Recording]:
             session = Session(catalog.load(protocol), script.setup)
             for line in (line for step in script.step for line in step.do):
                 with suppress(BadInput):
-                    session.say(line)
+                    session.execute(line)
             steps = [done for _, done in session.history.walk(1, session.state.step)]
             yield Recording(
                 setup, [s.action for s in steps if s.action and not s.state.outside], name

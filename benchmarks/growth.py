@@ -77,7 +77,7 @@ def renew_payload(request: str) -> str:
 def list_repeatable(protocol: str) -> list[str]:
     """Return the workload's requests that have an effect a second and a third time too."""
     session = start_session(protocol)
-    session.say("finish")
+    session.execute("finish")
     requests = [each for each in dict.fromkeys(workload(session)) if " Appoint " not in each]
     spent = {each for each in requests * 2 if not _has_effect(session, each)}
     return [each for each in requests if each not in spent]
@@ -86,8 +86,8 @@ def list_repeatable(protocol: str) -> list[str]:
 def _has_effect(session: Session, request: str) -> bool:
     before = session.state
     try:
-        session.say(renew_payload(request))
-        session.say("finish")
+        session.execute(renew_payload(request))
+        session.execute("finish")
     except BadInput:
         return False
     return session.state.step > before.step + 1 or session.world.nodes != before.world.nodes

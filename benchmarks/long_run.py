@@ -31,13 +31,13 @@ def figures(scale: float) -> Iterator[Figure]:
 def measure(steps: int) -> dict[str, float]:
     """Measure a long run: times in seconds or in bare events, memory in bytes per step."""
     session = start_session("raft")
-    session.say(
+    session.execute(
         f"run live {2 * MAX_CACHED_STATES}"
     )  # fills the cache of recent states, whose size is fixed
     chunk = steps // CHUNKS
     gc.collect()
     before = resident()
-    run = partial(session.say, f"run live {chunk}")
+    run = partial(session.execute, f"run live {chunk}")
     turns = [(cpu(run), measure_event_rate(20_000)) for _ in range(CHUNKS)]
     grown = resident() - before
     costs = [seconds / chunk * events for seconds, events in turns]

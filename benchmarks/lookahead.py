@@ -42,13 +42,13 @@ def run_until_fault(protocol: str, fault: str, seed: int) -> Session | None:
     random = Random(f"{protocol} {fault} {seed}")
     session = start_session(protocol)
     if steps := random.choice((0, 2, 6, 20)):
-        session.say(f"run live {steps}")
+        session.execute(f"run live {steps}")
     while fault == "drop" and not session.state.flights and session.state.step:
-        session.say("undo")
+        session.execute("undo")
     command = _draw_fault(session, fault, random)
     if command is None:
         return None
-    session.say(command)
+    session.execute(command)
     return session
 
 

@@ -57,14 +57,14 @@ def start_session(protocol: str, **setup: int) -> Session:
     """Return a session of a bundled protocol, with its workload submitted."""
     session = Session(load(protocol), setup)
     for line in workload(session):
-        session.say(line)
+        session.execute(line)
     return session
 
 
 def flood(session: Session, in_flight: int) -> None:
     """Let Raft elect a leader, and send heartbeats until `in_flight` messages are in flight."""
     while not (beats := [t for t in session.world.timers if type(t[1]).__name__ == "Beat"]):
-        session.say("run live 1")
+        session.execute("run live 1")
     while len(session.state.flights) < in_flight:
         session.history.do(Fire(*min(beats, key=repr)))
 

@@ -60,15 +60,15 @@ def _delivery(count: int) -> Figure:
             bare.stdin.flush()
             bare.stdout.readline()
 
-        program.say("ask c0 echo echo=hello")
+        program.execute("ask c0 echo echo=hello")
         round_trip()
         before = _child_seconds()
         for _ in range(count):
-            program.say("duplicate *")  # a new input each time, as the node's history has grown
+            program.execute("duplicate *")  # a new input each time, as the node's history has grown
             ours.append(_delivery_seconds(program))
             pipes.append(_seconds(round_trip))
             steps.append(_delivery_seconds(model))
-            program.say("drop echo_ok *")
+            program.execute("drop echo_ok *")
         # The clocks of other processes are too coarse for a median.
         means = {pid: (now - before[pid]) / count for pid, now in _child_seconds().items()}
     trip = 1e6 * (median(pipes) + means.pop(bare.pid))
@@ -84,11 +84,11 @@ def _undo() -> Figure:
     assert isinstance(protocol, ProgramFile)
     session, counts = Session(protocol), protocol.module.program.counts
     for number in range(30):
-        session.say(f"ask c0 broadcast message={number}")
+        session.execute(f"ask c0 broadcast message={number}")
         session.run(FairSchedule(), 6)
     before, steps = counts["starts"], session.state.step
     for line in ["undo"] * steps + ["redo"] * steps:
-        session.say(line)
+        session.execute(line)
     started = counts["starts"] - before
     return Figure(f"processes for {steps} undos and redos", str(started), "", started, 0, "")
 

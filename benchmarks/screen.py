@@ -180,7 +180,7 @@ def play_raft(flights: int, events: int) -> None:
     from playground.tui.session.open_session import OpenSession
 
     session = start_session("raft", n=NODES)
-    session.say(f"run live {events}")
+    session.execute(f"run live {events}")
     flood(session, flights)
     Playground(opened=OpenSession(session, None, Journal.begin(session, None))).run()
 

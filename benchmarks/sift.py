@@ -148,7 +148,7 @@ def replay(bug: Planted, setup: Mapping[str, Any], script: Sequence[str]) -> str
     """Play a script on a mutant's file, and name the safety property that it violates, if any."""
     session = _load(bug, setup)
     for line in script:
-        session.say(line)
+        session.execute(line)
     broken = (each.property for each in bugs(session.state, session.properties))
     return next((name for name in broken if name in list_safety_properties(session)), "")
 
@@ -210,7 +210,7 @@ def _shorten(bug: Planted, result: Result) -> Planted:
     start = _load(bug, setup)
     played = Session(start.protocol, setup)
     for line in script:
-        played.say(line)
+        played.execute(line)
     actions = tuple(
         done.action for _, done in played.history.walk(1, played.state.step) if done.action
     )

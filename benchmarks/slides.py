@@ -20,7 +20,7 @@ from tests.teaching.slides.checks import is_legible, list_shapes, make_deck
 def _time_raft(steps: int) -> float:
     """Return the CPU time for the slides of a saved run, with a slide for each step."""
     session = start_session("raft")
-    session.say(f"run random {steps}")
+    session.execute(f"run random {steps}")
     script = [
         scenario.ScenarioStep(do=[each]) for each in script_lines(session, range(1, steps + 1))
     ]

@@ -173,7 +173,7 @@ def play_freely(session: Session) -> Iterator[range]:
         first = session.state.step
         for command in (*commands, f"run live {RUN_STEPS}"):
             with suppress(BadInput):  # such as a run in which nothing can happen
-                session.say(command)
+                session.execute(command)
         yield range(first + 1, session.state.step + 1)
 
 

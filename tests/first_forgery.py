@@ -30,8 +30,8 @@ def open_protocol(name: str, deliveries: int = 0) -> Session:
     """Open a protocol as the screen does, and run live until some messages have been delivered."""
     session = Session(load(name))
     for line in workload(session):
-        session.say(line)
-    while deliveries and session.state.step < LONG_RUN and session.say("run live 1"):
+        session.execute(line)
+    while deliveries and session.state.step < LONG_RUN and session.execute("run live 1"):
         last = session.last()
         if last and last.verb == "deliver":
             deliveries -= 1
@@ -48,12 +48,12 @@ def press_enter_twice(forger: Forger, attack: Attack) -> int:
     """Send an attack, and take the step that is then selected. Return the forgery's key."""
     session = forger.session
     for line in forger.spell(attack.draft).splitlines():
-        session.say(line)
+        session.execute(line)
     key = session.state.keys - 1
     selection = Selection(session.state)
     selection.select(find_next_delivery(session.state, key), by_hand=False)
     selection.find_due(session.properties, session.seed)
-    session.say(spell_enter(selection))
+    session.execute(spell_enter(selection))
     return key
 
 
@@ -63,7 +63,7 @@ def list_violated(session: Session) -> set[str]:
 
 def go_back(session: Session, step: int) -> None:
     if session.state.step > step:
-        session.say(f"undo {session.state.step - step}")
+        session.execute(f"undo {session.state.step - step}")
 
 
 def classify_first(forger: Forger, attacks: list[Attack]) -> str:
@@ -71,13 +71,13 @@ def classify_first(forger: Forger, attacks: list[Attack]) -> str:
     session = forger.session
     if not attacks or attacks[0].trial is None:
         return "none can be sent"
-    session.say(f"run live {LONG_RUN}")
+    session.execute(f"run live {LONG_RUN}")
     anyway = list_violated(session)
     go_back(session, forger.state.step)
     press_enter_twice(forger, attacks[0])
     if list_violated(session) - anyway:
         return "violates on delivery"
-    session.say(f"run live {LONG_RUN}")
+    session.execute(f"run live {LONG_RUN}")
     return "violates later" if list_violated(session) - anyway else "no violation"
 
 

@@ -28,7 +28,7 @@ def played(protocol: str, *lines: str, setup: Mapping[str, Any] = Map()) -> Sess
     """A session in which these lines have been carried out."""
     result = session(protocol, setup)
     for line in lines:
-        result.say(line)
+        result.execute(line)
     return result
 
 

@@ -245,7 +245,7 @@ def outcomes(protocol: str, module: str, source: str, runs: list[Run]) -> list[C
         seen = Counter[str]()
         for line in (*lines, "finish"):
             try:
-                session.say(line)
+                session.execute(line)
             except BadInput:
                 continue
             except Exception as error:  # noqa: BLE001  # the protocol's

@@ -110,14 +110,14 @@ def play(session, lines):
     before = session.state
     for line in lines:
         try:
-            session.say(line)
+            session.execute(line)
         except BadInput as error:
             if " failed" in str(error):
                 raise
             if not line.startswith("deliver"):  # which may have to wait for its link
                 return False
         draw(session, before)
-    session.say(f"run live {STEPS}")
+    session.execute(f"run live {STEPS}")
     draw(session, before)
     assert not bugs(session.state, session.properties), session.state.broken
     return True
@@ -126,7 +126,7 @@ def play(session, lines):
 def faults(name, trials, scenarios=True):
     """Try so many accepted attacks; return each different fault with the way to it."""
     usual = with_workload(load(name))
-    usual.say(f"run live {STEPS}")
+    usual.execute(f"run live {STEPS}")
     sessions = [*scripted_runs(name), random_run(name, 0)] if scenarios else [usual]
     ends = {session: session.history.mark() for session in sessions}
     todo = [(s, at.step, lines) for s, at, f in moments(sessions) for lines in attacks(at, f)]

@@ -20,7 +20,7 @@ MAY_BE_UNKNOWN = {
 def test_the_baseline_of_a_step_repeats_every_handler_call(monkeypatch) -> None:
     session = measure.start_session("raft")
     first = session.state.step
-    session.say("run random 200")
+    session.execute("run random 200")
     steps = session.history.walk(first + 1, session.state.step)
     expected = [taken for _, result in steps for taken in result.step.node_steps]
     repeated, handled = [], step.run_handlers

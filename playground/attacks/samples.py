@@ -47,7 +47,7 @@ def rehearsed_messages(session: Session) -> list[Envelope]:
         run = Session(session.protocol, session.setup, session.world.rules.model)
         with suppress(BadInput):  # what was sent until then is still of use
             for line in (*workload(run), f"run fifo {REHEARSAL_STEPS}"):
-                run.say(line)
+                run.execute(line)
         sent = [*run.history.at(0).in_flight(), *(f for record in run.past() for f in record.sent)]
         _rehearsals[session] = list(dict.fromkeys(strip(flight.envelope) for flight in sent))
     return _rehearsals.get(session, [])

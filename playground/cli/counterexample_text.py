@@ -75,7 +75,7 @@ def _print_continuation(session: Session, moves: Sequence[Move], verbose: bool) 
     ahead = session.fork()
     for flight in ahead.state.in_flight():
         if flight.held:
-            ahead.say(f"release {flight.name}")
+            ahead.execute(f"release {flight.name}")
     for move in moves:
         ahead.history.do(move.action)
     steps = range(session.state.step + 1, ahead.state.step + 1)

@@ -68,7 +68,7 @@ def answer(
 def _run_commands(session: Session, commands: tuple[str, ...]) -> None:
     for line in commands:
         try:
-            session.say(line)
+            session.execute(line)
         except BadInput as error:
             raise BadInput(f"--do {line!r}: {error.sentence}") from None
 

@@ -213,7 +213,7 @@ def _print_counterexample(plan: Plan, commands: Sequence[str], verbose: bool) ->
 
     session = Session(plan.protocol, plan.setup)
     for command in commands:
-        session.say(command)
+        session.execute(command)
     steps = range(1, session.state.step + 1)
     earlier = len(steps) - MAX_TRACED_STEPS
     if earlier > 0:

@@ -123,12 +123,12 @@ def run_in_slices(
         raise BadInput(str(error)) from error
     except Cancelled:
         if done:
-            session.tell(replace(command, steps=done))
+            session.record(replace(command, steps=done))
         raise
     except Exception:  # the journal would lack the steps so far
         session.history.roll_back(mark)
         raise
-    session.tell(command)
+    session.record(command)
 
 
 def _run_slice(session: Session, schedule: Schedule, steps: int, left: int) -> int:

@@ -184,7 +184,7 @@ def run(plan: Plan, seed: int = 0) -> RunResult:
     session = Session(plan.protocol, plan.setup)
     session.seed = seed
     for line in [f"ask {a}" for a in plan.asks] or workload(session):
-        session.say(line)
+        session.execute(line)
     try:
         if plan.random:
             session.run(_UntilSettled(session, _schedule(plan, seed)), STEPS)

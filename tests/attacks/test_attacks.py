@@ -72,11 +72,11 @@ def check_prediction(forger: Forger, attack: Attack, said: str) -> None:
         re.findall(r'✗ Violates "?(.*?)"?(?: \(not promised\))?\.$', said) == violated_at_once[:1]
     )
     while key in session.state.flights:
-        assert session.say("run live 1")
+        assert session.execute("run live 1")
     assert session.last() == attack.trial.record, attack.name
     assert session.world.nodes == attack.trial.after.world.nodes, attack.name
     if "Later violates" in said or attack.harmless:
-        session.say(f"run live {LONG_RUN}")
+        session.execute(f"run live {LONG_RUN}")
         later = re.findall(r'✗ Later violates "?(.*?)"? (?:in a live|if you deliver)', said)
         assert set(later) <= list_violated(session)
         assert later or len(session.state.list_alarms()) == len(forger.state.list_alarms())
@@ -96,7 +96,7 @@ def test_every_row_comes_true_at_the_opening_and_the_first_can_be_sent(name: str
 def test_a_traitors_attacks_begin_at_the_selected_message_and_come_true(name: str) -> None:
     session = open_protocol(name, deliveries=2)
     for real in (flight.envelope for flight in session.state.in_flight()[:1]):
-        session.say(f"corrupt {real.src}")
+        session.execute(f"corrupt {real.src}")
         kind = type(real.message)
         forger, found = attacks_on(session, kind.__name__)
         assert check_attacks(forger, found)
@@ -126,7 +126,7 @@ def test_the_first_attack_violates_or_says_why_not(name: str, result: str, words
 
 def test_a_marked_traitor_is_simply_tolerated() -> None:
     session = open_protocol("om")
-    session.say("corrupt c")
+    session.execute("corrupt c")
     forger, found = press_f(session)
     assert plain_text(describe_attack(forger, found[0], 200)).endswith("tolerates c as a traitor.")
 
@@ -148,23 +148,23 @@ def test_the_first_attack_names_its_change(name: str, title: str) -> None:
 @pytest.mark.parametrize("name", ["central_mutex", "ricart_agrawala"])
 def test_a_violation_that_only_enter_leads_to_is_foretold(name: str) -> None:
     session = open_protocol(name)
-    session.say("deliver m1")
-    session.say("deliver m2")
+    session.execute("deliver m1")
+    session.execute("deliver m2")
     forger, [first, *_] = press_f(session)
     said = plain_text(describe_attack(forger, first, 200))
     assert said.endswith("✗ Later violates Mutual Exclusion if you go on with enter.")
     assert plain_text(describe_attack(forger, first, 45)) == "✗ May later violate Mutual Exclusion."
     press_enter_twice(forger, first)
-    session.say(spell_enter(Selection(session.state)))
+    session.execute(spell_enter(Selection(session.state)))
     assert list_violated(session) == {"Mutual Exclusion"}
 
 
 def test_a_violation_that_the_run_has_anyway_does_not_count() -> None:
     session = open_protocol("two_phase_commit")
-    session.say("forge Decision c>p1 outcome=commit")
-    session.say("forge Decision c>p2 outcome=abort")
+    session.execute("forge Decision c>p1 outcome=commit")
+    session.execute("forge Decision c>p2 outcome=abort")
     _, found = press_f(session)
-    session.say(f"run live {LONG_RUN}")
+    session.execute(f"run live {LONG_RUN}")
     assert list_violated(session)
     assert not list_violated(session) & {each.violates_later for each in found}
 
@@ -172,7 +172,7 @@ def test_a_violation_that_the_run_has_anyway_does_not_count() -> None:
 @pytest.mark.parametrize("name", ["nakamoto", "abcast_skeen", "pbft_mac", "sm", "bg_from_ic"])
 def test_a_traitors_options_show_no_code(name: str) -> None:
     session = open_protocol(name, deliveries=3)
-    session.say(f"corrupt {session.state.in_flight()[0].envelope.src}")
+    session.execute(f"corrupt {session.state.in_flight()[0].envelope.src}")
     rows = build_console(session, {}).options.values()
     texts = [f"{label} {option.effect}" for row in rows for label, option in row.items()]
     assert texts and not list(filter(CODE.search, texts))
@@ -187,7 +187,7 @@ def test_a_violation_by_another_kind_follows_the_message_that_the_user_selected(
 
 def test_a_lie_that_violates_a_property_comes_first() -> None:
     session = played("replication/raft", "ask p1 Submit command=A", "finish")
-    session.say("ask p1 Submit command=D")
+    session.execute("ask p1 Submit command=D")
     forger, [first, *rest] = attacks_on(session, "AppendEntries", edit=True)
     assert first.name == "Change the command to X"
     assert forger.spell(first.draft).endswith(" entries=((1, X),)")
@@ -200,7 +200,7 @@ def test_impossible_attacks_come_last_and_say_why() -> None:
     session = played("byzantine/pbft", "ask c1 Call f=write value=A", "deliver *")
     _, found = attacks_on(session, "PrePrepare", edit=True)
     assert found[0].defence == "r1 would reject it: you lack r0's key."
-    session.say("corrupt r0")
+    session.execute("corrupt r0")
     _, found = attacks_on(session, "PrePrepare", edit=True)
     assert found[0].name == "Propose the null request instead" and found[0].outcome
     assert found[-1].obstacle.startswith("c1 never signed write A")

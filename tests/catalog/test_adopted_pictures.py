@@ -26,8 +26,8 @@ def workload(nodes): return []
 def test_a_stale_read_is_marked_only_under_linearizability(tmp_path, chosen, is_marked):
     (tmp_path / "stale.py").write_text(STALE.replace("CHOSEN", chosen))
     session = Session(load(str(tmp_path / "stale.py")))
-    session.say("ask a Write value=A")
-    session.say("ask b Read")
+    session.execute("ask a Write value=A")
+    session.execute("ask b Read")
     drawing = session.protocol.pictures[0].draw(session.world)
     marks = [bar.mark for _, bars in drawing.lanes for bar in bars]
     assert marks == (["warn", "bad"] if is_marked else ["", ""])

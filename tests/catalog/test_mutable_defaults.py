@@ -49,7 +49,7 @@ def test_the_recommended_declaration_and_update_run_and_can_be_saved(tmp_path, d
         start(f"hist: {declaration}", "pass")
     session = start(*re.findall("`(.*?)`", str(error.value)))
     for line in ("ask c1 Submit text=A", "step"):
-        session.say(line)
+        session.execute(line)
     server = session.world.nodes["s"]
     assert 7 in server.hist
     assert ("hist" in server.stable_fields) == ("stable" in declaration)

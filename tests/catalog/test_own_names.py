@@ -170,8 +170,8 @@ def test_a_value_is_not_taken_for_a_node():
 
 def test_a_crash_restores_a_default_under_its_new_name():
     session = Session(load("primary_backup"), {"names": "A B C"})
-    session.say("crash B")
-    session.say("recover B amnesia")
+    session.execute("crash B")
+    session.execute("recover B amnesia")
     assert session.world.nodes["B"].primary == "A"
 
 
@@ -206,8 +206,8 @@ def test_labels_show_names_without_quotes():
     assert describe(Elected("6")) == "Elected 6"
     assert describe(Decided("6")) == 'Decided "6"'  # a text, unlike the number 6
     session = Session(load("pbft"), {"names": "Alice 0 1 2 3"})
-    session.say("ask Alice Call f=write value=A")
-    session.say("deliver Request Alice>0")
+    session.execute("ask Alice Call f=write value=A")
+    session.execute("deliver Request Alice>0")
     assert [*map(describe, session.world.nodes["0"].waiting)] == ["write A by Alice"]
 
 
@@ -227,8 +227,8 @@ def test_a_search_uses_the_new_names():
 def test_the_form_a_journal_and_a_saved_run_keep_the_names(tmp_path):
     session = Session(load("raft"), {"names": ["Alice", "Bob", 0], "0": {"log": "1"}})
     journal = Journal.begin(session, None, tmp_path)
-    session.say("fire 0 ElectionTimeout")
-    session.say("deliver RequestVote 0>Alice")
+    session.execute("fire 0 ElectionTimeout")
+    session.execute("deliver RequestVote 0>Alice")
     journal.close()
     assert resume(journal.path).session.world == session.world
 
@@ -293,5 +293,5 @@ def test_only_a_node_that_code_refers_to_must_keep_its_name(tmp_path):
 @pytest.mark.parametrize(("vector", "holds"), [("[1,0,0]", True), ("[0,0,1]", False)])
 def test_a_vector_as_a_list_follows_the_order_of_the_cards(vector, holds):
     session = Session(load("logical_clocks"), {"names": "Carol Alice Bob"})
-    session.say("ask Carol Act")
+    session.execute("ask Carol Act")
     assert conditions.read(session, f"Carol.vector == {vector}").holds(session.state) == holds

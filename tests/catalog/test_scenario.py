@@ -51,17 +51,17 @@ def test_after_an_undo_the_steps_of_the_script_come_again() -> None:
     duel = playback(DUEL)
     list(duel.play())
     assert duel.position == 2
-    duel.session.say("undo 2")
+    duel.session.execute("undo 2")
     assert duel.position == 0
-    duel.session.say("redo 2")
+    duel.session.execute("redo 2")
     assert duel.position == 2
 
 
 def test_on_another_branch_the_script_goes_on_after_what_is_shared() -> None:
     duel = playback(DUEL)
     list(duel.play())
-    duel.session.say("undo 2")
-    duel.session.say("drop Prepare p1>a3")
+    duel.session.execute("undo 2")
+    duel.session.execute("drop Prepare p1>a3")
     assert duel.position == 0
 
 
@@ -69,7 +69,7 @@ def test_a_step_of_the_script_of_which_a_part_was_undone_is_done_to_its_end() ->
     duel = playback(DUEL)
     duel.next()
     end = duel.session.state
-    duel.session.say("undo")
+    duel.session.execute("undo")
     assert (duel.position, duel.diverged_after) == (0, None)
     assert all(e.ok for e in duel.next().expectations)
     assert (duel.position, duel.session.state) == (1, end)
@@ -79,14 +79,14 @@ def test_where_the_script_was_left_is_known_also_after_it_went_on() -> None:
     duel = playback(DUEL)
     duel.next()
     assert (duel.diverged_after, duel.position) == (None, 1)
-    duel.session.say("drop Promise a1>p1")
+    duel.session.execute("drop Promise a1>p1")
     assert (duel.diverged_after, duel.position) == (4, 1)
     duel.next()
     assert (duel.diverged_after, duel.position) == (4, 2)
-    duel.session.say("goto 4")
+    duel.session.execute("goto 4")
     assert (duel.diverged_after, duel.position) == (None, 1)
-    duel.session.say("goto 2")
-    duel.session.say("drop Prepare p1>a2")
+    duel.session.execute("goto 2")
+    duel.session.execute("drop Prepare p1>a2")
     assert (duel.diverged_after, duel.position) == (0, 0)
 
 

@@ -142,7 +142,7 @@ def test_a_snapshot_reaches_a_process_that_has_not_loaded_the_protocol(tmp_path)
 def test_the_screen_and_the_page_show_the_groups(cli, tmp_path):
     path = write(tmp_path, CLUSTER, MODELS[1])
     session = Session(load(path))
-    session.say("crash b2")
+    session.execute("crash b2")
     assert "crashes Broker 1/1, Controller 0/0" in describe_assumptions(session.world)
     page = " ".join(cli("explain", path).out.split())
     assert "Controller never fails. Down at a time: at most 1 of Broker" in page

@@ -159,11 +159,11 @@ def test_play_gives_a_saved_counterexample_its_cause_and_its_numbers(cli) -> Non
 
 def test_a_stall_without_a_proof_is_unknown_unless_play_finds_the_goal_stuck() -> None:
     session = Session(load("two_phase_commit"), {"participants": 2})
-    session.say("ask c Begin")
+    session.execute("ask c Begin")
     goal = session.protocol.property("decided")
     stall = Finding("no_progress", goal, "", Blame(True), 0, True, session, wait="it is missed")
     assert stall.headline().startswith(f"{MARK}Unknown whether decided is ever reached: ")
-    session.say("crash c")
+    session.execute("crash c")
     assert "blocked until c recovers" in replace(stall, wait="still").headline()
 
 

@@ -213,7 +213,7 @@ def walk_within_rules(task: Task, seed: int) -> Session:
         with suppress(BadInput):
             moves = list_moves(session)
             ordinary = [move for move in moves if move.startswith(("deliver", "tick", "choose"))]
-            session.say(chance.choice(chance.choice([ordinary, moves])))
+            session.execute(chance.choice(chance.choice([ordinary, moves])))
         if task.grade_session(session).breaks_rule:
             session.history.go(before)
     return session

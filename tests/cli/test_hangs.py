@@ -110,7 +110,7 @@ def write(source, *replacements):
 def explain_after(*commands):
     session = Session(load("mine.py"))
     for command in commands:
-        session.say(command)
+        session.execute(command)
     return explain(session)
 
 

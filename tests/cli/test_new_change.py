@@ -33,7 +33,7 @@ def record_run(session: Session) -> tuple[list[str], list[str], dict[str, Any]]:
     inputs = [*workload(session)]
     for line in (*inputs, "run fifo 12", f"crash {pid}", f"recover {pid}", "run fifo 30"):
         try:
-            session.say(line)
+            session.execute(line)
         except BadInput as refusal:
             inputs.append(refusal.sentence)
     nodes = [repr(sorted(vars(node))) + repr(node) for node in session.world.nodes.values()]

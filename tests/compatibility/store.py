@@ -69,7 +69,7 @@ def store_run(name, host):
     opens, until, lines = SESSIONS[name]
     opened = OpenSession.open(opens, until)
     for line in lines:
-        opened.session.say(line)
+        opened.session.execute(line)
     opened.begin_save(f"{name}.toml").finish()
     opened.journal.store()
     opened.close()
@@ -90,7 +90,7 @@ def store_solution():
     """Solve an included challenge, and keep its journal."""
     opened = OpenSession.open("one_forged_yes", 1)
     for line in SOLUTION:
-        opened.session.say(line)
+        opened.session.execute(line)
     opened.journal.mark_solved()
     opened.close()
     shutil.copyfile(opened.journal.path, "solution.journal")

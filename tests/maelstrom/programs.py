@@ -43,7 +43,7 @@ def opened(program: str | Path, workload: str = "echo", *lines: str, **setup: An
     """Open an example, or a program with an absolute path, and execute commands."""
     session = Session(load(f"node:{workload}:{EXAMPLES / program}"), setup)
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 

@@ -36,7 +36,7 @@ def test_a_scenario_and_a_journal_replay_the_arguments(cli: Cli) -> None:
     session = Session(load(name), {"nodes": 1})
     journal = Journal.begin(session, None)
     for line in ("ask c0 echo echo=1", "finish"):
-        session.say(line)
+        session.execute(line)
     journal.close()
     resumed = resume(journal.path).session
     assert (resumed.state.step, violations(resumed)) == (session.state.step, {})

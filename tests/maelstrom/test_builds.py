@@ -173,6 +173,6 @@ def test_go_that_needs_files_or_the_network_starts_in_real_time_or_is_told_to(
         opened(project, nodes=1)  # the error of the real system, after the move to real time
     later = (GO_NODE % (imports, "")).replace("Scan() {}", f"Scan() {{ {failing} }}")
     session = opened(write_project({"main.go": later}), nodes=1)
-    session.say("ask c0 Echo echo=a")
-    session.say("deliver *")
+    session.execute("ask c0 Echo echo=a")
+    session.execute("deliver *")
     assert re.search("does not cover .*; try --set real_time=true", str(violations(session)))

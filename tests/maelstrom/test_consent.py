@@ -123,7 +123,7 @@ def test_a_journal_and_a_menu_preview_start_nothing() -> None:
     with consent.set_policy():
         session = opened(Path("node.py").resolve(), nodes=1)
         journal = Journal.begin(session, None)
-        session.say("ask c0 echo echo=1")
+        session.execute("ask c0 echo echo=1")
         journal.close()
     STARTED.unlink()
     with pytest.raises(BadInput, match="refusing to start"):

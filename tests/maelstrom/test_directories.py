@@ -36,16 +36,16 @@ BOTH_TIMES = pytest.mark.parametrize("real_time", [False, True])
 def append(session: Session, text: str, node: int = 0) -> str:
     """Have a node append to its log, and return its answer."""
     earlier = session.world.nodes[f"n{node}"].answer
-    session.say(f"ask c{node} echo echo={text}")
-    session.say(f"deliver echo c{node}>n{node}")
+    session.execute(f"ask c{node} echo echo={text}")
+    session.execute(f"deliver echo c{node}>n{node}")
     while (state := session.world.nodes[f"n{node}"]).answer is earlier:  # a busy machine
-        session.say(f"fire n{node} Wake")
+        session.execute(f"fire n{node} Wake")
     return body_of(state.answer)["echo"]
 
 
 def restart(session: Session, how: str = "") -> None:
-    session.say("crash n0")
-    session.say(f"recover n0 {how}")
+    session.execute("crash n0")
+    session.execute(f"recover n0 {how}")
 
 
 @BOTH_TIMES
@@ -78,9 +78,9 @@ def test_a_branch_finds_the_files_of_its_own_past() -> None:
         append(session, first)
         restart(session)
         assert append(session, "x") == f"{first}x"
-        session.say("undo 2")
+        session.execute("undo 2")
         assert append(session, "y") == f"{first}y"
-        session.say("undo 6")
+        session.execute("undo 6")
 
 
 def test_a_copy_of_a_world_replays_the_earlier_lives() -> None:
@@ -96,10 +96,10 @@ def test_a_copy_of_a_world_replays_the_earlier_lives() -> None:
 @BOTH_TIMES
 def test_a_node_that_has_exited_keeps_its_files(real_time: bool) -> None:
     session = opened(echo_program(KEEPS_A_LOG), nodes=1, crashes=True, real_time=real_time)
-    session.say("ask c0 echo echo=exit")
-    session.say("deliver *")
+    session.execute("ask c0 echo echo=exit")
+    session.execute("deliver *")
     while not violations(session):
-        session.say("fire n0 Wake")
+        session.execute("fire n0 Wake")
     restart(session)
     assert append(session, "a") == "exita"
 

@@ -20,8 +20,8 @@ def finished(part, keys, nodes=1):
     session = opened(echo_program(LOG.format(part=part)), "kafka", nodes=nodes)
     for msg, key in enumerate(keys):
         for line in (f'ask c0 Send key="{key}" msg={msg}', "deliver send *", "deliver send_ok *"):
-            session.say(line)
-    session.say("finish")
+            session.execute(line)
+    session.execute("finish")
     return violations(session)
 
 

@@ -78,11 +78,11 @@ def program(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_only_a_call_that_would_get_a_wrong_result_stops_the_node(program: Path) -> None:
     session = opened(program, nodes=1)
     for name in STOPPED | COVERED:
-        session.say(f"ask c0 echo echo={name}")
-        session.say("deliver *")
+        session.execute(f"ask c0 echo echo={name}")
+        session.execute("deliver *")
         assert ("try --set real_time=true" in str(violations(session))) == (name in STOPPED), name
         assert name in STOPPED or not violations(session)
-        session.say("undo 2")
+        session.execute("undo 2")
 
 
 def test_a_file_of_the_previous_life_is_not_reported_as_missing(program: Path) -> None:
@@ -90,8 +90,8 @@ def test_a_file_of_the_previous_life_is_not_reported_as_missing(program: Path) -
     program.write_text(source)
     session = opened(program, nodes=1, crashes=True)
     assert not violations(session)
-    session.say("crash n0")
-    session.say("recover n0")
+    session.execute("crash n0")
+    session.execute("recover n0")
     assert "does not cover files" in violations(session)["well_behaved"]
 
 

@@ -96,7 +96,7 @@ def test_each_envelope_has_an_id_that_no_other_has_and_that_a_replay_repeats() -
     ids = [request.reply.result for request in session.state.requests]
     assert len(set(ids)) == 4 and all(type(each) is int for each in ids)
     for line in ("goto 8", "goto 6", "ask c0 echo echo=2", "run fifo 2"):
-        session.say(line)
+        session.execute(line)
     assert session.state.requests[-1].reply.result == ids[2]
 
 

@@ -45,10 +45,10 @@ def test_misbehaviour_is_a_violation_that_can_be_undone(
         patch.setattr(LIMITS, "cpu_seconds", 0.2 if "computed" in sentence else 60)
         patch.setattr(LIMITS, "blocked_seconds", 0.3 if sentence.startswith(("bl", "cl")) else 60)
         for line in ASK:
-            session.say(line)
+            session.execute(line)
     assert violations(session)["well_behaved"].startswith(f"n0 {sentence}")
     for line in ("undo 2", "ask c0 echo echo=good", "finish"):
-        session.say(line)
+        session.execute(line)
     assert violations(session) == {}
 
 
@@ -71,7 +71,7 @@ def test_a_program_that_cannot_start_is_explained(source: str, sentence: str) ->
 
 def test_a_line_longer_than_a_pipe_arrives() -> None:
     session = opened(echo_program(), "echo", f"ask c0 echo echo={'x' * 300_000}", nodes=1)
-    session.say("run fifo 2")
+    session.execute("run fifo 2")
     assert len(session.state.requests[-1].reply.result) == 300_000
 
 
@@ -92,17 +92,17 @@ def test_a_replay_that_differs_refuses_the_step_and_keeps_the_past() -> None:
     with pytest.raises(
         BadInput, match=r'not deterministic.*input 2 \(echo\).*"echo": 3.*"echo": 1'
     ):
-        session.say("deliver echo c0>n0")
+        session.execute("deliver echo c0>n0")
     assert session.world == world
-    session.say("goto b1")
+    session.execute("goto b1")
 
 
 def test_an_edit_during_a_session_is_not_blamed_on_nondeterminism() -> None:
     session = opened(echo_program(), "echo", *ASK, "undo 2", nodes=1)
     Path("node.py").write_text("")
-    session.say("ask c0 echo echo=other")
+    session.execute("ask c0 echo echo=other")
     with pytest.raises(BadInput, match="has been edited since it was opened"):
-        session.say("deliver *")
+        session.execute("deliver *")
 
 
 def test_no_process_or_directory_outlives_a_killed_playground() -> None:

@@ -166,11 +166,11 @@ def test_any_other_executable_runs_in_real_time_and_only_forward() -> None:
     assert pane_of(session.world.nodes["n0"]).status == "real time, forward only"
     end = session.state.step
     for line in ("goto 3", "ask c0 echo echo=2"):
-        session.say(line)
+        session.execute(line)
     with pytest.raises(BadInput, match="runs in real time, so n0 cannot branch off"):
-        session.say("deliver echo c0>n0 echo=2")
+        session.execute("deliver echo c0>n0 echo=2")
     for line in (f"goto b1.{end}", "ask c0 echo echo=3", "finish"):
-        session.say(line)
+        session.execute(line)
     assert session.state.requests[-2].reply.result == 3
 
 

@@ -59,5 +59,5 @@ def test_a_run_of_shims_2_keeps_the_old_versions_that_its_lww_kv_offered():
     deliveries = [f"deliver write * value={value}" for value in range(3)]
     lines = "ask c0 echo echo=a", "deliver echo *", *deliveries, "deliver read *"
     session = opened(program, "echo", *lines, nodes=1, shims=2)
-    session.say("choose lww-kv Answer stale=3")
+    session.execute("choose lww-kv Answer stale=3")
     assert "error" in {type(each.message).__name__ for each in session.world.network}

@@ -26,12 +26,12 @@ def in_flight(session: Session) -> list[str]:
 
 def test_messages_can_be_selected_edited_and_forged_by_type_and_field() -> None:
     session = opened("broadcast.py", "broadcast", *BROADCAST, "edit m3 message=8")
-    session.say("deliver gossip * message=8")
-    session.say("forge gossip n2>n1 message=9")
-    session.say("deliver gossip n2>n1")
+    session.execute("deliver gossip * message=8")
+    session.execute("forge gossip n2>n1 message=9")
+    session.execute("deliver gossip n2>n1")
     assert pane(session, "n1")["log"] == "has [8, 9]"
     with pytest.raises(BadInput, match="no gosip n0>n2 is in flight; there are m2 broadcast_ok"):
-        session.say("deliver gosip n0>n2")
+        session.execute("deliver gosip n0>n2")
 
 
 def test_the_pane_follows_undo_which_starts_no_process() -> None:
@@ -43,11 +43,11 @@ def test_the_pane_follows_undo_which_starts_no_process() -> None:
         "deadline": "2.003 s",
         "answer": "broadcast_ok re #1",
     }
-    session.say("undo")
+    session.execute("undo")
     assert (pane(session, "n0")["log"], pane(session, "n0")["deadline"]) == ("has [7]", "1.003 s")
-    session.say("undo")
+    session.execute("undo")
     assert "sends gossip" in " ".join(preview(session, session.state.flight("m1")).effects)
-    session.say("redo 2")
+    session.execute("redo 2")
     assert "deliver it and undo" in preview(session, session.state.flight("m3")).effects[-1]
     session.verdicts()
     assert (pane(session, "n0"), counts(session)) == (before, after)
@@ -56,7 +56,7 @@ def test_the_pane_follows_undo_which_starts_no_process() -> None:
 def test_a_branch_replays_the_history_in_one_new_process() -> None:
     session = opened("broadcast.py", "broadcast", *BROADCAST, "undo 2", nodes=1)
     for line in ("ask c0 broadcast message=8", "deliver *"):
-        session.say(line)
+        session.execute(line)
     assert pane(session, "n0")["log"] == "has [8]"
     assert counts(session) == {"starts": 2, "replayed": 2, "inputs": 4}
     assert pickle.loads(pickle.dumps(session.world)) == session.world
@@ -87,9 +87,9 @@ def test_the_user_chooses_a_stale_answer() -> None:
     session = opened("counter_stale_read.py", "g-counter", *lines, nodes=2)
     for stale, value in ((1, 0), (0, 2)):
         for line in (f"choose seq-kv Answer stale={stale}", "run fifo 2"):
-            session.say(line)
+            session.execute(line)
         assert session.state.requests[-1].reply.result == value
-        session.say("undo 3")
+        session.execute("undo 3")
 
 
 def test_requests_wait_for_an_init_that_uses_a_service() -> None:
@@ -107,7 +107,7 @@ def test_requests_wait_for_an_init_that_uses_a_service() -> None:
     )
     session = opened(program, "echo", "ask c0 echo echo=1", "deliver echo c0>n0", nodes=1)
     assert in_flight(session) == ["ts(1) n0>lin-tso"]
-    session.say("run fifo 2")
+    session.execute("run fifo 2")
     assert in_flight(session) == ["echo_ok(1, 1) n0>c0"]
 
 
@@ -118,7 +118,7 @@ def test_a_forwarded_request_keeps_its_claimed_sender() -> None:
             continue
     """)
     session = opened(program, "echo", "ask c0 echo echo=1", "deliver *", nodes=2)
-    session.say("deliver echo n0>n1 claimed_src=c0")
+    session.execute("deliver echo n0>n1 claimed_src=c0")
     assert in_flight(session) == ["echo_ok(1, 1) n1>c0"]
 
 

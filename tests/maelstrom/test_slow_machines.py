@@ -67,7 +67,7 @@ def test_silence_only_counts_if_the_node_could_run(cli: Cli, action: str, status
 def test_finish_gives_up_on_a_node_that_is_stopped() -> None:
     session = opened(wrap(echo_program(STOPS)), nodes=1)
     with pytest.raises(BadInput, match="this machine kept the nodes from running"):
-        session.say("finish")
+        session.execute("finish")
 
 
 @pytest.mark.slow

@@ -15,9 +15,9 @@ REQUEST = "ask c0 echo echo=1", "deliver echo c0>n0"
 def test_a_service_joins_at_its_first_message_and_leaves_on_undo() -> None:
     session = opened(echo_program(ASKS_FOR_A_TIMESTAMP), "echo", *REQUEST, nodes=1)
     assert session.world.rules.pids == ("n0", "c0", "lin-tso")
-    session.say("deliver ts n0>lin-tso")
+    session.execute("deliver ts n0>lin-tso")
     assert session.world.nodes["lin-tso"].next_ts == 1 and violations(session) == {}
-    session.say("undo 2")
+    session.execute("undo 2")
     assert session.world.rules.pids == ("n0", "c0")
 
 

@@ -108,7 +108,7 @@ def test_a_step_in_which_a_node_also_sends_to_itself_does_not_send_nothing():
     program = echo_program("if body['type'] == 'echo': send(me, type='note')")
     session = opened(program, "echo", "ask c0 echo echo=1", nodes=1)
     before = session.world.nodes["n0"]
-    session.say("deliver m1")
+    session.execute("deliver m1")
     assert session.world.nodes["n0"].past.length == before.past.length + 2
     assert session.world.nodes["n0"].__note__(before) == ""
 

@@ -155,7 +155,7 @@ def test_a_loop_that_polls_stdin_without_sleeping_rests(impatient: None) -> None
 
 def test_an_endless_loop_without_other_threads_is_no_wait(impatient: None) -> None:
     session = opened(echo_program("while True: pass"), "echo", "ask c0 echo echo=1", nodes=1)
-    session.say("deliver *")
+    session.execute("deliver *")
     assert "endless loop" in violations(session)["well_behaved"]
     assert session.protocol.module.program.uncovered_wait == ""
 

@@ -57,7 +57,7 @@ def test_a_sender_without_such_a_message_fails_the_whole_command():
     session = played("paxos", *PROMISED, "drop Promise a3>p1")
     before = session.world
     with pytest.raises(BadInput, match="no Promise a3>p1 is in flight"):
-        session.say("deliver Promise a1,a3>p1")
+        session.execute("deliver Promise a1,a3>p1")
     assert session.world == before
 
 
@@ -66,7 +66,7 @@ def test_a_node_whose_name_ends_in_a_hyphen_is_still_a_sender(tmp_path):
     (tmp_path / "minus.py").write_text(source.replace('pids("c", clients)', '["c-"]'))
     session = Session(load(str(tmp_path / "minus.py")))
     for line in ("ask c- Submit text=a", "cut c->s", "heal c-->s", "deliver Request c->s"):
-        session.say(line)
+        session.execute(line)
     assert script_lines(session)[-1] == 'deliver Request "c-">s'
 
 

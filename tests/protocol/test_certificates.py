@@ -27,10 +27,10 @@ def test_a_handler_may_store_and_forward_its_senders_signature() -> None:
 )
 def test_an_unsigned_or_mistyped_certificate_is_refused(votes: str, why: str) -> None:
     run = played(NOTARY, "ask n Certify text=hello", "deliver Request n>w1", "deliver Vote w1>n")
-    run.say("corrupt n")
-    run.say(f"forge Certificate n>w3 votes={{Signed(Vote({HELLO}), w1)}}")
+    run.execute("corrupt n")
+    run.execute(f"forge Certificate n>w3 votes={{Signed(Vote({HELLO}), w1)}}")
     with pytest.raises(BadInput, match=why):
-        run.say(f"forge Certificate n>w3 votes={votes}")
+        run.execute(f"forge Certificate n>w3 votes={votes}")
 
 
 class Ping(Message):

@@ -43,7 +43,7 @@ def tossing(*lines: str) -> Session:
     """A run in which p2 has to toss a coin, and a message waits for it."""
     run = played(BEN_OR, *DIFFERENT, "deliver Proposal p1>p2", "forge Report p1>p2 r=1 x=1")
     for line in lines:
-        run.say(line)
+        run.execute(line)
     return run
 
 
@@ -52,7 +52,7 @@ def test_a_pending_choice_blocks_other_events() -> None:
     assert run.world.choosing == {"p2"}
     for line in ("deliver Report p1>p2", "ask p2 Propose x=0"):
         with pytest.raises(BadInput, match="p2 has to choose first: Coin 0 or Coin 1"):
-            run.say(line)
+            run.execute(line)
 
 
 def test_choosing_an_option_removes_the_others() -> None:
@@ -114,7 +114,7 @@ def test_a_search_tries_every_side_and_spends_no_timers(faults: Faults) -> None:
 def test_a_coin_can_still_decide_otherwise() -> None:
     run = played(BEN_OR, *DIFFERENT, "deliver Proposal *", "choose p2 Coin side=1")
     assert valence(compute_valence(run)) == "bivalent 0|1"
-    run.say("choose p1 Coin side=1")
+    run.execute("choose p1 Coin side=1")
     assert valence(compute_valence(run)) == "1-valent"
 
 
@@ -132,7 +132,7 @@ def test_a_search_finds_the_tosses_that_lead_to_a_goal() -> None:
 def test_coins_do_not_cause_a_livelock() -> None:
     assert find_livelock(started(100), FILE.property("decided"), Bounds(), walks=10) is None
     unlucky = played(BEN_OR, *DIFFERENT, "deliver Proposal *", "choose p1 Coin side=1")
-    unlucky.say("choose p2 Coin side=0")
+    unlucky.execute("choose p2 Coin side=0")
     assert unlucky.verdicts()["decided"] == "open"
 
 

@@ -48,9 +48,9 @@ def test_a_session_checks_the_property_after_every_step() -> None:
     run = played(PLACE, "ask b1 Send to=b2 amount=3")
     assert run.state.broken == ()
     for line in ("drop m1", "duplicate m1", "edit m1 amount=4"):
-        run.say(line)
+        run.execute(line)
         assert [b.property for b in run.state.broken] == ["conserved"]
-        run.say("undo")
+        run.execute("undo")
     run.run(FairSchedule(), 10)
     assert run.state.broken == ()
 

@@ -50,16 +50,16 @@ def test_every_offered_command_can_be_executed(names: tuple[str, ...]) -> None:
     offered = [line for line, _ in possible_commands(run) if line.split()[0] not in SEARCHES]
     assert offered
     for line in [*offered, *begun]:
-        run.say(line)
-        run.say(f"goto {here}")
+        run.execute(line)
+        run.execute(f"goto {here}")
 
 
 @named
 def test_a_saved_run_plays_again(names: tuple[str, ...], tmp_path: Path) -> None:
     run = greeted(names)
-    run.say(f"recover {name_text(names[-1])}")
-    run.say("heal")
-    run.say("finish")
+    run.execute(f"recover {name_text(names[-1])}")
+    run.execute("heal")
+    run.execute("finish")
     saved = as_scenario(run, "Saved")
     for pid, node in run.world.nodes.items():  # as a counterexample may expect
         saved.end |= expect_values(run, pid, (each[:2] for each in variables(node)))
@@ -75,7 +75,7 @@ def test_a_saved_run_plays_again(names: tuple[str, ...], tmp_path: Path) -> None
 @named
 def test_other_tools_can_read_the_names(names: tuple[str, ...]) -> None:
     run = greeted(names)
-    run.say("step")
+    run.execute("step")
     drawn = as_mermaid(run, "Names")
     known = re.findall(r"^    participant (\w+)", drawn, re.MULTILINE)
     assert len({*known}) == len(names) and "end" not in known

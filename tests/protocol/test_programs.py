@@ -31,9 +31,9 @@ PROGRAM = "ask c1 Write value=A then Read"
 def test_the_next_input_comes_after_the_answer() -> None:
     run = played(PLACE, PROGRAM, "deliver Put *")
     assert run.world.programs["c1"].busy
-    run.say("deliver Done *")
+    run.execute("deliver Done *")
     assert not run.world.programs["c1"].busy
-    run.say("step")
+    run.execute("step")
     assert script_lines(run)[-1] == "ask c1 Read" and run.world.programs == {}
 
 
@@ -114,5 +114,5 @@ def test_an_input_without_a_reply_does_not_stop_a_program() -> None:
 def test_an_oracle_report_does_not_stop_a_program() -> None:
     program = "ask p1 Submit command=A then Submit command=B"
     run = played("multi_paxos", "leader p1 p1", program, setup={"n": 1})
-    run.say("suspect p1 p1")
+    run.execute("suspect p1 p1")
     assert not run.world.programs["p1"].busy

@@ -78,21 +78,21 @@ def test_a_layer_starts_on_its_first_request_or_message() -> None:
 
 def test_a_handler_receives_the_key_of_the_instance() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a", "ask p2 Append slot=1 value=b")
-    session.say("run fifo 100")
+    session.execute("run fifo 100")
     assert values(session, "p3")["log"] == {3: "a", 1: "b"}
 
 
 def test_a_factory_that_returns_none_creates_no_layer() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a")
     with pytest.raises(BadInput, match=r"Replica has no layer slots\.10"):
-        session.say("ask p1 Append slot=10 value=a")
+        session.execute("ask p1 Append slot=10 value=a")
 
 
 def test_a_crash_keeps_the_disk_of_each_instance() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a", "deliver Read p1>p2")
     before = values(session, "p2")["slots.3.read_ballot"]
     for line in ("crash p2", "recover p2"):
-        session.say(line)
+        session.execute(line)
     assert values(session, "p2")["slots.3.read_ballot"] == before
 
 
@@ -156,8 +156,8 @@ def test_events_of_two_layers_may_have_the_same_name(tmp_path: Path) -> None:
     (tmp_path / "upper.py").write_text(UPPER)
     run = played(str(tmp_path / "upper.py"), "fire p low.Retry", "fire p Retry")
     assert (values(run, "p")["fired"], values(run, "p")["low.fired"]) == (1, 1)
-    run.say("deliver Hello p>q n=1")
-    run.say("deliver Hello p>q")
+    run.execute("deliver Hello p>q n=1")
+    run.execute("deliver Hello p>q")
     assert (values(run, "q")["fired"], values(run, "q")["low.fired"]) == (7, 1)
 
 
@@ -225,7 +225,7 @@ def test_the_timers_of_a_discarded_layer_are_ignored() -> None:
 )
 def test_a_search_takes_the_same_steps_as_the_core(name: str, asked: str, faults: Faults) -> None:
     moment = session(name, {"n": 2} if name == SLOTS else {})
-    moment.say(f"ask p1 {asked}")
+    moment.execute(f"ask p1 {asked}")
     rules = replace(moment.world.rules, observed=())
     world = replace(moment.world, rules=rules, ghosts=())
     found, plain = run(world, (), faults, exact=True), explore(world, (), faults)

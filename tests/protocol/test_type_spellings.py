@@ -210,7 +210,7 @@ def attempt(action: Callable[..., Any], *arguments: Any) -> Any:
 
 
 def execute(run: Session, line: str) -> None:
-    run.say(line)
+    run.execute(line)
 
 
 def evaluate(run: Session, condition: str) -> bool:

@@ -17,7 +17,7 @@ def play_planted(name: str, wrong: type[Role], script: str, **setup: Any) -> Ses
     vars(protocol)["bugs"] = {"planted": Bug("planted", wrong, (), "", "")}
     run = Session(protocol, {**setup, "bug": "planted"})
     for line in filter(None, script.split("; ")):
-        run.say(line)
+        run.execute(line)
     return run
 
 

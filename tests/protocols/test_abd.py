@@ -140,7 +140,7 @@ def stormy(name: str, setup: dict[str, Any], seed: int, rounds: int = 12) -> Ses
         run.history.do(Ask(pid, asked))
         run.run(RandomSchedule(seed + i, odds), random.randrange(40))
         for down in sorted(run.world.down):
-            run.say(f"recover {down}")
+            run.execute(f"recover {down}")
     return run
 
 
@@ -150,7 +150,7 @@ def stormy(name: str, setup: dict[str, Any], seed: int, rounds: int = 12) -> Ses
 def test_no_storm_breaks_what_is_promised(name: str, setup: dict[str, Any], seed: int) -> None:
     run = stormy(name, setup, seed)
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
-    run.say("finish")
+    run.execute("finish")
     assert run.verdicts()["answered"] == "reached"
 
 
@@ -166,10 +166,10 @@ def test_one_reader_that_remembers_reads_an_atomic_register(seed: int) -> None:
 def test_replaying_all_messages_of_a_run_changes_no_answer(name: str) -> None:
     run = played(name, W, "finish", R1, "finish", "ask w1 Write value=B", "finish")
     for number in range(1, run.state.numbers + 1):
-        run.say(f"replay m{number}")
-    run.say("finish")
-    run.say("ask r1 Read")
-    run.say("finish")
+        run.execute(f"replay m{number}")
+    run.execute("finish")
+    run.execute("ask r1 Read")
+    run.execute("finish")
     assert str(run.state.told["r1"].output) == "Returned(B)"
     assert run.state.broken == ()
 
@@ -276,7 +276,7 @@ def test_without_its_bug_the_same_run_breaks_nothing(name: str, bug: str) -> Non
     run = session(name)
     for line in BREAKING[name, bug]:
         with suppress(BadInput):  # what the bug alone would have sent is not in flight
-            run.say(line)
+            run.execute(line)
     assert bugs(run.state, run.properties) == []
 
 
@@ -292,17 +292,17 @@ def test_a_write_that_is_known_already_is_acknowledged_again() -> None:
 
 def test_a_client_that_is_asked_for_more_gives_up_what_it_has_begun() -> None:
     run = played(REGULAR, "ask w1 Write value=A", "deliver W w1>S1", "ask w1 Write value=B")
-    run.say("drop W w1>* v=A")
-    run.say("deliver WACK *>w1")
+    run.execute("drop W w1>* v=A")
+    run.execute("deliver WACK *>w1")
     assert vars(run.world.nodes["w1"])["acks"] == frozenset()
-    run.say("finish")
+    run.execute("finish")
     assert str(run.state.told["w1"].output) == "Written(B)"
 
 
 def test_a_read_that_was_crashed_away_is_not_answered() -> None:
     run = played(REGULAR, "ask r1 Read", "deliver R r1>*", "crash r1", "recover r1", "ask r1 Read")
-    run.say("drop R r1>*")
-    run.say("deliver RVAL *>r1")
+    run.execute("drop R r1>*")
+    run.execute("deliver RVAL *>r1")
     assert run.verdicts()["answered"] == "open" and "r1" not in run.state.told
 
 
@@ -328,8 +328,8 @@ def test_what_answered_an_older_read_is_no_answer_to_this_one(name: str) -> None
     lines = ("ask r1 Read", "deliver * r1>S2", "deliver * S2>r1", "ask w1 Write value=A")
     for line in (*lines, *write, *write, *again):
         with suppress(BadInput):  # not each of them writes in two phases
-            run.say(line)
-    run.say("deliver * S1>r1")
+            run.execute(line)
+    run.execute("deliver * S1>r1")
     assert {*vars(run.world.nodes["r1"])["answers"]} == {"S1"}
 
 

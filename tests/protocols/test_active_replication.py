@@ -41,12 +41,12 @@ def test_a_replica_that_crashes_is_replaced(seed: int, steps: int, effects: int)
     chance = RandomSchedule(seed, Odds(duplicate=0.1))
     run = played(NAME, "ask p1 Call f=push value=A", "ask p2 Call f=push value=B")
     run.run(chance, steps)
-    run.say(f"crash p1 after={effects}")
+    run.execute(f"crash p1 after={effects}")
     run.run(chance, steps)
     if "p1" not in run.world.down:
-        run.say("crash p1")
+        run.execute("crash p1")
     for line in ("ask p2 NewView members=(p2, p3)", "finish", "ask p3 Call f=pop", "finish"):
-        run.say(line)
+        run.execute(line)
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert run.verdicts()["answered"] == "reached"
 

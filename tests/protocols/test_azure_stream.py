@@ -56,8 +56,8 @@ def assert_correct(run):
 def test_an_append_takes_six_messages_and_a_read_two_and_neither_involves_the_manager(n):
     run = played(NAME, "crash sm", *APPEND_A, setup={"n": n})
     assert (cost(run.state)["total"], cost(run.state)["delays"]) == (6, 4)
-    run.say("ask c1 Read")
-    run.say("run fifo 2")
+    run.execute("ask c1 Read")
+    run.execute("run fifo 2")
     assert cost(run.state)["total"] == 8 and not run.state.flights
     assert run.state.told["c1"].output.value == "A"
 
@@ -86,7 +86,7 @@ def test_a_secondary_ignores_a_block_that_overtakes_an_earlier_one():
     asks = ["ask c1 Append value=A", "ask c2 Append value=B", "deliver AppendReq *>en1"]
     run = played(NAME, *asks, "deliver m5", setup={"clients": 2})
     assert get_values(run, "en2") == ""
-    run.say(LIVE)
+    run.execute(LIVE)
     assert_correct(run)
 
 
@@ -102,9 +102,9 @@ def test_a_short_replica_waits_while_the_only_node_with_its_blocks_is_down():
     run = played(NAME, *lines)
     assert run.world.nodes["en2"].replicas[1] == Replica((), "frozen")
     assert_correct(run)
-    run.say("recover en1")
+    run.execute("recover en1")
     assert run.verdicts()["caught_up"] != "reached"
-    run.say(LIVE)
+    run.execute(LIVE)
     assert get_values(run, "en2") == "A"
     assert_correct(run)
 
@@ -133,11 +133,11 @@ def test_five_nodes_serve_reads_and_appends_with_two_down(down):
 def test_nothing_is_stuck_after_each_node_has_restarted_and_all_messages_were_lost(steps):
     run = played(NAME, "ask c1 Append value=A then Read", "fire c1 Timeout", f"run fifo {steps}")
     for pid in ("en1", "en2", "en3", "en4"):
-        run.say(f"crash {pid}")
-        run.say(f"recover {pid}")
+        run.execute(f"crash {pid}")
+        run.execute(f"recover {pid}")
     if run.state.flights:
-        run.say("drop * *>*")
-    run.say(LIVE)
+        run.execute("drop * *>*")
+    run.execute(LIVE)
     assert_correct(run)
 
 
@@ -153,8 +153,8 @@ def list_in_flight(run, kind):
 def test_three_lengths_seal_without_a_timeout_and_a_repeated_request_asks_for_none():
     run = played(NAME, *PRIMARY_HAS_A, *ASK_FOR_SEAL, *ASK_FOR_SEAL)
     assert len(list_in_flight(run, "GetLength")) == 3
-    run.say("deliver GetLength sm>*")
-    run.say("deliver Length *>sm")
+    run.execute("deliver GetLength sm>*")
+    run.execute("deliver Length *>sm")
     assert run.world.nodes["sm"].sealed == {1: 0}
 
 
@@ -181,7 +181,7 @@ def test_a_sealed_replica_ignores_a_second_copy():
 def test_a_client_sends_one_request_at_a_time_and_leaves_no_timer():
     run = played(NAME, "ask c1 Append value=A", "ask c1 Append value=B")
     assert len(run.state.flights) == 1
-    run.say("run fifo 12")
+    run.execute("run fifo 12")
     assert get_values(run, "en3") == "AB" and not run.world.timers
 
 

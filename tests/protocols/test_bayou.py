@@ -74,7 +74,7 @@ def test_a_client_that_asks_again_is_booked_once() -> None:
 def test_a_second_booking_of_one_guest_reports_its_own_hour() -> None:
     run = played(NAME)
     for hour in (10, 11, None):
-        run.say("ask s1 Book who=Ann hours=(10, 11)")
+        run.execute("ask s1 Book who=Ann hours=(10, 11)")
         assert run.state.told["s1"].output == Booked("Ann", hour, final=True)
 
 

@@ -103,9 +103,9 @@ def test_finish_tosses_an_open_coin_before_the_oracle_speaks():
     asks = "ask p1 Broadcast m=a", "ask p2 Broadcast m=b"
     run = played("broadcast/to_broadcast", *asks, setup={"consensus": "impossibility/ben_or"})
     while not run.world.choosing:
-        run.say("step")
-    run.say("crash p3")
-    run.say("finish")
+        run.execute("step")
+    run.execute("crash p3")
+    run.execute("finish")
     assert run.verdicts()["validity"] == "reached"
 
 

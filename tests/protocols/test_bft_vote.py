@@ -41,7 +41,7 @@ def test_who_runs_a_program_is_found_by_its_name() -> None:
     run = played(NAME, "corrupt version=B wrong", setup={"versions": 2})
     assert run.world.corrupt == {"p2"}
     with pytest.raises(BadInput, match="unknown version 'D'; choose from A, B"):
-        run.say("corrupt version=D wrong")
+        run.execute("corrupt version=D wrong")
 
 
 def test_there_is_no_negative_number_of_versions() -> None:

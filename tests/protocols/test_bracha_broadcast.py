@@ -70,15 +70,15 @@ def lie(data: st.DataObject, run: Session, liars: list[str]) -> None:
 def test_nothing_that_liars_say_breaks_a_property(data: st.DataObject) -> None:
     n, f = data.draw(st.sampled_from([(4, 1), (5, 1), (7, 2)]))
     run = session(NAME, {"n": n, "f": f})
-    run.say("ask s Broadcast value=X")
+    run.execute("ask s Broadcast value=X")
     liars = data.draw(st.permutations(run.world.rules.pids))[:f]
     for liar in liars:
         known = run.protocol.strategies(type(run.world.nodes[liar]))
-        run.say(f"corrupt {liar} {data.draw(st.sampled_from(['', *known]))}")
+        run.execute(f"corrupt {liar} {data.draw(st.sampled_from(['', *known]))}")
     for _ in range(data.draw(st.integers(0, 12))):
         lie(data, run, liars)
-        run.say(f"seed {data.draw(st.integers(0, 99))} random 6")
-    run.say("finish")
+        run.execute(f"seed {data.draw(st.integers(0, 99))} random 6")
+    run.execute("finish")
     assert (run.outside(), run.state.broken) == ([], ())
     verdicts = run.verdicts()
     assert (verdicts["validity"], verdicts["totality"]) == ("reached", "reached")
@@ -123,9 +123,9 @@ def test_two_majorities_of_five_may_have_only_a_liar_in_common() -> None:
 
 def test_only_the_sender_can_send_and_only_once() -> None:
     run = played(NAME, "corrupt p3", "forge Send p3>p1 value=Y", "deliver Send p3>p1")
-    run.say("ask s Broadcast value=X")
-    run.say("ask s Broadcast value=Y")
-    run.say("finish")
+    run.execute("ask s Broadcast value=X")
+    run.execute("ask s Broadcast value=Y")
+    run.execute("finish")
     assert {node.delivered for node in run.world.correct(Process)} == {"X"}
 
 

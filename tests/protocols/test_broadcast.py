@@ -105,14 +105,14 @@ def test_any_consensus_makes_an_order_that_survives_a_crash(inside: str, seed: i
         setup={"consensus": inside},
     )  # fmt: skip
     if "omega" in inside:
-        run.say("leader * p1")
+        run.execute("leader * p1")
     chance = RandomSchedule(seed, Odds(duplicate=0.1))
     for line in ("crash p3", "ask p1 Broadcast m=c"):
         run.run(chance, 20)
         while run.world.choosing:  # a coin that is in the air falls first
             run.run(chance, 1)
-        run.say(line)
-    run.say("finish")
+        run.execute(line)
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     verdicts = run.verdicts()
     assert (verdicts["uniform_agreement"], verdicts["validity"]) == ("reached", "reached")
@@ -147,15 +147,15 @@ def test_wherever_a_process_crashes_a_new_view_goes_on_in_one_order(
     chance = RandomSchedule(seed, Odds(duplicate=0.1))
     run = played(f"broadcast/{name}", ASK, "ask p2 Broadcast m=b", setup=setup)
     run.run(chance, early)
-    run.say(f"crash p1 after={effects}")
+    run.execute(f"crash p1 after={effects}")
     run.run(chance, late)
     if "p1" not in run.world.down:
-        run.say("crash p1")
-    run.say("ask p3 Broadcast m=c")
-    run.say("ask p2 NewView members=(p2, p3)")
+        run.execute("crash p1")
+    run.execute("ask p3 Broadcast m=c")
+    run.execute("ask p2 NewView members=(p2, p3)")
     run.run(chance, late)
-    run.say("ask p2 Broadcast m=d")
-    run.say("finish")
+    run.execute("ask p2 Broadcast m=d")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     verdicts = run.verdicts()
     assert (verdicts["agreement"], verdicts["validity"]) == ("reached", "reached")
@@ -174,16 +174,16 @@ def test_a_uniform_order_survives_the_crash_of_whoever_leads_to_a_new_view(
     setup = {"n": 4, "uniform": True}
     run = played(f"broadcast/{name}", ASK, "ask p2 Broadcast m=b", setup=setup)
     run.run(chance, early)
-    run.say("crash p1")
-    run.say("ask p2 NewView members=(p2, p3, p4)")
+    run.execute("crash p1")
+    run.execute("ask p2 NewView members=(p2, p3, p4)")
     run.run(chance, late)
-    run.say(f"crash p2 after={effects}")
+    run.execute(f"crash p2 after={effects}")
     run.run(chance, 3)
     if "p2" not in run.world.down:
-        run.say("crash p2")
-    run.say("ask p4 Broadcast m=c")
-    run.say("ask p3 NewView members=(p3, p4)")
-    run.say("finish")
+        run.execute("crash p2")
+    run.execute("ask p4 Broadcast m=c")
+    run.execute("ask p3 NewView members=(p3, p4)")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     verdicts = run.verdicts()
     assert (verdicts["uniform_agreement"], verdicts["validity"]) == ("reached", "reached")
@@ -225,7 +225,7 @@ def test_skeen_delivers_in_the_next_view_what_a_crashed_sender_had_begun():
     lines = "deliver Data p1>p2", "crash p1", "ask p2 NewView members=(p2, p3)", "finish"
     run = played("broadcast/abcast_skeen", "ask p1 Broadcast m=a", *lines)
     while any(e.dst != "p1" for e in run.world.network):
-        run.say("step")
+        run.execute("step")
     assert [item.m for item in run.world.nodes["p3"].log] == ["a"]
 
 

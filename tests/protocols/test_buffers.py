@@ -14,13 +14,13 @@ def queued(discipline: str, *packets: str) -> Session:
     """Packets such as "s1 r1 a" have reached the switch in this order."""
     run = played("substrate/buffers", setup={"discipline": discipline, "senders": 3, "room": 3})
     for src, to, body in map(str.split, packets):
-        run.say(f"ask {src} Transmit to={to} body={body}")
-        run.say(f"deliver Packet {src}>sw")
+        run.execute(f"ask {src} Transmit to={to} body={body}")
+        run.execute(f"deliver Packet {src}>sw")
     return run
 
 
 def arrivals(run: Session) -> str:
-    run.say("finish")
+    run.execute("finish")
     return "".join(e.body for _, e in run.world.told(handed) if isinstance(e, Arrived))
 
 

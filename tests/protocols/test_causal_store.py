@@ -81,7 +81,7 @@ def stormy(seed: int, n: int) -> Session:
         run.run(RandomSchedule(seed + i, odds), random.randrange(20))
         for down in sorted(run.world.down):
             if random.random() < 0.5:
-                run.say(f"recover {down}")
+                run.execute(f"recover {down}")
     return run
 
 
@@ -90,9 +90,9 @@ def stormy(seed: int, n: int) -> Session:
 def test_after_any_storm_all_who_are_up_come_to_the_same(seed: int, n: int) -> None:
     run = stormy(seed, n)
     for down in sorted(run.world.down):
-        run.say(f"recover {down}")
-    run.say("ask p1 Put key=x value=last")
-    run.say("finish")
+        run.execute(f"recover {down}")
+    run.execute("ask p1 Put key=x value=last")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert run.verdicts()["converged"] == "reached"
 
@@ -101,7 +101,7 @@ def test_each_side_of_a_partition_serves_its_clients() -> None:
     run = played(NAME, "cut {p1} | {p2,p3}", WRITE, "ask p2 Put key=x value=B", "ask p3 Get key=x")
     assert run.verdicts()["answered"] == "reached"
     assert run.verdicts()["converged"] == "blocked"
-    run.say("finish")
+    run.execute("finish")
     assert run.verdicts()["converged"] == "reached"
 
 
@@ -123,7 +123,7 @@ def test_a_client_that_has_moved_waits_for_what_it_has_seen() -> None:
                  "hold Update p1>p2", *MOVING[2:], "run fifo 30",
                  setup={"n": 2, "clients": 1})  # fmt: skip
     assert run.verdicts()["answered"] == "open"  # the update is only held
-    run.say("finish")
+    run.execute("finish")
     assert str(run.state.told["c1"].output) == "Returned(A)"
 
 
@@ -193,16 +193,16 @@ def test_a_known_bug_breaks_what_it_says_and_without_it_nothing_breaks(bug: str)
     assert run.outside() == []
     right = session(NAME, {"clients": clients})
     for line in BREAKING[bug][: -clients or None]:  # without it there is no reply yet
-        right.say(line)
+        right.execute(line)
     assert bugs(right.state, right.properties) == []
 
 
 def test_a_client_that_crashed_waits_for_no_answer_to_what_it_had_asked() -> None:
     cut = played("available/causal_store", "ask c1 Put key=x value=A", setup={"clients": 1})
     for line, verdict in (("crash c1", "reached"), ("recover c1", "reached")):
-        cut.say(line)
+        cut.execute(line)
         assert cut.verdicts()["answered"] == verdict
-    cut.say("ask c1 Get key=x")
+    cut.execute("ask c1 Get key=x")
     assert cut.verdicts()["answered"] == "open"
 
 

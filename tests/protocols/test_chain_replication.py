@@ -29,9 +29,9 @@ def test_a_write_takes_effect_once_whenever_two_of_three_servers_crash(first, se
         for gap in (0, 2):
             run = played(NAME, "ask c1 Write value=A", f"run fifo {steps}")
             for line in (f"crash {first}", f"suspect m {first}", *["run fifo 1"] * gap):
-                run.say(line)
+                run.execute(line)
             for line in (f"crash {second}", "finish", "ask c2 Read", "finish"):
-                run.say(line)
+                run.execute(line)
             [last] = (run.world.nodes[s] for s in {"s1", "s2", "s3"} - {first, second})
             assert (len(last.history), last.acked) == (1, 1)
             assert run.state.latest["c2"].output == Returned("A")

@@ -17,9 +17,9 @@ NAME = "substrate/chord"
 
 
 def look_up(run, pid, key):
-    run.say(f"ask {pid} Lookup key={key}")
+    run.execute(f"ask {pid} Lookup key={key}")
     while run.state.flights:
-        run.say("deliver *")
+        run.execute("deliver *")
     return run.state.latest[pid].output
 
 
@@ -44,9 +44,9 @@ def test_stabilizing_costs_3_messages_or_5_with_a_new_successor() -> None:
     def count(*lines):
         before = cost(run.state)["total"]
         for line in lines:
-            run.say(line)
+            run.execute(line)
         while run.state.flights:
-            run.say("deliver *")
+            run.execute("deliver *")
         return cost(run.state)["total"] - before
 
     run = session(NAME)
@@ -57,9 +57,9 @@ def test_stabilizing_costs_3_messages_or_5_with_a_new_successor() -> None:
 def test_fix_fingers_fills_the_table_of_a_new_member() -> None:
     run = played(NAME, "ask n21 Join", "finish")
     for _ in range(6):
-        run.say("fire n21 FixFingers")
+        run.execute("fire n21 FixFingers")
         while run.state.flights:
-            run.say("deliver *")
+            run.execute("deliver *")
     fingers = {22: "n40", 23: "n40", 25: "n40", 29: "n40", 37: "n40", 53: "n0"}
     assert run.world.nodes["n21"].fingers == fingers
 
@@ -74,7 +74,7 @@ def test_a_join_at_a_failed_successor_is_retried() -> None:
 def test_stabilization_never_repairs_a_disordered_ring() -> None:
     playback = Playback(load_scenario(find("chord_disorder")))
     list(playback.play())
-    playback.session.say("finish")
+    playback.session.execute("finish")
     assert playback.session.world.nodes["n0"].successors == ("n40", "n18")
     assert playback.session.verdicts()["ideal"] in ("blocked", "livelock")
 
@@ -122,7 +122,7 @@ def test_stabilizing_towards_a_crashed_node_is_no_livelock_before_the_crash_is_r
 def test_the_fingers_are_a_goal_that_outlasts_the_repair_of_the_ring():
     run = played(NAME, "ask n6 Join", "finish", setup={"ring": (0, 1, 3), "joining": (6,), "m": 3})
     assert (run.verdicts()["ideal"], run.verdicts()["fingers_correct"]) == ("reached", "open")
-    run.say("run live 300")
+    run.execute("run live 300")
     assert run.verdicts()["fingers_correct"] == "reached"
     assert run.world.nodes["n3"].fingers == {4: "n6", 5: "n6", 7: "n0"}
 

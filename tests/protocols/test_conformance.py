@@ -86,7 +86,7 @@ def test_a_negative_size_is_refused_and_a_tiny_one_runs_or_is_refused_at_once(na
             except BadInput:
                 continue
             for line in [*simulate.workload(session), "run fifo 10"]:
-                session.say(line)
+                session.execute(line)
 
 
 # ---- random runs
@@ -135,7 +135,7 @@ def test_byzantine_nodes_within_the_bound_break_no_property(name: str, seeds: ra
         random, session = Random(seed), with_workload(PROTOCOLS[name])
         for pid in random.sample(session.world.rules.pids, MODELS[name].byzantine):
             known = session.protocol.strategies(type(session.world.nodes[pid]))
-            session.say(f"corrupt {pid} {random.choice(['', *known])}")
+            session.execute(f"corrupt {pid} {random.choice(['', *known])}")
         assert_safe_in_a_random_run(session, seed)
 
 
@@ -153,8 +153,8 @@ def test_lost_messages_are_sent_again(name: str) -> None:
         session = with_workload(PROTOCOLS[name])
         session.run(FairSchedule(), steps)
         if session.state.flights:
-            session.say("drop * *>*")
-        session.say("finish")
+            session.execute("drop * *>*")
+        session.execute("finish")
         assert goal_verdicts(session) == {"reached"}, (
             f"{name} misses a goal after messages are lost; resend them on a timer, or remove "
             "'lossy' from model(). Only if the user must ask again, list it in WITHOUT_RETRIES"
@@ -176,7 +176,7 @@ def test_replaying_every_message_of_a_happy_run_breaks_nothing(name: str) -> Non
     before = session.state.broken  # some broadcasts promise no total order
     decisions = last_decisions(session)
     for number in range(1, session.state.numbers + 1):
-        session.say(f"replay m{number}")
+        session.execute(f"replay m{number}")
     while session.state.flights:
         session.history.do(MessageAction("deliver", min(session.state.flights)))
         assert session.state.step < 100 * STEPS, "the replayed messages never die out"

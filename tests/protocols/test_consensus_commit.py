@@ -48,12 +48,12 @@ def test_if_all_crash_after_the_vote_they_still_decide() -> None:
     run = played(NAME, "ask p1 Begin", "deliver PREPARE p1>*")
     for line in ("crash {}", "recover {}"):
         for pid in ("p1", "p2", "p3"):
-            run.say(line.format(pid))
-    run.say("ask p1 Lock tx=T2")
-    run.say("finish")
+            run.execute(line.format(pid))
+    run.execute("ask p1 Lock tx=T2")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
     assert "T2" not in str(run.state.told)
-    run.say("ask p1 Lock tx=T2")
+    run.execute("ask p1 Lock tx=T2")
     assert "T2" in str(run.state.told)
 
 
@@ -62,9 +62,9 @@ def test_a_site_that_missed_everything_learns_of_the_abort(name):
     run = played(f"commit/{name}", "cut {p1,p2} | {p3}", "ask p1 Refuse", "ask p1 Begin")
     while "abort" not in str(run.state.told.get("p2")):
         assert run.state.step < 100
-        run.say("step")
+        run.execute("step")
     for line in ("drop * *>p3", "crash p1", "heal", "finish"):
-        run.say(line)
+        run.execute(line)
     assert (run.verdicts()["decided"], run.outside()) == ("reached", [])
 
 
@@ -72,6 +72,6 @@ def test_a_site_that_missed_everything_learns_of_the_abort(name):
 def test_a_transaction_without_any_vote_needs_another_begin(name: str) -> None:
     run = played(f"commit/{name}", "ask p1 Begin", "crash p1 after=0", "recover p1", "finish")
     assert run.verdicts()["decided"] != "reached"
-    run.say("ask p1 Begin")
-    run.say("finish")
+    run.execute("ask p1 Begin")
+    run.execute("finish")
     assert (run.verdicts()["decided"], run.outside()) == ("reached", [])

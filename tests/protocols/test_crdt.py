@@ -34,7 +34,7 @@ def test_the_value_is_always_what_the_updates_come_to(kind: str, lines: list[str
     run = played(CRDT, setup={"n": 3, "type": kind})
     for line in lines:
         with suppress(BadInput):  # what can't be done at that moment
-            run.say(line)
+            run.execute(line)
     assert "violated" not in run.verdicts().values()
 
 
@@ -42,7 +42,7 @@ def test_the_value_is_always_what_the_updates_come_to(kind: str, lines: list[str
 def test_an_update_costs_no_message_and_gossip_one_for_each_other(n: int) -> None:
     run = played(CRDT, "ask p1 Update verb=add value=A", setup={"n": n})
     assert cost(run.state)["total"] == 0
-    run.say("fire p1 Gossip")
+    run.execute("fire p1 Gossip")
     assert cost(run.state)["total"] == n - 1
 
 

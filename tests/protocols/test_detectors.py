@@ -239,7 +239,7 @@ def test_after_a_storm_who_is_down_is_suspected_and_who_is_up_is_not(name: str, 
     """And the detectors tell what they believe."""
     storm = session(f"detectors/{name}")
     storm.run(RandomSchedule(seed, Odds(duplicate=0.1, crashes=3)), 150)
-    storm.say("finish")
+    storm.execute("finish")
     believed = {(p.pid, q) for p in storm.world.up(Detector) for q in p.suspected}
     assert heard(scenes(storm.history)).suspected == believed
     words = storm.verdicts()
@@ -252,7 +252,7 @@ def test_after_a_storm_who_is_down_is_suspected_and_who_is_up_is_not(name: str, 
 def test_after_a_storm_there_is_one_leader_who_is_up(mode: str, seed: int) -> None:
     storm = session("detectors/omega", {"mode": mode, "n": 4})
     storm.run(RandomSchedule(seed, Odds(duplicate=0.1, crashes=3)), 150)
-    storm.say("finish")
+    storm.execute("finish")
     assert storm.verdicts()["leadership"] == "reached"
     assert storm.state.broken == ()
 
@@ -288,12 +288,12 @@ def test_a_crash_that_is_not_yet_noticed_leaves_a_goal_open(name: str) -> None:
 
 def test_a_timeout_that_was_outgrown_by_a_mistake_starts_anew_after_a_restart() -> None:
     beats = run("eventually_perfect", "deliver * *>*", "advance 12", "fire p1 Check of=p2")
-    beats.say("fire p2 Beat")
-    beats.say("deliver Heartbeat p2>p1")
+    beats.execute("fire p2 Beat")
+    beats.execute("deliver Heartbeat p2>p1")
     assert fields(beats, "p1")["timeouts"] == {"p2": 17}
-    beats.say("crash p2")
-    beats.say("recover p2")
-    beats.say("deliver Heartbeat p2>p1")
+    beats.execute("crash p2")
+    beats.execute("recover p2")
+    beats.execute("deliver Heartbeat p2>p1")
     assert fields(beats, "p1")["timeouts"] == {}
 
 
@@ -306,7 +306,7 @@ def test_that_somebody_is_back_is_told(name: str) -> None:
 def test_who_was_suspected_and_is_back_was_no_mistake() -> None:
     beats = run("eventually_perfect", "deliver * *>*", "crash p2", "advance 12")
     for line in ("fire p1 Check of=p2", "recover p2", "deliver Heartbeat p2>p1 incarnation=1"):
-        beats.say(line)
+        beats.execute(line)
     assert fields(beats, "p1")["timeouts"] == {}
     assert fields(beats, "p1")["suspected"] == frozenset()
 
@@ -316,24 +316,24 @@ def test_a_tuned_timeout_is_the_mean_gap_and_four_times_its_deviation() -> None:
     for late in (4, 0):
         for line in ("advance 10", "fire * Beat", f"advance {late}", "deliver * *>*"):
             if line != "advance 0":
-                beats.say(line)
+                beats.execute(line)
         if late:
-            beats.say(f"clock * offset=-{late}")
+            beats.execute(f"clock * offset=-{late}")
     assert fields(beats, "p1")["gaps"] == {"p2": (14, 6)}
     assert fields(beats, "p1")["last"] == {"p2": (0, 3)}
 
 
 def test_retries_are_beats_missed_in_a_row() -> None:
     beats = run("fixed_timeout", "deliver * *>*", "advance 15", n=2, retries=2)
-    beats.say("fire p1 Check")
+    beats.execute("fire p1 Check")
     assert fields(beats, "p1")["missed"] == {"p2": 1}
-    beats.say("fire p2 Beat")
-    beats.say("deliver Heartbeat p2>p1")
+    beats.execute("fire p2 Beat")
+    beats.execute("deliver Heartbeat p2>p1")
     assert fields(beats, "p1")["missed"] == {}
-    beats.say("advance 15")
-    beats.say("fire p1 Check")
-    beats.say("advance 15")
-    beats.say("fire p1 Check")
+    beats.execute("advance 15")
+    beats.execute("fire p1 Check")
+    beats.execute("advance 15")
+    beats.execute("fire p1 Check")
     assert fields(beats, "p1")["suspected"] == {"p2"}
 
 

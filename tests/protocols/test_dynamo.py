@@ -55,7 +55,7 @@ def test_w_nodes_are_enough_even_if_one_stood_in_for_the_other() -> None:
     early = ["ask w1 Put value=A key=y", "deliver PUT w1>n1", "fire n1 Again"]
     run = played(NAME, "crash n3", *early, setup=setup)
     assert list(run.world.nodes["n1"].hints) == ["n2"]
-    run.say("finish")
+    run.execute("finish")
     assert run.verdicts()["answered"] == "reached" and run.verdicts()["on_w_nodes"] == "holds"
 
 
@@ -95,17 +95,17 @@ def test_who_has_seen_one_key_has_not_seen_the_others() -> None:
         "ask w2 Put value=C key=x",
         "ask r1 Get key=x",
     ):
-        run.say(line)
-        run.say("finish")
+        run.execute(line)
+        run.execute("finish")
     assert str(run.state.told["r1"].output) == "Returned(Siblings((A, C)))"
 
 
 def test_the_answer_to_an_older_question_is_none_to_this_one() -> None:
     run = played(NAME, "ask r1 Get key=x")
     while not any(isinstance(f.envelope.message, Answer) for f in run.state.in_flight()):
-        run.say("step")
-    run.say("ask r1 Get key=y")
-    run.say("deliver RESULT *>r1")
+        run.execute("step")
+    run.execute("ask r1 Get key=y")
+    run.execute("deliver RESULT *>r1")
     assert "r1" not in run.state.told
 
 
@@ -113,8 +113,8 @@ def test_a_retry_reaches_owners_that_crashed_before_they_answered() -> None:
     run = played("available/dynamo", "ask w1 Put value=A key=x", "step", setup={"n": 3})
     for pid in ("n2", "n3"):
         for line in (f"deliver Replicate n1>{pid}", f"crash {pid} after=1", f"recover {pid}"):
-            run.say(line)
-    run.say("finish")
+            run.execute(line)
+    run.execute("finish")
     assert (run.outside(), run.verdicts()["answered"]) == ([], "reached")
 
 
@@ -124,8 +124,8 @@ def test_a_retry_reaches_owners_that_crashed_before_they_answered() -> None:
 )
 def test_clients_fail_over_to_any_coordinator_that_replies(faults: list[str]) -> None:
     run = played(NAME, *faults, "ask w1 Put value=A key=x", "run live 200")
-    run.say("ask r1 Get key=x")
-    run.say("run live 200")
+    run.execute("ask r1 Get key=x")
+    run.execute("run live 200")
     assert [str(request.reply) for request in run.state.requests] == ["Written(A)", "Returned(A)"]
     assert not [timer for pid, timer in run.world.timers if pid in ("w1", "r1")]
 
@@ -134,8 +134,8 @@ def test_a_client_that_has_tried_every_coordinator_waits_for_one_to_recover() ->
     crashes = [f"crash n{i}" for i in (1, 2, 3)]
     run = played(NAME, *crashes, "ask w1 Put value=A key=x", "run live 50", setup=SMALL)
     assert run.verdicts()["answered"] == "blocked"
-    run.say("recover n3")
-    run.say("finish")
+    run.execute("recover n3")
+    run.execute("finish")
     assert run.verdicts()["answered"] == "reached"
 
 
@@ -203,9 +203,9 @@ def test_a_client_that_crashes_as_its_read_returns_may_overwrite_what_it_read(ef
     crash = f"crash w2 after={effects}", "deliver RESULT n2>w2"
     run = played(NAME, "ask w1 Put value=A key=x", "finish", *read, *crash, setup={"writers": 2})
     if "w2" in run.world.down:
-        run.say("recover w2")
-    run.say("ask w2 Put value=B key=x")
-    run.say("finish")
+        run.execute("recover w2")
+    run.execute("ask w2 Put value=B key=x")
+    run.execute("finish")
     assert run.verdicts()["nothing_lost"] == "holds"
 
 
@@ -235,7 +235,7 @@ def test_the_owners_of_a_half_sent_write_differ_until_some_node_recovers() -> No
     run = played(NAME, *HALF_SENT, "finish")
     assert run.verdicts()["converged"] == "blocked"
     for line in ("crash n5", "recover n5", "finish"):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["converged"] == "reached"
 
 

@@ -58,7 +58,7 @@ def test_without_a_crash_one_round_is_enough_and_one_more_for_uniformity(
     setup = {"n": n, "f": f, "rule": rule}
     run = played("synchronous/early_stopping", *asks, "finish", setup=setup)
     assert cost(run.state)["delays"] == rounds
-    run.say("run fifo 200")  # those that have decided go on telling
+    run.execute("run fifo 200")  # those that have decided go on telling
     assert cost(run.state)["total"] == (f + 1) * n * (n - 1)
 
 

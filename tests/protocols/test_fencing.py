@@ -161,17 +161,17 @@ def test_no_storm_brings_an_old_owner_through(setup: Mapping[str, Any], seed: in
 def test_after_a_storm_everybody_who_lives_gets_its_work_done(policy: str, seed: int) -> None:
     storm = stormy({"policy": policy}, seed)
     for down in sorted(storm.world.down):
-        storm.say(f"recover {down}")
-    storm.say("finish")
+        storm.execute(f"recover {down}")
+    storm.execute("finish")
     assert storm.verdicts()["stored"] == "reached"
 
 
 def test_not_even_wrong_clocks_bring_an_old_owner_through() -> None:
     wrong = run("clock c1 rate=0.01", BOTH[0], *FIRST, "advance 10", BOTH[1])
     for line in ("deliver LeaseReq c2>g", "deliver LeaseGrant g>c2", "fire c2 Act"):
-        wrong.say(line)
-    wrong.say("deliver Write c2>s")
-    wrong.say("deliver Write c1>s")
+        wrong.execute(line)
+    wrong.execute("deliver Write c2>s")
+    wrong.execute("deliver Write c1>s")
     assert (fields(wrong, "s")["value"], wrong.state.broken) == ("B", ())
 
 
@@ -181,7 +181,7 @@ def test_not_even_wrong_clocks_bring_an_old_owner_through() -> None:
 def test_the_answer_to_an_old_write_does_not_confirm_a_new_one() -> None:
     hasty = run(*FIRST_DONE, "ask c1 Store value=B", "deliver Written s>c1")
     assert (fields(hasty, "s")["value"], fields(hasty, "c1")["todo"]) == ("A", "B")
-    hasty.say("finish")
+    hasty.execute("finish")
     assert fields(hasty, "s")["value"] == "B"
     assert (hasty.state.broken, hasty.verdicts()["stored"]) == ((), "reached")
 
@@ -189,9 +189,9 @@ def test_the_answer_to_an_old_write_does_not_confirm_a_new_one() -> None:
 def test_a_write_whose_answer_was_lost_is_not_done_again_over_a_later_one() -> None:
     lost = run(*FIRST_DONE, "drop Written s>c1", "advance 2", BOTH[1], term=2)
     for line in ("deliver LeaseReq c2>g", "deliver LeaseGrant g>c2", "fire c2 Act"):
-        lost.say(line)
-    lost.say("deliver Write c2>s")
-    lost.say("finish")
+        lost.execute(line)
+    lost.execute("deliver Write c2>s")
+    lost.execute("finish")
     assert (fields(lost, "s")["value"], lost.state.broken) == ("B", ())
     assert lost.verdicts()["stored"] == "reached"
 
@@ -200,9 +200,9 @@ def test_what_an_owner_has_read_no_late_write_of_an_older_one_changes() -> None:
     reads = run(
         *LATE[:-1], "ask c2 Read", "deliver LeaseReq c2>g", "deliver LeaseGrant g>c2", term=2
     )
-    reads.say("fire c2 Act")
-    reads.say("deliver Fetch c2>s")
-    reads.say("deliver Write c1>s")
+    reads.execute("fire c2 Act")
+    reads.execute("deliver Fetch c2>s")
+    reads.execute("deliver Write c1>s")
     assert (fields(reads, "s")["value"], fields(reads, "s")["epoch"]) == ("", 2)
 
 
@@ -210,19 +210,19 @@ def test_what_was_read_under_an_older_lease_is_read_again() -> None:
     late = run(
         "ask c1 Read", *FIRST, "deliver Fetch c1>s", "advance 2", "fire c1 Retry", term=2, retry=2
     )
-    late.say("deliver LeaseReq c1>g")
-    late.say("deliver LeaseGrant g>c1")
-    late.say("deliver Fetched s>c1")
+    late.execute("deliver LeaseReq c1>g")
+    late.execute("deliver LeaseGrant g>c1")
+    late.execute("deliver Fetched s>c1")
     assert fields(late, "c1")["reading"]
-    late.say("finish")
+    late.execute("finish")
     assert (fields(late, "s")["epoch"], fields(late, "c1")["reading"]) == (2, False)
 
 
 def test_the_answer_to_an_old_read_tells_nothing_of_what_was_written_since() -> None:
     late = run("ask c1 Read", *FIRST, "deliver Fetch c1>s", "ask c1 Store value=A", "fire c1 Act")
     for line in ("deliver Write c1>s", "deliver Written s>c1", "ask c1 Read"):
-        late.say(line)
-    late.say("deliver Fetched s>c1")
+        late.execute(line)
+    late.execute("deliver Fetched s>c1")
     assert (fields(late, "c1")["reading"], late.state.broken) == (True, ())
 
 
@@ -234,47 +234,47 @@ def test_a_read_tells_what_was_written_even_if_that_is_nothing_to_read(value: st
 
 def test_who_is_refused_starts_anew() -> None:
     late = run(*LATE, "deliver LeaseReq c2>g", "deliver LeaseGrant g>c2", term=2)
-    late.say("fire c2 Act")
-    late.say("deliver Write c2>s")
-    late.say("deliver Write c1>s")
-    late.say("deliver Refused s>c1")
+    late.execute("fire c2 Act")
+    late.execute("deliver Write c2>s")
+    late.execute("deliver Write c1>s")
+    late.execute("deliver Refused s>c1")
     assert fields(late, "c1")["expiry"] is None
-    late.say("finish")
+    late.execute("finish")
     assert (fields(late, "s")["epoch"], fields(late, "s")["value"]) == (3, "A")
 
 
 def test_a_refusal_of_an_epoch_that_is_over_takes_nothing_from_the_next() -> None:
     late = run(*LATE, "deliver LeaseReq c2>g", "deliver LeaseGrant g>c2", "fire c2 Act", term=2)
-    late.say("deliver Write c2>s")
-    late.say("deliver Write c1>s")
+    late.execute("deliver Write c2>s")
+    late.execute("deliver Write c1>s")
     for line in ("advance 2", "fire c1 Retry", "deliver LeaseReq c1>g", "deliver LeaseGrant g>c1"):
-        late.say(line)
-    late.say("deliver Refused s>c1")
+        late.execute(line)
+    late.execute("deliver Refused s>c1")
     assert fields(late, "c1")["expiry"] is not None
 
 
 def test_a_copy_of_a_write_that_was_overwritten_is_confirmed_and_changes_nothing() -> None:
     copied = run(BOTH[0], *FIRST, "duplicate m3", "deliver m3", "deliver Written s>c1")
     for line in ("ask c1 Store value=C", "fire c1 Act", "deliver Write c1>s value=C"):
-        copied.say(line)
-    copied.say("deliver m3'")
+        copied.execute(line)
+    copied.execute("deliver m3'")
     assert fields(copied, "s")["value"] == "C"
 
 
 def test_who_was_killed_does_nothing_more_not_even_after_a_restart() -> None:
     dead = run(*LATE, "deliver LeaseReq c2>g", "deliver Kill g>s", term=2, policy="kill")
     for line in ("deliver Write c1>s", "deliver Dead s>c1", "crash c1", "recover c1"):
-        dead.say(line)
-    dead.say("ask c1 Store value=C")
+        dead.execute(line)
+    dead.execute("ask c1 Store value=C")
     assert (fields(dead, "c1")["dead"], fields(dead, "c1")["todo"]) == (True, None)
     assert fields(dead, "s")["value"] == ""
 
 
 def test_until_the_kill_is_confirmed_nobody_else_gets_the_lease() -> None:
     kill = run(*LATE, "deliver LeaseReq c2>g", "deliver Kill g>s", term=2, policy="kill")
-    kill.say("advance 4")
-    kill.say("fire c2 Retry")
-    kill.say("deliver LeaseReq c2>g")
+    kill.execute("advance 4")
+    kill.execute("fire c2 Retry")
+    kill.execute("deliver LeaseReq c2>g")
     assert fields(kill, "g")["holder"] == "c1"
 
 

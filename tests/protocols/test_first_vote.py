@@ -34,7 +34,7 @@ def test_the_first_vote_that_arrives_is_the_critical_step() -> None:
     for vote, outcome in (("q1", "0"), ("q2", "1")):
         after = played(NAME, *VOTES, f"deliver Vote {vote}>judge")
         assert not is_bivalent(after.world)
-        after.say("finish")
+        after.execute("finish")
         assert {told.output.value for told in after.state.told.values()} == {outcome}  # type: ignore[attr-defined]
 
 

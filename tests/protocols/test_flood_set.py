@@ -127,7 +127,7 @@ def test_a_proposal_comes_too_late_when_the_rounds_have_begun() -> None:
     run = played(
         "synchronous/flood_set", "ask p1 Propose value=B", "tick", "ask p2 Propose value=A"
     )
-    run.say("finish")
+    run.execute("finish")
     assert {told.output for told in run.state.told.values()} == {Decided("B")}
 
 
@@ -135,8 +135,8 @@ def test_what_comes_late_is_not_taken_in() -> None:
     asks = [f"ask p{i} Propose value={v}" for i, v in enumerate("ABB", 1)]
     run = played("synchronous/flood_set", *asks, "tick", "hold Vals p1>p3", "deliver * *>*", "tick")
     assert run.outside() == ["1 message late for the round"]
-    run.say("release m2")
-    run.say("deliver m2")
+    run.execute("release m2")
+    run.execute("deliver m2")
     assert vars(run.world.nodes["p3"])["W"] == frozenset("B")
 
 

@@ -66,11 +66,11 @@ def test_a_group_survives_any_opinions_and_a_crash(
     chance = RandomSchedule(seed, Odds(duplicate=0.1))
     run = played(GROUP, "ask p6 Join", setup={"n": 6, "first": 5})
     for pid, who, steps in opinions:
-        run.say(f"suspect p{pid} p{who}")
+        run.execute(f"suspect p{pid} p{who}")
         run.run(chance, steps)
-    run.say("crash p2")
+    run.execute("crash p2")
     run.run(chance, 10)
-    run.say("finish")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert settled(run.world), "in the end the detector tells the truth"
 
@@ -80,20 +80,20 @@ def test_a_leader_that_leaves_and_crashes_as_it_says_so_leaves_no_member_behind(
     """Whoever knows the new view has no reason to look for another one."""
     run = played(GROUP, "ask p1 Leave", setup={"n": 4, "first": 4})
     run.run(FairSchedule(0), steps)
-    run.say("crash p1 after=2")
-    run.say("finish")
+    run.execute("crash p1 after=2")
+    run.execute("finish")
     assert (run.outside(), settled(run.world)) == ([], True)
 
 
 def test_a_member_leads_when_one_that_it_suspects_has_outbid_it_and_crashed() -> None:
     run = played(GROUP, "suspect p1 p4", "suspect p2 p1", setup={"n": 4, "first": 4})
-    run.say("deliver Propose p2>*")
-    run.say("deliver Propose p1>p2")
-    run.say("deliver Refused p2>p1")
-    run.say("fire p1 Retry")
-    run.say("deliver Propose p1>p2")
-    run.say("crash p1")
-    run.say("finish")
+    run.execute("deliver Propose p2>*")
+    run.execute("deliver Propose p1>p2")
+    run.execute("deliver Refused p2>p1")
+    run.execute("fire p1 Retry")
+    run.execute("deliver Propose p1>p2")
+    run.execute("crash p1")
+    run.execute("finish")
     assert (run.outside(), settled(run.world)) == ([], True)
 
 
@@ -142,14 +142,14 @@ def test_those_that_go_on_have_the_same_messages(
     run = played(SYNCHRONY, "ask p6 Join", setup={"n": 6, "first": 5})
     for pid, who, steps in opinions:
         for word in "ab":
-            run.say(f"ask p{pid} Broadcast m={word}{pid}{who}{steps}")
-        run.say(f"suspect p{pid} p{who}")
+            run.execute(f"ask p{pid} Broadcast m={word}{pid}{who}{steps}")
+        run.execute(f"suspect p{pid} p{who}")
         run.run(chance, steps)
-    run.say(f"crash p2 after={seed % 5}")
+    run.execute(f"crash p2 after={seed % 5}")
     run.run(chance, 10)
     if "p2" not in run.world.down:
-        run.say("crash p2")
-    run.say("finish")
+        run.execute("crash p2")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert settled(run.world)
     members = [p for p in run.world.all(Process) if p.members and p.pid != "p2"]
@@ -160,7 +160,7 @@ def test_what_came_out_of_order_is_handed_over_as_well() -> None:
     """p2 has only the first message of p1, and p3 only the second one."""
     said = "ask p1 Broadcast m=a", "ask p1 Broadcast m=b"
     run = played(SYNCHRONY, *said, "deliver m1", "deliver m4", "drop m2", "drop m3", "crash p1")
-    run.say("finish")
+    run.execute("finish")
     processes = [vars(run.world.nodes[pid]) for pid in ("p2", "p3")]
     assert [(len(p["have"]), len(p["kept"])) for p in processes] == [(2, 0), (2, 0)]
 
@@ -168,8 +168,8 @@ def test_what_came_out_of_order_is_handed_over_as_well() -> None:
 def test_a_new_member_also_gets_what_all_others_have_forgotten() -> None:
     run = played(SYNCHRONY, "ask p1 Broadcast m=a", setup={"n": 4})
     run.run(FairSchedule(), 30)
-    run.say("ask p4 Join")
-    run.say("finish")
+    run.execute("ask p4 Join")
+    run.execute("finish")
     assert len(vars(run.world.nodes["p4"])["have"]) == 1
 
 
@@ -233,29 +233,29 @@ def test_a_leader_that_missed_a_removal_does_not_readmit_the_process() -> None:
     rotation = ["p1 Leave", "p1 Join", "p2 Leave", "p2 Join", "p3 Leave"]
     run = after_requests("p4 Join", "p4 Leave", "p5 Join", *rotation, n=5)
     assert newest_view(run) == ("p5", "p1", "p2") and cost(run.state)["messages"]["Decline"] == 1
-    run.say("ask p4 Join")
-    run.say("run live 100")
+    run.execute("ask p4 Join")
+    run.execute("run live 100")
     assert newest_view(run) == ("p5", "p1", "p2", "p4")
 
 
 def test_a_join_that_overtakes_a_decline_is_served() -> None:
     rotation = ["p1 Leave", "p1 Join", "p2 Leave", "p2 Join"]
     run = after_requests("p4 Join", "p4 Leave", "p5 Join", *rotation, n=5)
-    run.say("ask p3 Leave")
+    run.execute("ask p3 Leave")
     while "Decline" not in run.state.sent:
-        run.say("run fifo 1")
+        run.execute("run fifo 1")
     for line in ("ask p4 Join", "deliver JOIN p4>p5", "run live 100"):
-        run.say(line)
+        run.execute(line)
     assert newest_view(run) == ("p5", "p1", "p2", "p4")
 
 
 def test_scripts_name_a_second_join_and_leave_like_the_first() -> None:
     run = after_requests("p3 Leave")
     for line in ("ask p3 Join", "deliver Request p3>p1", "run live 100"):
-        run.say(line)
+        run.execute(line)
     assert newest_view(run) == ("p1", "p2", "p3")
     for line in ("ask p3 Leave", "deliver LEAVE p3>p1", "run live 100"):
-        run.say(line)
+        run.execute(line)
     assert newest_view(run) == ("p1", "p2")
 
 

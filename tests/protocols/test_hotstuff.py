@@ -41,9 +41,9 @@ def test_no_three_lies_of_the_leader_break_a_property() -> None:
 def test_no_leader_that_forgets_the_past_undoes_it(seed: int, liar: str) -> None:
     run = session(NAME, {"clients": 2})
     for line in (f"corrupt {liar}", WRITE, "ask c2 Call f=write value=B"):
-        run.say(line)
+        run.execute(line)
     run.run(RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1)), 80)
-    run.say("finish")
+    run.execute("finish")
     assert (run.outside(), run.state.broken) == ([], ())
     assert run.verdicts()["answered"] == "reached"
 
@@ -109,7 +109,7 @@ def test_a_replayed_decision_does_not_shorten_the_timeout() -> None:
     waiting = "ask c1 Call f=write value=B", "fire c1 Retry", "deliver Request c1>*"
     timeouts = *(f"fire r{i} Timeout" for i in range(4)), "deliver NewView *>r3", "fire r3 Timeout"
     run = played(NAME, *decided, *applied, *waiting, *timeouts)
-    run.say("deliver Decide r1>r3")
+    run.execute("deliver Decide r1>r3")
     assert run.world.all(Replica)[3].failed == 1
 
 

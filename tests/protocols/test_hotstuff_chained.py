@@ -27,11 +27,11 @@ def test_a_single_request_costs_as_much_as_in_hotstuff(f: int, messages: int) ->
 def test_a_dead_replica_stops_nobody(seed: int, dead: str) -> None:
     run = session(NAME, {"clients": 2})
     for line in (WRITE, "ask c2 Call f=write value=B"):
-        run.say(line)
+        run.execute(line)
     run.run(RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1)), 40)
-    run.say(f"crash {dead}")
+    run.execute(f"crash {dead}")
     run.run(RandomSchedule(seed, Odds(loss=0.1)), 40)
-    run.say("finish")
+    run.execute("finish")
     assert (run.outside(), run.state.broken) == ([], ())
     assert run.verdicts()["answered"] == "reached"
 
@@ -42,5 +42,5 @@ def test_three_blocks_with_a_gap_between_their_views_decide_nothing() -> None:
     lines = [line for step in steps for line in step.do]
     run = played(NAME, *lines, setup={"clients": 2})
     assert {replica.chain for replica in run.world.all(Replica)} == {()}
-    run.say("finish")
+    run.execute("finish")
     assert (run.verdicts()["answered"], run.state.broken) == ("reached", ())

@@ -26,7 +26,7 @@ def test_a_commit_takes_two_messages_per_follower_and_its_watermark_two_more(n):
     run = played(NAME, FETCH, produce("A"), RECORDS, setup={"n": n})
     assert cost(run.state)["total"] == (n - 1) + 2 * (n - 1)
     for line in (FETCH, RECORDS, FETCH):
-        run.say(line)
+        run.execute(line)
     assert cost(run.state)["total"] == (n - 1) + 4 * (n - 1) and not run.state.flights
     assert run.verdicts()["caught_up"] == "reached"
 

@@ -55,7 +55,7 @@ def test_a_renewal_costs_2_messages_and_no_write() -> None:
 def test_a_requested_renewal_is_answered_when_it_is_granted() -> None:
     renewing = run(*GRANT, "ask h1 Acquire", "deliver Renew h1>g")
     assert [request.pending for request in renewing.state.requests] == [False, True]
-    renewing.say("deliver LeaseGrant g>h1")
+    renewing.execute("deliver LeaseGrant g>h1")
     assert [request.reply for request in renewing.state.requests] == [Acquired(1), Acquired(1)]
 
 
@@ -180,10 +180,10 @@ def test_no_storm_makes_two_owners(setup: Mapping[str, Any], seed: int) -> None:
 def test_after_a_storm_whoever_wants_the_lease_gets_it(seed: int) -> None:
     storm = stormy({}, seed, 20)
     for down in sorted(storm.world.down):
-        storm.say(f"recover {down}")
-    storm.say("ask h1 Acquire")
-    storm.say("ask h2 Acquire")
-    storm.say("finish")
+        storm.execute(f"recover {down}")
+    storm.execute("ask h1 Acquire")
+    storm.execute("ask h2 Acquire")
+    storm.execute("finish")
     assert storm.verdicts()["served"] == "reached"
 
 
@@ -209,8 +209,8 @@ def test_a_lease_of_a_silent_holder_is_free_after_the_term_by_the_slowest_clock(
     """LS.L1: within term / (1-rho) of real time."""
     slow = 1 - Fraction(rho)
     silent = run(f"clock g rate={slow}", *GRANT, "crash h1", f"advance {10 / slow}", rho=rho)
-    silent.say("ask h2 Acquire")
-    silent.say("deliver LeaseReq h2>g")
+    silent.execute("ask h2 Acquire")
+    silent.execute("deliver LeaseReq h2>g")
     assert fields(silent, "g")["holder"] == "h2"
 
 
@@ -228,14 +228,14 @@ def test_a_copy_of_a_question_that_was_answered_begins_no_new_epoch() -> None:
 def test_every_other_question_does_so_that_nothing_old_can_end_it() -> None:
     again = run(*GRANT, "ask h1 GiveUp", "ask h1 Acquire", "deliver LeaseReq h1>g")
     assert fields(again, "g")["epoch"] == 2
-    again.say("deliver Release h1>g")
+    again.execute("deliver Release h1>g")
     assert fields(again, "g")["holder"] == "h1"
 
 
 def test_a_renewal_of_an_epoch_that_is_over_is_denied() -> None:
     late = run(*GRANT, "ask h1 Acquire", "advance 11", "ask h2 Acquire", "deliver LeaseReq h2>g")
-    late.say("deliver Renew h1>g")
-    late.say("deliver Deny g>h1")
+    late.execute("deliver Renew h1>g")
+    late.execute("deliver Deny g>h1")
     assert (fields(late, "g")["holder"], fields(late, "h1")["asked"]) == ("h2", None)
 
 

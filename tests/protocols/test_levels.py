@@ -128,7 +128,7 @@ def draw_link_command(random: Random, run: Session) -> str:
         command = random.choice([transmit, "elapse 1", *others])
         attempt = run.fork()
         with suppress(BadInput):
-            attempt.say(command)
+            attempt.execute(command)
             if not attempt.outside():
                 return command
 
@@ -140,8 +140,8 @@ def test_a_run_inside_the_model_of_stronger_links_is_inside_that_of_weaker(stron
         strong, weak = session("links", stronger), session("links", weaker)
         for _ in range(16):
             command = draw_link_command(random, strong)
-            strong.say(command)
-            weak.say(command)
+            strong.execute(command)
+            weak.execute(command)
         assert weak.outside() == []
         assert weak.world.nodes["p2"].inbox == strong.world.nodes["p2"].inbox != ()
 

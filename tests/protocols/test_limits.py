@@ -17,7 +17,7 @@ def test_a_tuned_timeout_recovers_from_two_beats_that_arrive_together():
     mistake = ["advance 1", "fire * Check", "advance 9", "fire * Beat", "deliver Heartbeat *>*"]
     run = played("fixed_timeout", *burst, *mistake, setup={"n": 2, "tuned": True})
     for _ in range(20):
-        run.say("run live 1")
+        run.execute("run live 1")
         assert not run.world.nodes["p1"].suspected
 
 
@@ -52,7 +52,7 @@ def test_a_participant_that_missed_a_presumed_abort_must_abort_itself():
         "drop Decision c>p1", "run live 50", setup={"presume": "abort"},
     )  # fmt: skip
     assert run.world.nodes["p1"].state == "working"
-    run.say("ask p1 LocalAbort")
+    run.execute("ask p1 LocalAbort")
     assert run.verdicts()["decided"] == "reached"
 
 
@@ -66,8 +66,8 @@ def test_a_participant_that_missed_a_presumed_abort_must_abort_itself():
 def test_a_partly_sent_write_spreads_once_its_writer_recovers(name, write, goal):
     run = played(name, f"ask p1 {write}", "crash p1", "drop * p1>p3", "run live 50")
     assert run.verdicts()[goal] != "reached"
-    run.say("recover p1")
-    run.say("run live 50")
+    run.execute("recover p1")
+    run.execute("run live 50")
     assert run.verdicts()[goal] == "reached"
 
 

@@ -43,15 +43,15 @@ def test_a_partition_delays_or_loses(partitions: str, word: str) -> None:
 def test_a_full_link_takes_nothing_more() -> None:
     run = played(NAME, "ask p1 Transmit to=p2 body=a", setup={"capacity": 1})
     with pytest.raises(BadInput, match="cannot send Text: p1>p2 is full"):
-        run.say("ask p1 Transmit to=p2 body=b")
-    run.say("deliver Text p1>p2")
-    run.say("ask p1 Transmit to=p2 body=b")
+        run.execute("ask p1 Transmit to=p2 body=b")
+    run.execute("deliver Text p1>p2")
+    run.execute("ask p1 Transmit to=p2 body=b")
 
 
 def test_where_delays_are_bounded_a_late_message_is_outside() -> None:
     run = played(NAME, "ask p1 Transmit to=p2 body=a", "advance 3", setup={"delay": 3})
     assert run.outside() == []
-    run.say("advance 1")
+    run.execute("advance 1")
     assert len(run.outside()) == 1
 
 

@@ -27,10 +27,10 @@ def test_no_short_run_gives_the_lock_to_two() -> None:
 def test_who_gives_the_lock_back_hands_it_on_at_once() -> None:
     run = played(NAME, "ask p1 Appoint who=p1", "ask c1 Lock", setup={"n": 1})
     for line in ("deliver KeepAlive c1>p1", "deliver Alive p1>c1", "ask c1 Unlock"):
-        run.say(line)
+        run.execute(line)
     for line in ("deliver KeepAlive c1>p1", "ask c2 Lock", "deliver KeepAlive c2>p1"):
-        run.say(line)
-    run.say("deliver Alive p1>c2")
+        run.execute(line)
+    run.execute("deliver Alive p1>c2")
     assert run.world.nodes["c2"].token == 2  # type: ignore[attr-defined]
     assert run.world.time is not None and run.world.time.now == 0
 
@@ -38,14 +38,14 @@ def test_who_gives_the_lock_back_hands_it_on_at_once() -> None:
 def test_a_closed_session_is_never_renewed() -> None:
     run = played(NAME, "ask p1 Appoint who=p1", "ask c1 Lock", setup={"n": 1, "patience": 15})
     for line in ("duplicate KeepAlive c1>p1", "hold m1'", "deliver m1", "advance 20"):
-        run.say(line)
+        run.execute(line)
     for line in (
         "fire p1 Silent session=(c1, 1)",
         "release m1'",
         "deliver m1'",
         "deliver Closed *",
     ):
-        run.say(line)
+        run.execute(line)
     server, client = run.world.nodes["p1"], run.world.nodes["c1"]
     assert (server.holder, client.session) == (None, 2)  # type: ignore[attr-defined]
 
@@ -64,7 +64,7 @@ def test_any_number_of_clients_may_crash_and_a_minority_of_the_servers() -> None
     """Though the log below knows of no clients, and counts all nodes."""
     run = played(NAME, "crash c1", "crash c2", "crash p1")
     assert run.outside() == []
-    run.say("crash p2")
+    run.execute("crash p2")
     assert run.outside() != []
 
 

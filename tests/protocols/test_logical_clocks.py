@@ -21,7 +21,7 @@ def test_times_and_vectors_agree_with_happened_before(lines: list[str]) -> None:
     run = played(CLOCKS)
     for line in lines:
         with suppress(BadInput):  # what can't be done at that moment
-            run.say(line)
+            run.execute(line)
     assert "violated" not in run.verdicts().values()
 
 
@@ -34,8 +34,8 @@ def test_a_timestamp_that_is_reused_after_a_lost_disk_violates_both_conditions()
 
 def test_a_lamport_clock_that_catches_up_after_a_lost_disk_keeps_the_clock_condition() -> None:
     run = played(CLOCKS, "ask p1 Act", "crash p1", "recover p1 amnesia")
-    run.say("ask p2 Tell to=p1")
-    run.say("deliver News p2>p1")
+    run.execute("ask p2 Tell to=p1")
+    run.execute("deliver News p2>p1")
     assert run.verdicts()["times_grow"] == "holds"
 
 

@@ -113,7 +113,7 @@ def test_a_replica_that_missed_writes_catches_up_and_then_reads_locally() -> Non
     run = played(NAME, *write_without_r3("A"), *write_without_r3("B"), "ask r3 Read", "finish")
     assert (list_values(run, "r3"), get_output(run, "r3")) == (["A", "B"], Returned("B"))
     for line in ask(3, "Read"):
-        run.say(line)
+        run.execute(line)
     assert run.world.nodes["r3"].phase == "idle"
 
 
@@ -169,15 +169,15 @@ def test_requests_complete_without_any_coordinator() -> None:
 def test_a_coordinator_that_reaches_only_chubby_stalls_writes_until_the_partition_heals() -> None:
     run = played(NAME, "cut r1>r3", "cut r1>c3", "ask r1 Write value=A", "run live 200")
     assert run.world.local_time("r1") > 40 and get_output(run, "r1") is None
-    run.say("finish")
+    run.execute("finish")
     assert get_output(run, "r1") == Written("A")
 
 
 def test_a_recovered_coordinator_is_invalid_until_a_read_validates_it() -> None:
     run = played(NAME, "crash c3", "recover c3", "deliver KeepAlive *", "deliver Extended *")
     assert not run.world.nodes["c3"].valid
-    run.say("ask r3 Read")
-    run.say("finish")
+    run.execute("ask r3 Read")
+    run.execute("finish")
     assert run.world.nodes["c3"].is_valid_at(run.world.local_time("c3"))
 
 
@@ -393,7 +393,7 @@ def test_a_planted_mistake_fails_a_run_that_the_protocol_passes(role, broken, li
     correct, wrong = played(NAME, *lines, "finish"), plant(role)
     assert {*correct.verdicts().values()} == {"holds", "reached"}
     for line in (*lines, "finish"):
-        wrong.say(line)
+        wrong.execute(line)
     assert broken in [bug.property for bug in bugs(wrong.state, wrong.properties)]
 
 
@@ -433,6 +433,6 @@ def test_the_checks_of_the_mechanism_spare_another_design():
 def test_the_refusal_of_another_ballot_is_ignored():
     run = played("megastore", "ask r1 Write value=A")
     before = run.world.nodes["r1"]
-    run.say("forge Refused r2>r1 position=1 n=(7,r1) seen=(8,r2)")
-    run.say("deliver Refused r2>r1")
+    run.execute("forge Refused r2>r1 position=1 n=(7,r1) seen=(8,r2)")
+    run.execute("deliver Refused r2>r1")
     assert run.world.nodes["r1"] == before and not run.last().mishap

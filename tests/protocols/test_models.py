@@ -71,7 +71,7 @@ def test_each_fault_that_a_page_allows_is_inside_the_model(name: str) -> None:
                 run.run(FairSchedule(), 1)
         for line in script(fault, run):
             if run.state.flights or "*" not in line:  # some detectors send nothing
-                run.say(line)
+                run.execute(line)
         assert run.outside() == [], (
             f"the page allows the fault {fault!r} by {faults[fault]}; allow it in model(), or "
             "reword the page so that FAULTS does not match, as in 'do not lose or duplicate'"
@@ -199,7 +199,7 @@ def test_a_layer_without_an_instance_keeps_its_fixed_crash_bound(tmp_path: Path,
     run = Session(load(str(tmp_path / "mine.py")), {"below": below})
     for pid in run.world.rules.pids[: run.world.rules.model.crashes + 1]:
         assert run.outside() == []
-        run.say(f"crash {pid}")
+        run.execute(f"crash {pid}")
     assert run.outside() != []
 
 
@@ -220,7 +220,7 @@ def test_a_violation_that_needs_an_early_timer_is_no_bug(name: str) -> None:
         for _ in range(25):
             timers = naturally(session.world.timers) if random.random() < 0.3 else []
             with suppress(BadInput):  # the run is over
-                session.say(
+                session.execute(
                     spell(session.state, Fire(*random.choice(timers))) if timers else "step"
                 )
         assert not bugs(session.state, session.properties)

@@ -24,7 +24,7 @@ def test_a_write_takes_two_messages_per_member_and_a_configuration_two_per_serve
     for line in ("ask p1 Write command=A", "ask p1 RemoveMember server=p2"):
         before = cost(run.state)["total"]
         for each in (line, *ROUND):
-            run.say(each)
+            run.execute(each)
         spent.append(cost(run.state)["total"] - before)
     assert spent == [2 * (m - 1), 2 * (6 - 1)]
 
@@ -32,7 +32,7 @@ def test_a_write_takes_two_messages_per_member_and_a_configuration_two_per_serve
 def test_a_change_waits_for_a_commit_in_the_primarys_term():
     run = played(NAME, ADD, "deliver Heartbeat p1>*", "deliver Position *>p1")
     assert members(run) == "p1 p2 p3"
-    run.say("finish")
+    run.execute("finish")
     assert members(run, "p4") == "p1 p2 p3 p4"
 
 

@@ -42,7 +42,7 @@ def test_a_round_of_the_token_costs_n_messages_and_a_new_ring_two_for_each_other
     assert cost(run.state)["messages"] == {"Token": n}
     left = ", ".join(f"p{i}" for i in range(1, n))
     for line in (f"crash p{n}", f"ask p1 NewView members=({left})", "deliver *", "deliver *"):
-        run.say(line)
+        run.execute(line)
     assert cost(run.state)["messages"] == {"Token": n, "View": n - 2, "Had": n - 2}
 
 
@@ -85,7 +85,7 @@ def test_who_waits_already_need_not_ask_again(protocol: str) -> None:
     who = "c2" if protocol == CENTRAL else "p2"
     run = played(protocol, f"ask {who} Enter")
     waiting = run.world.nodes[who]
-    run.say(f"ask {who} Enter")
+    run.execute(f"ask {who} Enter")
     assert run.world.nodes[who] == waiting
 
 

@@ -48,7 +48,7 @@ def test_the_merchant_accepts_once_at_exactly_its_confirmations(confirmations):
     run = played(NAME, "ask a Pay coin=x payee=shop", setup={"confirmations": confirmations})
     for height in range(1, 8):
         for line in mine("a"):
-            run.say(line)
+            run.execute(line)
         assert len(run.world.nodes["shop"].accepted) == (height >= confirmations)
 
 
@@ -94,7 +94,7 @@ def test_the_page_claims_a_search_only_for_the_guaranteed_properties(capfd):
 def test_the_picture_draws_each_block_once_and_each_fork_below_its_parent():
     run = session(NAME)
     for line in ["ask b Mine", *mine("a"), "ask c Mine", *mine("a", "a"), "deliver NewBlock b>*"]:
-        run.say(line)
+        run.execute(line)
     rows = [[getattr(c, "value", c) for c in row] for row in block_tree.draw(run.world).rows]
     assert rows == [
         ["chain", "G", "A1", "A2", "A3", "a, b, c, shop"],
@@ -107,7 +107,7 @@ def test_the_picture_says_where_a_node_is_that_lacks_the_newest_block():
     run = played(NAME, "ask a Mine")
     assert block_tree.draw(run.world).rows[0][-1] == "a; b, c, shop at G"
     for line in ["deliver NewBlock a>b,c", "ask b Mine"]:
-        run.say(line)
+        run.execute(line)
     assert block_tree.draw(run.world).rows[0][-1] == "b; a, c at A1; shop at G"
 
 

@@ -121,7 +121,7 @@ def test_latencies_are_those_of_the_formulas() -> None:
 def test_packets_go_round_a_broken_link() -> None:
     run = played("substrate/topology", "ask p1 Unplug near=p2", "finish")
     for said in ("ask p1 Transmit to=p2 body=x", "ask p2 Transmit to=p1 body=y", "finish"):
-        run.say(said)
+        run.execute(said)
     assert run.state.sent["Packet"] == 8 and run.verdicts()["delivered"] == "reached"
 
 

@@ -155,12 +155,12 @@ def bold(data: st.DataObject, run: Session, traitors: Sequence[Pid]) -> None:
     generals = run.world.rules.pids
     m = next(node.m for node in run.world.all(Lieutenant))
     for _ in range(m + 2):
-        run.say("tick")
+        run.execute("tick")
         for flight in [f for f in run.state.in_flight() if f.envelope.src in traitors]:
             if (deed := data.draw(st.sampled_from(["", "drop", "ATTACK", "RETREAT"]))) == "drop":
-                run.say(f"drop {flight.name}")
+                run.execute(f"drop {flight.name}")
             elif deed:
-                run.say(f"edit {flight.name} value={deed}")
+                run.execute(f"edit {flight.name} value={deed}")
         for _ in range(data.draw(st.integers(0, 3))):
             liar = data.draw(st.sampled_from(traitors))
             to = data.draw(st.sampled_from([g for g in generals if g != liar]))
@@ -169,7 +169,7 @@ def bold(data: st.DataObject, run: Session, traitors: Sequence[Pid]) -> None:
             order = Order(data.draw(st.sampled_from([path, (*path, liar), ()])), data.draw(words))
             run.history.do(Forge(Envelope(liar, to, order)))
         if run.state.flights:
-            run.say("deliver * *>*")
+            run.execute("deliver * *>*")
 
 
 words: Any = st.sampled_from([*VALUES, "FLEE"])
@@ -182,7 +182,7 @@ def test_nothing_that_a_traitor_says_breaks_a_property(data: st.DataObject) -> N
     run = session("synchronous/om", {"n": n, "m": 1})
     run.history.do(Ask("c", Command(data.draw(st.sampled_from(VALUES)))))
     traitors = [data.draw(st.sampled_from(run.world.rules.pids))]
-    run.say(f"corrupt {traitors[0]}")
+    run.execute(f"corrupt {traitors[0]}")
     bold(data, run, traitors)
     assert (run.outside(), run.state.broken) == ([], ())
     assert run.verdicts()["decided"] == "reached"
@@ -195,7 +195,7 @@ def test_two_traitors_among_seven_break_no_property(data: st.DataObject) -> None
     run.history.do(Ask("c", Command(data.draw(st.sampled_from(VALUES)))))
     traitors = data.draw(st.permutations(run.world.rules.pids))[:2]
     for traitor in traitors:
-        run.say(f"corrupt {traitor}")
+        run.execute(f"corrupt {traitor}")
     bold(data, run, traitors)
     assert (run.outside(), run.state.broken) == ([], ())
     assert run.verdicts()["decided"] == "reached"
@@ -209,8 +209,8 @@ def test_strategies_and_crashes_within_the_bound_break_nothing(data: st.DataObje
     for traitor in data.draw(st.permutations(run.world.rules.pids))[:m]:
         known = run.protocol.strategies(type(run.world.nodes[traitor]))
         strategy = data.draw(st.sampled_from([*known, None]))
-        run.say(f"corrupt {traitor} {strategy}" if strategy else f"crash {traitor}")
-    run.say("finish")
+        run.execute(f"corrupt {traitor} {strategy}" if strategy else f"crash {traitor}")
+    run.execute("finish")
     assert (run.outside(), run.state.broken) == ([], ())
 
 
@@ -304,8 +304,8 @@ def test_only_the_first_word_counts_and_only_of_its_sender_in_its_round() -> Non
         "forge Order l2>l1 path=(c,) value=RETREAT",
         "forge Order l2>l1 path=(c, l2) value=RETREAT",
     ):
-        run.say(line)
-    run.say("deliver * *>l1")
+        run.execute(line)
+    run.execute("deliver * *>l1")
     assert heard(run, "l1") == {("c",): "ATTACK"}
 
 
@@ -314,9 +314,9 @@ def test_nonsense_counts_as_retreat() -> None:
     [flee] = [Order(("c",), word) for word in cast("list[Value]", ["FLEE"])]
     for f in run.state.in_flight():
         run.history.do(EditInFlight(f.key, flee))
-    run.say("deliver * *>*")
+    run.execute("deliver * *>*")
     assert heard(run, "l1") == {}
-    run.say("tick")
+    run.execute("tick")
     assert heard(run, "l1") == {("c",): "RETREAT"}
 
 
@@ -347,7 +347,7 @@ def test_the_picture_blames_nobody_for_what_a_traitor_claims_to_have_heard():
 def test_a_new_round_changes_no_row_of_a_card_so_the_orders_stay_in_view():
     run = played("synchronous/om", "ask c Command value=ATTACK", "tick", "deliver Order c>*")
     before = pane_of(run.world.all(Lieutenant)[0])
-    run.say("tick")
+    run.execute("tick")
     after = pane_of(run.world.all(Lieutenant)[0])
     assert (after.status, after.rows) == ("round 2", before.rows)
 

@@ -173,7 +173,7 @@ def deceived(sayings: list[tuple[int, int]], seed: int, odds: Odds, **options: A
     chance = RandomSchedule(seed, odds)
     for pid, who in sayings:
         if f"p{pid}" not in run.world.down:
-            run.say(f"leader p{pid} p{who}")
+            run.execute(f"leader p{pid} p{who}")
         run.run(chance, 12)
     return run
 
@@ -194,8 +194,8 @@ def test_once_omega_comes_to_rest_everybody_decides(
     sayings: list[tuple[int, int]], seed: int, leader: Pid, jump: bool
 ) -> None:
     run = deceived(sayings, seed, Odds(duplicate=0.2), jump=jump)
-    run.say(f"leader * {leader}")
-    run.say("finish")
+    run.execute(f"leader * {leader}")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
     assert (run.outside(), run.state.broken) == ([], ())
 
@@ -205,7 +205,7 @@ def test_once_omega_comes_to_rest_everybody_decides(
 def test_heartbeats_elect_a_leader_who_decides(seed: int, duplicate: float) -> None:
     run = played(NAME, *ALL_PROPOSE, setup={"omega": "detectors/omega", "backoff": "3"})
     run.run(RandomSchedule(seed, Odds(duplicate=duplicate, crashes=1, recover=0)), 80)
-    run.say("finish")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
     assert (run.outside(), run.state.broken) == ([], ())
 
@@ -231,16 +231,16 @@ def test_a_leader_begins_as_soon_as_it_is_told_a_value() -> None:
 def test_while_all_follow_the_dead_nobody_calls() -> None:
     run = played(NAME, *ALL_PROPOSE, "leader * p1", "crash p1", "drop * *>*")
     assert run.verdicts()["decided"] == "blocked"
-    run.say("leader * p2")
-    run.say("finish")
+    run.execute("leader * p2")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
 
 
 def test_a_leader_that_comes_back_has_kept_its_value_and_calls_again() -> None:
     run = played(NAME, *ALL_PROPOSE, "leader * p1", "crash p1", "drop * *>*", "recover p1")
     assert processes(run)[0].mine == "v1"
-    run.say("leader * p1")
-    run.say("finish")
+    run.execute("leader * p1")
+    run.execute("finish")
     assert [process.decided for process in processes(run)] == ["v1"] * 3
 
 
@@ -248,7 +248,7 @@ def test_who_comes_back_after_the_decision_is_told_it_by_its_own_ofcons() -> Non
     run = played(NAME, *ALL_PROPOSE, "leader * p1", "finish", "crash p1", "recover p1")
     sent = cost(run.state)["total"]
     assert processes(run)[0].decided == "v1"
-    run.say("leader p1 p1")
+    run.execute("leader p1 p1")
     assert processes(run)[0].decided == "v1"
     assert cost(run.state)["total"] == sent
 
@@ -264,8 +264,8 @@ def duel() -> Session:
 def test_a_duel_ends_within_one_more_sequence_of_ballots(leader: Pid, ballots: int) -> None:
     run = duel()
     before = cost(run.state)["messages"]["Read"]
-    run.say(f"leader * {leader}")
-    run.say("finish")
+    run.execute(f"leader * {leader}")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
     assert cost(run.state)["messages"]["Read"] - before <= 2 * ballots
 
@@ -331,7 +331,7 @@ def test_a_known_bug_keeps_everybody_from_deciding(bug: str) -> None:
     wrong = played(NAME, *ALL_PROPOSE, *BLOCKED[bug], setup={"bug": bug})
     right = played(NAME, *ALL_PROPOSE, *BLOCKED[bug])
     for run in (wrong, right):
-        run.say("finish")
+        run.execute("finish")
         assert run.state.broken == ()
     assert wrong.verdicts()["leadership"] == "reached"
     assert wrong.verdicts()["decided"] == "blocked"

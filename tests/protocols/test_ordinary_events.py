@@ -31,7 +31,7 @@ def run_live(run: Session, enough: Callable[[State], bool] = lambda _: False) ->
 
 def isolate(run: Session, pid: Pid) -> None:
     others = ", ".join(other for other in run.world.rules.pids if other != pid)
-    run.say(f"cut {{{pid}}} | {{{others}}}")
+    run.execute(f"cut {{{pid}}} | {{{others}}}")
 
 
 def requests(run: Session) -> list[Ask]:
@@ -56,12 +56,12 @@ NEEDED = {
 
 def stalls_without(name: str, pid: Pid) -> bool:
     run = session(name)
-    run.say(f"crash {pid}")
+    run.execute(f"crash {pid}")
     asks = [ask for ask in requests(run) if ask[0] != pid]
     if run.outside() or not asks:
         return False
     if run.world.rules.model.timing != "rounds":  # where requests precede round 1
-        run.say("run live 60")
+        run.execute("run live 60")
     for ask in asks:
         run.history.do(start_client(*ask))
     run_live(run, run.reached)
@@ -86,11 +86,11 @@ def test_the_goals_are_reached_after_any_one_node_was_isolated(name: str) -> Non
         isolate(run, pid)
         for ask in requests(run):
             run.history.do(start_client(*ask))
-        run.say("run live 80")
-        run.say("heal")
+        run.execute("run live 80")
+        run.execute("heal")
         run_live(run, run.reached)
         if name in LOGS:  # a command that was forwarded to a deposed leader is lost
-            run.say(f"ask {run.nodes[-1].pid} Submit command=C")
+            run.execute(f"ask {run.nodes[-1].pid} Submit command=C")
             run_live(run, run.reached)
         assert run.reached(run.state) or run.outside(), (
             f"{name} misses a goal after {pid} was isolated; resend what the partition has lost, "
@@ -127,7 +127,7 @@ def test_a_log_commits_every_repetition_of_a_command(name: str) -> None:
     for pid in ("p1", "p2"):
         for run in (session(name), with_leader(name)):
             for command in commands:
-                run.say(f"ask {pid} Submit command={command}")
+                run.execute(f"ask {pid} Submit command={command}")
             run_until_committed(run, pid, commands)
             assert committed(run, pid) == commands, pid
 
@@ -139,8 +139,8 @@ def submit_twice_to_a_follower() -> Session:
 
 def test_a_repeated_command_that_overtakes_the_first_is_committed_too() -> None:
     run = submit_twice_to_a_follower()
-    run.say("deliver Resubmit p2>p1")
-    run.say("finish")
+    run.execute("deliver Resubmit p2>p1")
+    run.execute("finish")
     assert committed(run, "p2") == "AA"
 
 
@@ -148,7 +148,7 @@ def test_a_repeated_command_that_overtakes_the_first_is_committed_too() -> None:
 def test_the_name_of_a_message_selects_it_and_its_variant_oldest_first(name: str) -> None:
     run = submit_twice_to_a_follower()
     for left in (["Resubmit"], []):
-        run.say(f"drop {name} p2>p1")
+        run.execute(f"drop {name} p2>p1")
         assert [type(f.envelope.message).__name__ for f in run.state.in_flight()] == left
 
 
@@ -159,15 +159,15 @@ def test_a_log_commits_without_any_one_server_which_later_catches_up(name: str, 
     for pid, other in (("p1", "p2"), ("p2", "p3"), ("p3", "p1")):
         run = with_leader(name)
         if fault == "crash":
-            run.say(f"crash {pid}")
+            run.execute(f"crash {pid}")
         else:
             isolate(run, pid)
-        run.say("run live 200")
-        run.say(f"ask {other} Submit command=A")
+        run.execute("run live 200")
+        run.execute(f"ask {other} Submit command=A")
         run_until_committed(run, other, "A")
         assert committed(run, other) == "A", pid
         if run.world.rules.model.recovery:
-            run.say(f"recover {pid}" if fault == "crash" else "heal")
+            run.execute(f"recover {pid}" if fault == "crash" else "heal")
             run_live(run, run.reached)
             assert run.reached(run.state), pid
 
@@ -182,15 +182,15 @@ def test_an_idle_leader_learns_what_a_rival_decided(
     """Only p2 and the witness hear of p2's ballot, and only p2 of its decision."""
     run = with_leader(name)
     for line in before:
-        run.say(line)
+        run.execute(line)
     if name == "master_lease":  # the lease must expire first
-        run.say("advance 30")
+        run.execute("advance 30")
     for line in (
         "leader p2 p2", f"deliver Read p2>{witness}", f"deliver Gather {witness}>p2",
         "ask p2 Submit command=B", f"deliver Impose p2>{witness}", f"deliver Ack {witness}>p2",
         "drop * p2>*", "leader p2 p1", *after,
     ):  # fmt: skip
-        run.say(line)
+        run.execute(line)
     assert committed(run, "p2").endswith("B") and "B" not in committed(run, "p1")
     run_live(run, run.reached)
     assert committed(run, "p1") == committed(run, "p3") == committed(run, "p2")
@@ -219,17 +219,17 @@ def test_a_removed_raft_server_deposes_no_leader_and_can_return(
 ) -> None:
     setup = {"prevote": prevote} if "prevote" in PROTOCOLS[name].parameters else {}
     run = played(name, "run live 60", setup=setup)
-    run.say(f"ask {leader(run).pid} RemoveServer server={pid}")
-    run.say("run live 100")
+    run.execute(f"ask {leader(run).pid} RemoveServer server={pid}")
+    run.execute("run live 100")
     first = leader(run)
     assert pid not in first.members()
     for line in ("run live 150", f"crash {pid}", f"recover {pid}", "run live 150"):
-        run.say(line)
+        run.execute(line)
     assert (leader(run).pid, leader(run).term) == (first.pid, first.term)
 
-    run.say(f"ask {first.pid} AddServer server={pid}")
-    run.say("run live 150")
-    run.say(f"ask {pid} Submit command=A")
+    run.execute(f"ask {first.pid} AddServer server={pid}")
+    run.execute("run live 150")
+    run.execute(f"ask {pid} Submit command=A")
     run_until_committed(run, pid, "A")
     assert committed(run, pid) == "A" and pid in leader(run).members()
 
@@ -239,7 +239,7 @@ def test_a_removed_raft_server_deposes_no_leader_and_can_return(
 def test_a_group_member_can_leave_and_return_twice(name: str, pid: Pid) -> None:
     run = session(name)
     for request in ("Leave", "Join") * 2:
-        run.say(f"ask {pid} {request}")
+        run.execute(f"ask {pid} {request}")
         run_live(run)
         views = {member.members for member in run.world.up(Member) if member.members}
         assert [pid in view for view in views] == [request == "Join"]

@@ -168,7 +168,7 @@ def stormy(setup: Mapping[str, Any], seed: int, steps: int) -> Session:
             run.history.do(Ask(pid, Propose("ABCDEFGH"[i])))
         run.run(RandomSchedule(seed + i, odds), steps)
         for down in sorted(run.world.down):
-            run.say(f"recover {down}")
+            run.execute(f"recover {down}")
     return run
 
 
@@ -192,8 +192,8 @@ def test_three_hundred_storms_break_no_property(setup: Mapping[str, Any]) -> Non
 @given(sizes, st.integers(0, 2**32))
 def test_after_a_storm_one_leader_is_enough(setup: Mapping[str, Any], seed: int) -> None:
     run = stormy(setup, seed, 20)
-    run.say("ask p1 Propose value=Z")
-    run.say("finish")
+    run.execute("ask p1 Propose value=Z")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
 
 
@@ -217,7 +217,7 @@ forgeries = st.one_of(
 @given(st.lists(forgeries, min_size=5, max_size=15))
 def test_no_forgery_makes_a_node_break_a_promise_or_use_a_ballot_twice(lines: list[str]) -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "ask p2 Propose value=B", *lines)
-    run.say("seed 1 random 40")
+    run.execute("seed 1 random 40")
     assert {b.property for b in run.state.broken}.isdisjoint(
         {"promises_kept", "one_value_per_ballot", "irrevocable"}
     )
@@ -337,7 +337,7 @@ def without_bug(name: str) -> Session:
     run = session(scenario.protocol, arguments)
     for line in (line for step in scenario.step for line in step.do):
         with suppress(BadInput):  # what the bug alone would have sent is not in flight
-            run.say(line)
+            run.execute(line)
     return run
 
 
@@ -384,7 +384,7 @@ def test_the_leader_adopts_the_value_of_the_highest_reported_ballot(
 
 def test_an_acceptor_that_is_asked_again_promises_again_and_writes_nothing() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "deliver Prepare p1>a1", "replay m1")
-    run.say("deliver Prepare p1>a1")
+    run.execute("deliver Prepare p1>a1")
     assert cost(run.state)["messages"]["Promise"] == 2
     assert cost(run.state)["stable_writes_by_node"] == {"a1": 1, "p1": 1}
 
@@ -411,7 +411,7 @@ def test_a_refusal_ends_the_round_and_the_next_try_is_above_all_that_was_seen() 
         "deliver PrepareRefused a1>p1",
     )
     assert (fields(run, "p1")["phase"], fields(run, "p1")["round"]) == ("idle", 3)
-    run.say("fire p1 Retry")
+    run.execute("fire p1 Retry")
     assert fields(run, "p1")["n"] == (4, "p1")
 
 
@@ -435,11 +435,11 @@ def test_a_refusal_of_an_older_ballot_changes_nothing() -> None:
 def test_a_leader_that_hears_nothing_says_the_same_again(lost: str, again: str) -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A")
     while not any(type(f.envelope.message).__name__ == lost for f in run.state.in_flight()):
-        run.say("deliver * *>*")
-    run.say("drop * *>*")
-    run.say("fire p1 Retry")
+        run.execute("deliver * *>*")
+    run.execute("drop * *>*")
+    run.execute("fire p1 Retry")
     assert [type(f.envelope.message).__name__ for f in run.state.in_flight()] == [again] * 3
-    run.say("finish")
+    run.execute("finish")
     assert fields(run, "p1")["n"] == (1, "p1")
     assert run.verdicts()["decided"] == "reached"
 
@@ -461,15 +461,15 @@ def test_a_leader_tells_what_it_commanded_whatever_an_acceptance_claims() -> Non
 def test_a_decision_is_told_again_to_whoever_missed_it() -> None:
     run = played("consensus/paxos", "crash a3", "ask p1 Propose value=A", "finish")
     assert run.verdicts()["decided"] == "reached"
-    run.say("recover a3")
+    run.execute("recover a3")
     assert run.verdicts()["decided"] == "open"
-    run.say("finish")
+    run.execute("finish")
     assert fields(run, "a3")["learned"] == "A"
 
 
 def test_a_crash_takes_all_but_the_round_the_promise_and_the_accepted_proposal() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "finish", setup={"n": 3})
-    run.say("crash p1")
+    run.execute("crash p1")
     left = {k: v for k, v in fields(run, "p1").items() if k not in ("pid", "acceptors", "learners")}
     assert left == {
         "timeout": 0,
@@ -517,13 +517,13 @@ def test_the_more_rounds_there_were_the_longer_a_usurped_leader_may_back_off() -
                "deliver Prepare p1>*", "deliver PrepareRefused a1>p1"]  # fmt: skip
     run = played("consensus/paxos", *usurped, setup={"timeout": Instant(2), "backoff": True})
     with pytest.raises(BadInput):
-        run.say("choose p1 Backoff timeouts=3")
-    run.say("choose p1 Backoff timeouts=2")
-    run.say("deliver PrepareRefused a2>p1")
+        run.execute("choose p1 Backoff timeouts=3")
+    run.execute("choose p1 Backoff timeouts=2")
+    run.execute("deliver PrepareRefused a2>p1")
     assert not run.world.choosing
     for line in ("drop * *>*", "advance 2", "fire p2 Retry", "drop * *>*", "advance 2",
                  "fire p1 Retry"):  # fmt: skip
-        run.say(line)
+        run.execute(line)
     assert (fields(run, "p1")["n"], run.outside()) == ((2, "p1"), [])
 
 
@@ -547,6 +547,6 @@ def test_the_basic_proposer_alone_is_safe_in_a_duel(tmp_path):
 def test_a_leader_that_has_restarted_must_be_asked_again() -> None:
     run = played("paxos", "ask p1 Propose value=A", "crash p1", "recover p1", "run live 50")
     assert run.verdicts()["decided"] == "blocked"
-    run.say("ask p1 Propose value=B")
-    run.say("run live 50")
+    run.execute("ask p1 Propose value=B")
+    run.execute("run live 50")
     assert run.verdicts()["decided"] == "reached"

@@ -75,8 +75,8 @@ def test_a_participant_can_abort_before_its_vote_only() -> None:
 
 def test_who_is_asked_again_does_not_change_its_vote() -> None:
     run = played(NAME, "ask p1 Begin", "ask p1 PrepareNow", "ask p1 LocalAbort", "finish")
-    run.say("ask p1 PrepareNow")
-    run.say("finish")
+    run.execute("ask p1 PrepareNow")
+    run.execute("finish")
     assert {vars(run.world.nodes[p])["state"] for p in ("p1", "p2", "p3")} == {"committed"}
     assert cost(run.state)["total"] == costs(3, 1, faster=False, colocated="none")[0]
 
@@ -93,8 +93,8 @@ def test_who_comes_back_aborts_unless_it_has_voted(before: tuple[str, ...], outc
 def test_locks_are_kept_from_the_vote_to_the_decision() -> None:
     run = played(NAME, "ask p1 Begin", "ask p1 Lock tx=T2")
     assert "T2" not in str(run.state.told)
-    run.say("finish")
-    run.say("ask p1 Lock tx=T2")
+    run.execute("finish")
+    run.execute("ask p1 Lock tx=T2")
     assert "T2" in str(run.state.told)
 
 

@@ -56,8 +56,8 @@ def test_nothing_is_lost_whomever_anybody_suspects(seed: int) -> None:
     schedule = RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1, crashes=1))
     for i in range(5):
         up = [pid for pid in run.world.rules.pids if pid not in run.world.down]
-        run.say(f"suspect {up[seed % len(up)]} {up[(seed + i + 1) % len(up)]}")
-        run.say(f"ask {up[i % len(up)]} Submit command=v{i}")
+        run.execute(f"suspect {up[seed % len(up)]} {up[(seed + i + 1) % len(up)]}")
+        run.execute(f"ask {up[i % len(up)]} Submit command=v{i}")
         run.run(schedule, 25)
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
 

@@ -46,10 +46,10 @@ def test_a_request_costs_2_n_squared_less_n_plus_1_messages_and_5_delays(
 
 def test_a_view_change_costs_n_less_1_messages_for_each_replica_and_a_new_view() -> None:
     run = played(NAME, WRITE, "deliver Request c1>r0")
-    run.say("deliver PrePrepare *>*")
+    run.execute("deliver PrePrepare *>*")
     for i in range(4):
-        run.say(f"fire r{i} Timeout")
-    run.say("deliver ViewChange *>*")
+        run.execute(f"fire r{i} Timeout")
+    run.execute("deliver ViewChange *>*")
     messages = cost(run.state)["messages"]
     assert (messages["ViewChange"], messages["NewView"]) == (12, 3)
 
@@ -119,13 +119,13 @@ def test_nothing_that_one_replica_says_breaks_a_property(data: st.DataObject) ->
     run = session(NAME, {"clients": 2})
     liar = data.draw(st.sampled_from(["r0", "r1", "r3"]))
     strategies = ["", *PBFT.strategies(Replica)]
-    run.say(f"corrupt {liar} {data.draw(st.sampled_from(strategies))}")
-    run.say(WRITE)
-    run.say("ask c2 Call f=write value=B")
+    run.execute(f"corrupt {liar} {data.draw(st.sampled_from(strategies))}")
+    run.execute(WRITE)
+    run.execute("ask c2 Call f=write value=B")
     for _ in range(data.draw(st.integers(0, 5))):
         lie(data, run, liar)
         run.run(RandomSchedule(data.draw(st.integers(0, 99)), Odds(loss=0.1, duplicate=0.1)), 12)
-    run.say("finish")
+    run.execute("finish")
     assert (run.outside(), run.state.broken) == ([], ())
     assert run.verdicts()["answered"] == "reached"
 
@@ -145,7 +145,7 @@ def test_the_log_has_room_for_two_checkpoints() -> None:
     clients = [f"ask c{i} Call f=write value={i}" for i in range(1, 5)]
     run = played(NAME, *clients, "deliver Request *>r0", setup={"clients": 4, "period": 1})
     assert {p.n for p in run.world.all(Replica)[0].proposals()} == {1, 2}
-    run.say("finish")
+    run.execute("finish")
     assert {(r.executed, r.h) for r in run.world.all(Replica)} == {(4, 4)}
 
 
@@ -161,8 +161,8 @@ def test_quorums_grow_with_the_replicas() -> None:
     run = played(NAME, *asked, setup={"n": 5, "clients": 2})
     for backups, value, client in (("r1,r2", "A", "c1"), ("r3,r4", "B", "c2")):
         m = f"Signed(Operation(write, {value}, 1), {client})"
-        run.say(f"forge PrePrepare r0>{backups} v=0 n=1 d=write_{value}.{client}.1 m={m}")
-    run.say("finish")
+        run.execute(f"forge PrePrepare r0>{backups} v=0 n=1 d=write_{value}.{client}.1 m={m}")
+    run.execute("finish")
     assert (run.outside(), run.state.broken) == ([], ())
 
 
@@ -184,7 +184,7 @@ def test_a_checkpoint_that_only_liars_signed_is_a_violation() -> None:
     run = session(NAME)
     for liar in ("r1", "r2", "r3"):
         for line in (f"corrupt {liar}", f"forge Checkpoint {liar}>r0 n=2 d=x", "deliver *"):
-            run.say(line)
+            run.execute(line)
     assert run.verdicts()["state_survives"] == "violated"
 
 
@@ -229,7 +229,7 @@ def play_timed(name: str, *lines: str, period: int = 2) -> Session:
     head = f'title = "Timed"\nprotocol = "byzantine/{name}"\nmodel.timing = "timed"'
     script = playback(f"{head}\nsetup = {{ clients = 3, period = {period} }}\n[[step]]\ndo = []")
     for line in lines:
-        script.session.say(line)
+        script.session.execute(line)
     return script.session
 
 
@@ -266,10 +266,10 @@ def test_the_timer_passes_to_the_oldest_request_that_is_left(name: str) -> None:
     sent = "fire c3 Retry", "deliver Request c3>r1", "fire c2 Retry", "deliver Request c2>r1"
     run = play_timed(name, WRITE, "deliver Request c1>r0", PHASES[0], *others, *sent, "advance 3")
     for line in PHASES[1:]:
-        run.say(line)
+        run.execute(line)
     assert find_deadline(run, "r1") == 13
     for line in ("advance 3", "deliver Request c2>r0", *PHASES):
-        run.say(line)
+        run.execute(line)
     assert (run.world.all(BaseReplica)[1].executed, find_deadline(run, "r1")) == (2, 13)
 
 
@@ -288,7 +288,7 @@ def test_asking_for_ever_higher_views_does_not_restart_the_timer(name: str, clai
 )
 def test_the_picture_names_the_clients_only_of_equal_operations(second, cells):
     run = session("byzantine/pbft", {"clients": 2})
-    run.say("ask c1 Call f=write value=A")
-    run.say(f"ask c2 Call f=write value={second}")
-    run.say("deliver Request *>r0")
+    run.execute("ask c1 Call f=write value=A")
+    run.execute(f"ask c2 Call f=write value={second}")
+    run.execute("deliver Request *>r0")
     assert [*run.protocol.pictures[0].draw(run.world).rows[0][1:]] == cells

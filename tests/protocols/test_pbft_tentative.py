@@ -29,10 +29,10 @@ def test_a_read_sees_every_write_that_has_returned_though_one_replica_is_silent(
 ) -> None:
     run = session(NAME, {"clients": 3})
     for line in (WRITE, READ, "ask c3 Call f=write value=B"):
-        run.say(line)
+        run.execute(line)
     run.run(RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1)), 60)
-    run.say(f"corrupt {liar} silent")
+    run.execute(f"corrupt {liar} silent")
     for line in ("finish", READ, "finish"):
-        run.say(line)
+        run.execute(line)
     assert (run.outside(), run.state.broken) == ([], ())
     assert run.verdicts()["linearizable"] == "holds"

@@ -42,9 +42,9 @@ def test_no_run_with_a_crash_breaks_a_property(options: dict[str, Any], states: 
 def test_with_suspicions_that_are_right_all_but_one_may_crash() -> None:
     run = played(NAME, "ask p1 Submit command=A", "finish", setup={"n": 4, **YOU})
     for dead in ("p1", "p3", "p2"):
-        run.say(f"crash {dead}")
-        run.say("ask p4 Submit command=" + dead)
-        run.say("finish")
+        run.execute(f"crash {dead}")
+        run.execute("ask p4 Submit command=" + dead)
+        run.execute("finish")
     assert run.state.broken == () and run.outside() == []
     log = vars(run.world.nodes["p4"])
     assert log["primary"] == "p4" and log["log"][1] == "A" and log["done"] == len(log["log"])

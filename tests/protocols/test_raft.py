@@ -76,7 +76,7 @@ def test_an_election_a_command_and_a_read_cost_a_round_trip_each(n: int) -> None
     run = elected(n)
     messages = [cost(run.state)["total"]]
     for line in ("ask p1 Submit command=A", "ask p1 Confirm number=1"):
-        run.say(line)
+        run.execute(line)
         run.run(FairSchedule(), 2 * (n - 1))
         messages.append(cost(run.state)["total"])
     assert messages == [4 * (n - 1), 6 * (n - 1), 8 * (n - 1)]
@@ -91,12 +91,12 @@ def test_after_any_trouble_all_logs_are_the_same(prevote: bool, seed: int) -> No
     schedule = RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1, crashes=1))
     for i in range(6):
         up = [pid for pid in run.world.rules.pids if pid not in run.world.down]
-        run.say(f"ask {up[(seed + i) % len(up)]} Submit command=v{i}")
+        run.execute(f"ask {up[(seed + i) % len(up)]} Submit command=v{i}")
         run.run(schedule, 20)
     for down in sorted(run.world.down):
-        run.say(f"recover {down}")
-    run.say("ask p1 Submit command=last")
-    run.say("finish")
+        run.execute(f"recover {down}")
+    run.execute("ask p1 Submit command=last")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert run.verdicts()["committed"] == "reached"
 
@@ -104,24 +104,24 @@ def test_after_any_trouble_all_logs_are_the_same(prevote: bool, seed: int) -> No
 def test_a_new_server_gets_the_whole_log_and_then_counts() -> None:
     run = elected(1, spare=1)
     for line in ("ask p1 Submit command=A", "ask p1 AddServer server=p2", "finish"):
-        run.say(line)
+        run.execute(line)
     nodes = run.world.nodes
     assert vars(nodes["p2"])["log"] == vars(nodes["p1"])["log"]
     assert vars(nodes["p2"])["commit_index"] == 3
-    run.say("crash p2")
-    run.say("ask p1 Submit command=B")
+    run.execute("crash p2")
+    run.execute("ask p1 Submit command=B")
     run.run(FairSchedule(), 20)
     assert vars(run.world.nodes["p1"])["commit_index"] == 3
 
 
 def test_a_leader_that_removes_itself_leads_until_that_is_committed() -> None:
     run = elected(3)
-    run.say("ask p1 RemoveServer server=p1")
+    run.execute("ask p1 RemoveServer server=p1")
     assert vars(run.world.nodes["p1"])["state"] == "leader"
     run.run(FairSchedule(), 4)
     assert vars(run.world.nodes["p1"])["state"] == "follower"
     for line in ("fire p2 ElectionTimeout", "ask p2 Submit command=A", "finish"):
-        run.say(line)
+        run.execute(line)
     assert "A" in [command for _, command in vars(run.world.nodes["p3"])["log"].values()]
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
 
@@ -130,7 +130,7 @@ def test_a_leader_that_removes_itself_leads_until_that_is_committed() -> None:
 def test_to_hand_over_costs_one_message_more_than_an_election(n: int) -> None:
     run = elected(n)
     before = cost(run.state)["total"]
-    run.say("ask p1 Transfer to=p2")
+    run.execute("ask p1 Transfer to=p2")
     run.run(FairSchedule(), 1 + 2 * (n - 1))
     assert vars(run.world.nodes["p2"])["state"] == "leader"
     appended = cost(run.state)["messages"]["AppendEntries"] - (n - 1)
@@ -141,9 +141,9 @@ def test_a_leader_whose_heir_is_gone_goes_on() -> None:
     run = elected(3)
     for line in ("crash p2", "ask p1 Submit command=A", "ask p1 Transfer to=p2",
                  "ask p1 Submit command=B"):  # fmt: skip
-        run.say(line)
+        run.execute(line)
     assert len(vars(run.world.nodes["p1"])["log"]) == 2
-    run.say("fire p1 ElectionTimeout")
+    run.execute("fire p1 ElectionTimeout")
     run.run(FairSchedule(), 4)
     assert vars(run.world.nodes["p1"])["commit_index"] == 3
 
@@ -188,7 +188,7 @@ def test_the_basic_server_alone_elects_replicates_and_fails_over(figure_2):
                  "fire p3 ElectionTimeout", "ask p3 Submit command=B", "deliver RequestVote p3>p2",
                  "deliver Vote p2>p3", "deliver AppendEntries p3>p2", "deliver Appended p2>p3",
                  "fire p3 Beat", "deliver AppendEntries p3>p2"):  # fmt: skip
-        run.say(line)
+        run.execute(line)
     p2, p3 = run.world.up(raft.BasicServer)
     assert (p2.state, p3.state, p2.commit_index) == ("follower", "leader", 4)
     assert [*p2.log.values()] == [(1, None), (1, "A"), (2, None), (2, "B")]
@@ -210,7 +210,7 @@ def test_the_rules_of_figure_2_are_not_overridden_by_the_extensions():
 def test_the_thesis_already_waits_for_the_previous_membership_change() -> None:
     run = elected(4, bug="change_before_commit")
     for server in ("p4", "p3"):
-        run.say(f"ask p1 RemoveServer server={server}")
+        run.execute(f"ask p1 RemoveServer server={server}")
     assert run.world.nodes["p1"].members() == {"p1", "p2", "p3"}
 
 
@@ -247,8 +247,8 @@ def test_without_a_no_op_an_old_entry_waits_for_the_next_command() -> None:
     script = f"{ELECT_P1}; ask p1 Submit command=A; deliver AppendEntries *; crash p1; recover p1"
     run = played(NAME, *script.split("; "), "run live 100", setup={"noop": False})
     assert run.verdicts()["committed"] == "blocked"
-    run.say("ask p1 Submit command=B")
-    run.say("run live 100")
+    run.execute("ask p1 Submit command=B")
+    run.execute("run live 100")
     assert run.verdicts()["committed"] == "reached"
 
 

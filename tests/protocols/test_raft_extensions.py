@@ -37,5 +37,5 @@ def test_a_minority_commits_nothing(protocol):
     run = played(protocol, "finish")
     assert run.verdicts()["committed"] == "reached"
     for line in ("crash p2", "crash p3", "ask p1 Submit command=A", "run live 50"):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["committed"] != "reached"

@@ -25,7 +25,7 @@ def leading(*lines, **setup):
     run = played(NAME, "fire p1 ElectionTimeout", setup=setup)
     drain(run)
     for line in lines:
-        run.say(line)
+        run.execute(line)
     return run
 
 
@@ -42,10 +42,10 @@ def test_the_joint_phase_is_safe_where_a_direct_switch_is_not():
 def test_a_change_costs_a_round_trip_per_phase_and_one_per_new_server(n, new):
     run = leading(n=n)
     before, joining = cost(run.state)["total"], max(new - n, 0)
-    run.say(f"ask p1 ChangeMembers servers={{{','.join(f'p{i + 1}' for i in range(new))}}}")
+    run.execute(f"ask p1 ChangeMembers servers={{{','.join(f'p{i + 1}' for i in range(new))}}}")
     for pid in range(n + 1, new + 1):
-        run.say(f"deliver AppendEntries p1>p{pid}")
-        run.say(f"deliver Appended p{pid}>p1")
+        run.execute(f"deliver AppendEntries p1>p{pid}")
+        run.execute(f"deliver Appended p{pid}>p1")
     drain(run)
     assert cost(run.state)["total"] - before == 2 * (n + joining - 1) + 2 * (new - 1) + 2 * joining
     assert run.world.nodes["p1"].commit_index == 3

@@ -55,7 +55,7 @@ def test_the_first_read_costs_a_round_trip_and_the_next_one_nothing(n: int) -> N
     run.run(FairSchedule(), 6 * (n - 1))
     totals = [cost(run.state)["total"]]
     for number in (1, 2):
-        run.say(f"ask p1 Confirm number={number}")
+        run.execute(f"ask p1 Confirm number={number}")
         run.run(FairSchedule(), 2 * (n - 1) if number == 1 else 0)
         totals.append(cost(run.state)["total"])
         assert str(run.state.told["p1"].output) == f"Confirmed({number}, 1)"
@@ -65,7 +65,7 @@ def test_the_first_read_costs_a_round_trip_and_the_next_one_nothing(n: int) -> N
 def test_a_lease_is_shorter_by_how_far_clocks_may_differ() -> None:
     run = played(NAME, "advance 12", "fire p1 ElectionTimeout", setup={"n": 3, "rho": 0.5})
     run.run(FairSchedule(), 12)
-    run.say("ask p1 Confirm number=1")
+    run.execute("ask p1 Confirm number=1")
     run.run(FairSchedule(), 4)
     assert vars(run.world.nodes["p1"])["lease"] == 12 + Instant(10, 3)
 
@@ -74,10 +74,10 @@ def leading(*lines: str) -> Session:
     """p1 leads since 10, with a lease until 20; and then this happens."""
     run = played(NAME, "advance 10", "fire p1 ElectionTimeout")
     run.run(FairSchedule(), 12)
-    run.say("ask p1 Confirm number=1")
+    run.execute("ask p1 Confirm number=1")
     run.run(FairSchedule(), 4)
     for line in lines:
-        run.say(line)
+        run.execute(line)
     return run
 
 
@@ -92,13 +92,13 @@ def test_a_lease_is_over_when_the_next_leader_may_begin() -> None:
 def test_who_leads_again_has_to_ask_again() -> None:
     run = leading()
     for old, new in (("p1", "p2"), ("p2", "p1")):
-        run.say(f"ask {old} Transfer to={new}")
+        run.execute(f"ask {old} Transfer to={new}")
         run.run(FairSchedule(), 9)
     assert vars(run.world.nodes["p1"])["state"] == "leader"
-    run.say("ask p1 Confirm number=2")
+    run.execute("ask p1 Confirm number=2")
     assert "2" in str(vars(run.world.nodes["p1"])["reads"])
     run.run(FairSchedule(), 4)
-    run.say("ask p1 Confirm number=3")
+    run.execute("ask p1 Confirm number=3")
     assert str(run.state.told["p1"].output) == "Confirmed(3, 3)"
 
 
@@ -112,6 +112,6 @@ def test_a_late_word_of_an_old_leader_deposes_nobody() -> None:
     elected = ["fire p3 ElectionTimeout", "deliver PreVote p3>*", "deliver PreVoted *>p3",
                "deliver RequestVote p3>p2", "deliver Vote p2>p3"]  # fmt: skip
     run = leading("ask p1 Transfer to=p2", "cut {p1} | {p2,p3}", "advance 10", *elected, "heal")
-    run.say("deliver TimeoutNow p1>p2")
+    run.execute("deliver TimeoutNow p1>p2")
     assert vars(run.world.nodes["p3"])["state"] == "leader"
     assert vars(run.world.nodes["p2"])["state"] == "follower"

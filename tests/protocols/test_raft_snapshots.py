@@ -40,7 +40,7 @@ def test_a_new_leader_replaces_a_conflicting_log_with_its_snapshot():
     run = played(NAME, RUN, "cut {p1} | {p2,p3}", *lost, RUN, "ask p3 Submit command=B", RUN)
     assert len(run.world.nodes["p1"].log) == 5
     for line in ("drop * *>*", "heal", "fire p2 Beat", "deliver InstallSnapshot p2>p1"):
-        run.say(line)
+        run.execute(line)
     p1 = run.world.nodes["p1"]
     assert (p1.state, p1.value, p1.log, run.state.broken) == ("follower", "B", {}, ())
 
@@ -49,8 +49,8 @@ def test_old_messages_do_not_roll_a_follower_back():
     run = after("rf_snapshot", 4, "ask p3 Compact")
     before = run.world.nodes["p3"]
     for number in range(1, run.state.numbers + 1):
-        run.say(f"replay m{number}")
-    run.say("deliver * p1>p3")
+        run.execute(f"replay m{number}")
+    run.execute("deliver * p1>p3")
     assert run.world.nodes["p3"] == before
 
 
@@ -77,7 +77,7 @@ def test_a_snapshot_costs_one_write_and_its_installation_two_messages(n, command
     run = played(NAME, *lines, setup={"n": n, "threshold": 0})
     before = cost(run.state)
     for line in ("ask p1 Compact", "fire p1 Beat", "deliver InstallSnapshot p1>p3"):
-        run.say(line)
+        run.execute(line)
     now, heartbeats = cost(run.state), n - 2
     assert now["total"] - before["total"] == heartbeats + 2
     assert now["stable_writes"] - before["stable_writes"] == 2
@@ -87,7 +87,7 @@ def test_a_snapshot_costs_one_write_and_its_installation_two_messages(n, command
 def test_the_threshold_bounds_the_log():
     run = played(NAME, RUN, setup={"n": 1})
     for i in range(2, 12):
-        run.say(f"ask p1 Submit command=c{i}")
+        run.execute(f"ask p1 Submit command=c{i}")
         assert len(run.world.nodes["p1"].log) == i % 3
 
 

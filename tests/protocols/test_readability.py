@@ -41,7 +41,7 @@ def test_the_sweep_recognizes_raw_and_cut_values(line):
 @pytest.mark.parametrize("name", names())
 def test_free_play_shows_no_raw_notation(name):
     session = with_workload(load(name))
-    session.say("run live 40")
+    session.execute("run live 40")
     lines = {line for state in states(session)[::-6] for line in visible_lines(session, state)}
     assert list(notation_problems(lines)) == [], describe_unreadable(name)
 

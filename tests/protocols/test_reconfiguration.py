@@ -73,9 +73,9 @@ def test_whoever_votes_and_leads_there_is_one_log(seed: int, groups: list[set[in
     schedule = RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1))
     for i, group in enumerate(groups):
         leader = f"p{(seed + i) % 4 + 1}"
-        run.say(f"leader {leader} {leader}")
+        run.execute(f"leader {leader} {leader}")
         members = ",".join(f"p{i}" for i in group)
-        run.say(f"ask {leader} Submit command=Acceptors({{{members}}})")
-        run.say(f"ask {leader} Submit command=v{i}")
+        run.execute(f"ask {leader} Submit command=Acceptors({{{members}}})")
+        run.execute(f"ask {leader} Submit command=v{i}")
         run.run(schedule, 30)
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])

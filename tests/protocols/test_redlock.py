@@ -23,7 +23,7 @@ def test_a_lock_takes_two_messages_per_master_and_its_release_one(n, fsync):
     run = played(NAME, *acquire("c1"), setup={"n": n, "fsync": fsync})
     spent = cost(run.state)
     assert (spent["total"], spent["delays"], spent["stable_writes"]) == (2 * n, 2, n * fsync)
-    run.say("ask c1 Release")
+    run.execute("ask c1 Release")
     assert cost(run.state)["total"] == 3 * n
 
 

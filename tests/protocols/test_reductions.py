@@ -50,8 +50,8 @@ def test_a_reduction_costs_what_its_inner_instances_cost(
 ) -> None:
     run = session(f"synchronous/{name}", setup)
     for pid, asked in run.protocol.workload(run.nodes):
-        run.say(f"ask {pid} {type(asked).__name__} value={asked.value}")
-    run.say("finish")
+        run.execute(f"ask {pid} {type(asked).__name__} value={asked.value}")
+    run.execute("finish")
     assert (cost(run.state)["total"], cost(run.state)["delays"]) == (messages, delays)
 
 
@@ -64,19 +64,19 @@ def test_a_reduction_bears_no_more_traitors_than_its_inner_protocol(name: str) -
 def lying(data: st.DataObject, name: str, liar: str) -> None:
     """It changes whatever it sends, as it likes."""
     run = session(f"synchronous/{name}")
-    run.say(f"corrupt {liar}")
+    run.execute(f"corrupt {liar}")
     for pid, asked in run.protocol.workload(run.nodes):
-        run.say(f"ask {pid} {type(asked).__name__} value={data.draw(words)}")
+        run.execute(f"ask {pid} {type(asked).__name__} value={data.draw(words)}")
     for _ in range(4):
-        run.say("tick")
+        run.execute("tick")
         for key, flight in [*run.state.flights.items()]:
             message: Any = flight.envelope.message
             if flight.envelope.src == liar:
                 word = data.draw(words)
                 run.history.do(EditInFlight(key, replace(message, value=word)))
         if run.state.flights:
-            run.say("deliver * *>*")
-    run.say("finish")
+            run.execute("deliver * *>*")
+    run.execute("finish")
     assert (run.outside(), run.state.broken) == ([], ())
     assert "blocked" not in run.verdicts().values()
 
@@ -214,5 +214,5 @@ def test_the_table_of_ic_from_c_has_the_proposals_until_the_instances_decide() -
 
     run = played("ic_from_c", "ask p2 Propose value=RETREAT", "tick", "deliver Order p2>*")
     assert list_row_of_p3() == ["p3", "", "RETREAT ?", "RETREAT ?", ""]
-    run.say("finish")
+    run.execute("finish")
     assert list_row_of_p3() == ["p3", *[RETREAT] * 4]

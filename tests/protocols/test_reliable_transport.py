@@ -49,9 +49,9 @@ def unsettled(who: str) -> Session:
     """a has arrived, but p1 does not know that.  One end crashes, and p1 sends b and c."""
     run = played(NAME, "ask p1 Transmit to=p2 body=a", "deliver Data p1>p2", "drop Ack p2>p1")
     for line in (f"crash {who}", f"recover {who}", "ask p1 Transmit to=p2 body=b", "finish"):
-        run.say(line)
-    run.say("ask p1 Transmit to=p2 body=c")
-    run.say("finish")
+        run.execute(line)
+    run.execute("ask p1 Transmit to=p2 body=c")
+    run.execute("finish")
     return run
 
 

@@ -62,7 +62,7 @@ def test_who_is_trusted_again_is_waited_for_again(oracle: list[str], r: int) -> 
 def test_a_second_proposal_changes_nothing() -> None:
     run = played(NAME, ASKS[0])
     first = run.world.nodes["p1"]
-    run.say("ask p1 Propose value=B")
+    run.execute("ask p1 Propose value=B")
     assert run.world.nodes["p1"] == first
 
 

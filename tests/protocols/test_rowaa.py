@@ -96,10 +96,10 @@ def test_with_a_quorum_a_writer_that_guessed_too_low_goes_beyond_what_is_done() 
     """c1 has never heard of the three writes of c2."""
     before = [line for v in "ABC" for line in (f"ask c2 Write value={v}", "finish")]
     run = played(NAME, *before, "ask c1 Write value=D", setup={"quorum": True})
-    run.say("deliver RWRITE c1>*")
-    run.say("deliver RACK *>c1")
+    run.execute("deliver RWRITE c1>*")
+    run.execute("deliver RACK *>c1")
     assert run.state.told.get("c1") is None
-    run.say("finish")
+    run.execute("finish")
     assert {vars(run.world.nodes[s])["value"] for s in ("S1", "S2", "S3")} == {"D"}
     assert (run.state.told["c1"].output, run.state.broken) == (Written("D"), ())
 
@@ -188,7 +188,7 @@ def test_in_a_partition_all_are_served_and_the_conflict_is_found_afterwards() ->
     assert run.verdicts()["answered"] == "reached"
     assert run.verdicts()["regular"] == "violated"
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
-    run.say("finish")
+    run.execute("finish")
     servers = [vars(run.world.nodes[s]) for s in ("S1", "S2", "S3")]
     assert {(s["value"], s["conflict"]) for s in servers} == {("C", True)}
 
@@ -211,7 +211,7 @@ def test_a_server_that_is_back_serves_nobody_before_it_was_compared() -> None:
     run = played(NAME, *BACK)
     assert run.verdicts()["regular"] == "holds"
     assert vars(run.world.nodes["S1"])["stale"]
-    run.say("finish")
+    run.execute("finish")
     assert run.verdicts()["regular"] == "holds"
     assert not vars(run.world.nodes["S1"])["stale"]
 
@@ -260,6 +260,6 @@ def test_with_a_quorum_a_read_can_starve_while_a_server_is_down() -> None:
     lost = "drop RREAD c2>S1", "deliver RREAD c2>S2", "deliver RVAL S2>c2", "fire c2 Silence"
     run = played(NAME, "crash S3", READ, *lost, "finish", setup={"quorum": True})
     assert (run.verdicts()["answered"], run.outside()) == ("blocked", [])
-    run.say("recover S3")
-    run.say("finish")
+    run.execute("recover S3")
+    run.execute("finish")
     assert run.verdicts()["answered"] == "reached"

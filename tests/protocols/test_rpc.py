@@ -47,7 +47,7 @@ def test_a_restarted_client_is_not_mistaken_for_a_duplicate() -> None:
 def test_clients_with_equal_call_numbers_are_both_served() -> None:
     run = session(NAME, {"clients": 2})
     for line in ("ask c1 Deposit amount=1", "ask c2 Deposit amount=2", "finish"):
-        run.say(line)
+        run.execute(line)
     assert run.world.nodes["s"].balance() == 3
 
 

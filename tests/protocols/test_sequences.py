@@ -66,7 +66,7 @@ def test_another_decision_of_the_node_is_no_answer() -> None:
     """The primary's no-op commits before A does."""
     run = played("mongo_reconfig", "ask p1 Write command=A then Write command=B")
     while len(run.state.requests) == 1:
-        run.say("step")
+        run.execute("step")
     assert run.state.requests[0].reply is not None
 
 

@@ -68,9 +68,9 @@ def test_an_access_is_no_message() -> None:
 def test_memory_neither_fails_nor_lies_in_any_model() -> None:
     run = played(NAME, "ask w1 Write value=A")
     for line in ("crash R", "corrupt R silent", "drop m1", "duplicate m1", "edit m1 value=B"):
-        run.say(line)
+        run.execute(line)
         assert [o.breach.assumption for o in run.state.outside] == ["stable memory"]
-        run.say("undo")
+        run.execute("undo")
     for seed in range(20):
         here = played(NAME, "ask w1 Write value=A", "ask r1 Read", "ask r2 Read")
         here.run(RandomSchedule(seed, Odds(loss=0.9, crashes=3)), 60)

@@ -139,7 +139,7 @@ def scribbled(data: st.DataObject, run: Session, traitors: Sequence[Pid]) -> Non
     generals = run.world.rules.pids
     m = next(node.m for node in run.world.all(Lieutenant))
     for _ in range(m + 2):
-        run.say("tick")
+        run.execute("tick")
         for _ in range(data.draw(st.integers(0, 6))):
             way = data.draw(st.lists(st.sampled_from(generals), max_size=m + 1))
             order = signed(data.draw(words), [data.draw(st.sampled_from(generals)), *way])
@@ -148,7 +148,7 @@ def scribbled(data: st.DataObject, run: Session, traitors: Sequence[Pid]) -> Non
             with suppress(NotEnabled):  # a key is missing
                 run.history.do(Forge(Envelope(liar, to, Order(order))))
         if run.state.flights:
-            run.say("deliver * *>*")
+            run.execute("deliver * *>*")
 
 
 words: Any = st.sampled_from([*VALUES, "FLEE"])
@@ -163,7 +163,7 @@ def test_nothing_that_traitors_scribble_breaks_a_property(data: st.DataObject) -
     traitors = data.draw(st.permutations(run.world.rules.pids))[:m]
     for traitor in traitors:
         strategies = ["", *run.protocol.strategies(type(run.world.nodes[traitor]))]
-        run.say(f"corrupt {traitor} {data.draw(st.sampled_from(strategies))}")
+        run.execute(f"corrupt {traitor} {data.draw(st.sampled_from(strategies))}")
     scribbled(data, run, traitors)
     assert (run.outside(), run.state.broken) == ([], ())
     assert run.verdicts()["decided"] == "reached"
@@ -188,7 +188,7 @@ def test_where_signatures_prove_nothing_one_lieutenant_undoes_an_order() -> None
     model = SM.model(SM.setup({"n": 3}))
     run = Session(SM, {"n": 3}, replace(model, auth="channel"))
     for line in lines:
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["validity"] == "violated"
 
 
@@ -236,7 +236,7 @@ def test_a_known_bug_breaks_what_it_should(bug: str) -> None:
 def test_nonsense_is_not_obeyed_though_it_is_signed() -> None:
     run = played("synchronous/sm", "corrupt c silent", "tick")
     run.history.do(Forge(Envelope("c", "l1", Order(Signed("FLEE", "c")))))
-    run.say("finish")
+    run.execute("finish")
     assert run.state.told["l1"].output == Decided("RETREAT")
 
 

@@ -56,8 +56,8 @@ def test_no_run_breaks_a_property(
 def test_an_operation_costs_2n_messages_and_the_others_are_told(n: int) -> None:
     run = played(NAME, "leader * p1", "finish", setup={"n": n, "clients": 1})
     before = cost(run.state)
-    run.say("ask c1 Call f=add value=1")
-    run.say("finish")
+    run.execute("ask c1 Call f=add value=1")
+    run.execute("finish")
     after = cost(run.state)
     assert after["total"] - before["total"] == 2 * n + (n - 1)
 
@@ -71,17 +71,17 @@ def test_clients_that_go_on_asking_are_answered_once_and_in_order(seed: int, kin
         "bank": ["f=transfer value=(a,b,60)", "f=read"],
     }[kind]
     run = session(NAME, {"object": kind})
-    run.say("leader * p1")
+    run.execute("leader * p1")
     schedule = RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1, crashes=1))
     for i in range(4):
         for client in ("c1", "c2"):
             if client not in run.world.down:
-                run.say(f"ask {client} Call {calls[(i + seed) % 2]}")
+                run.execute(f"ask {client} Call {calls[(i + seed) % 2]}")
         run.run(schedule, 40)
     for down in sorted(run.world.down):
-        run.say(f"recover {down}")
-    run.say("leader * p2")
-    run.say("finish")
+        run.execute(f"recover {down}")
+    run.execute("leader * p2")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert run.verdicts()["answered"] == "reached"
 
@@ -101,11 +101,11 @@ def test_clients_can_not_tell_the_logs_apart(order: str) -> None:
     named = any("leader" in detector_inputs(node) for node in run.nodes)
     for i in range(4):
         if named and i % 2 == 0:
-            run.say(f"leader * p{i // 2 + 1}")
-        run.say(f"ask c1 Call f=add value={i}")
-        run.say("ask c2 Call f=read")
+            run.execute(f"leader * p{i // 2 + 1}")
+        run.execute(f"ask c1 Call f=add value={i}")
+        run.execute("ask c2 Call f=read")
         run.run(RandomSchedule(i, odds), 40)
-    run.say("finish")
+    run.execute("finish")
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert run.verdicts()["answered"] == "reached"
 
@@ -149,9 +149,9 @@ def draw_log(run):
 def test_the_picture_and_the_cards_show_the_log_of_every_kind(order):
     run = session(NAME, {"order": f"replication/{order}", "clients": 1})
     if order == "multi_paxos":
-        run.say("leader * p1")
+        run.execute("leader * p1")
     for line in ("ask c1 Call f=add value=7", "finish"):
-        run.say(line)
+        run.execute(line)
     replica = next(node for node in run.world.all(state_machine.Replica) if node.state == 7)
     assert any(entry.startswith("add 7") for entry in draw_log(run)[replica.pid])
     assert "add 7" in describe(pane_of(replica).rows["log"])
@@ -167,6 +167,6 @@ def test_a_decision_behind_a_gap_is_not_drawn_as_undecided():
 def test_the_picture_leaves_out_the_log_of_configurations_below_the_log():
     run = session(NAME, {"order": "replication/paxos_primary", "clients": 1})
     for line in ("leader * p2", "finish", "crash p3", "suspect p2 p3", "finish"):
-        run.say(line)
+        run.execute(line)
     assert run.world.all(state_machine.Replica)[1].order.group.epoch == 1
     assert draw_log(run) == {"p1": [], "p2": [], "p3": []}

@@ -700,7 +700,7 @@ def list_last_reasons(protocol, script):
     start, _, last = script.rpartition("; ")
     session = play(protocol, start)
     first = session.state.step + 1
-    session.say(last)
+    session.execute(last)
     return [str(each) for step in list_steps(session, first) for each in list_reasons(*step)]
 
 
@@ -729,13 +729,13 @@ def draw_run(protocol, seed, forges):
     """Return a run of the workload with losses, duplicates, crashes and, if asked, forgeries."""
     session, random = play(protocol), Random(seed)
     for line in workload(session):
-        session.say(line)
+        session.execute(line)
     for _ in range(4):
         with suppress(BadInput):  # nothing is left to do, or a forged value has broken a handler
             session.run(RandomSchedule(random.randrange(999), Odds(0.05, 0.1, crashes=1)), 15)
             if forges and (flights := session.state.in_flight()):
                 for line in random.choice([*attacks(session.state, random.choice(flights))]):
-                    session.say(line)
+                    session.execute(line)
     return session
 
 

@@ -87,7 +87,7 @@ def test_a_crash_does_not_change_when_a_process_got_the_news():
     session = played("gossip", "ask p1 Learn", "run live 30")
     [spread] = session.protocol.pictures
     before = spread.draw(session.world)
-    session.say("crash p2")
+    session.execute("crash p2")
     assert spread.draw(session.world) == before
 
 

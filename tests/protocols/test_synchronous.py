@@ -55,7 +55,7 @@ def test_without_its_bug_the_same_script_breaks_nothing(name: str) -> None:
     run = session(scenario.protocol, {k: v for k, v in scenario.setup.items() if k != "bug"})
     for line in (line for step in scenario.step for line in step.do):
         with suppress(BadInput):  # what the bug alone would have sent is not in flight
-            run.say(line)
+            run.execute(line)
     assert broken(run) == set()
 
 
@@ -69,7 +69,7 @@ def test_nothing_happens_after_the_last_round(name: str) -> None:
     run = session(f"synchronous/{name}")
     run.run(FairSchedule(), 60)
     end = run.world.nodes
-    run.say("tick")
+    run.execute("tick")
     assert run.world.nodes == end
 
 
@@ -77,7 +77,7 @@ def test_nothing_happens_after_the_last_round(name: str) -> None:
 def test_a_proposal_after_the_first_round_has_begun_comes_too_late(name: str) -> None:
     run = session(f"synchronous/{name}")
     for line in ("ask p1 Propose value=B", "tick", "ask p2 Propose value=A"):
-        run.say(line)
+        run.execute(line)
     assert [vars(run.world.nodes[p])["W"] for p in ("p1", "p2")] == [{"B"}, set()]
 
 

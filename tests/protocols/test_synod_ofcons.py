@@ -263,16 +263,16 @@ def behind(n: int, highest: int, **options: Any) -> Session:
     crashed."""
     run = played("consensus/synod_ofcons", setup={"n": n, **options})
     for _ in range((highest - 2) // n + 1):
-        run.say("ask p2 Propose value=v2")
+        run.execute("ask p2 Propose value=v2")
     for pid in ("p1", *(f"p{i}" for i in range(3, n + 1))):
-        run.say(f"deliver READ p2>{pid} ballot={highest}")
-    run.say("crash p2")
+        run.execute(f"deliver READ p2>{pid} ballot={highest}")
+    run.execute("crash p2")
     return run
 
 
 def proposes_until_decided(run: Session, bound: int) -> int:
     for count in range(1, bound + 1):
-        run.say("ask p1 Propose value=v1")
+        run.execute("ask p1 Propose value=v1")
         run.run(FairSchedule(), 100)
         if isinstance(run.state.told["p1"].output, Decided):
             return count
@@ -295,9 +295,9 @@ def test_after_a_jump_the_next_ballot_is_the_lowest_own_one_above_all_seen() -> 
         run = played(PROTOCOL.name, "ask p1 Propose value=v1", setup={"n": n, "jump": True})
         proposed = run.history.mark()
         for highest in range(1, 3 * n + 2):  # every remainder, three times
-            run.say(f"forge Abort p2>p1 ballot=1 seen={highest}")
-            run.say("deliver ABORT p2>p1")
-            run.say("ask p1 Propose value=v1")
+            run.execute(f"forge Abort p2>p1 ballot=1 seen={highest}")
+            run.execute("deliver ABORT p2>p1")
+            run.execute("ask p1 Propose value=v1")
             ballot = processes(run.world)[0].ballot
             assert ballot % n == 1 and highest < ballot <= highest + n, (n, highest)
             run.history.roll_back(proposed)
@@ -378,7 +378,7 @@ def test_replaying_every_message_of_a_happy_run_changes_no_decision(
     run = played("consensus/synod_ofcons", "ask p1 Propose value=v1", "finish", setup=options)
     decided = [process.decided for process in processes(run.world)]
     for number in range(1, run.state.numbers + 1):
-        run.say(f"replay m{number}")
+        run.execute(f"replay m{number}")
     while run.state.flights:
         run.history.do(MessageAction("deliver", min(run.state.flights)))
     assert [process.decided for process in processes(run.world)] == decided
@@ -388,7 +388,7 @@ def test_replaying_every_message_of_a_happy_run_changes_no_decision(
 def test_a_propose_after_the_decision_returns_it_at_once() -> None:
     run = played("consensus/synod_ofcons", "ask p1 Propose value=v1", "finish")
     total = cost(run.state)["total"]
-    run.say("ask p2 Propose value=v2")
+    run.execute("ask p2 Propose value=v2")
     assert run.state.told["p2"].output == Decided("v1")
     assert cost(run.state)["total"] == total
 
@@ -400,10 +400,10 @@ def test_who_has_accepted_an_older_ballot_has_not_accepted_this_one() -> None:
         "deliver Read p1>p3", "deliver Gather p3>p1", "deliver Impose p1>p3 ballot=6",
     )  # fmt: skip
     run = played(PROTOCOL.name, *lines, setup={"n": 5, "skip_first_read": True})
-    run.say("deliver Ack p3>p1")
+    run.execute("deliver Ack p3>p1")
     assert processes(run.world)[0].decided is None
-    run.say("deliver Impose p1>p4 ballot=6")
-    run.say("deliver Ack p4>p1")
+    run.execute("deliver Impose p1>p4 ballot=6")
+    run.execute("deliver Ack p4>p1")
     assert processes(run.world)[0].decided == "A"
 
 

@@ -38,11 +38,11 @@ def test_attacks_on_the_scenarios_break_nothing(name):
 def test_a_failing_delivery_is_discarded_whole_and_can_be_undone():
     run = played(FRAGILE, "forge Use a>b n=7")
     before = run.world
-    run.say("deliver m1")
+    run.execute("deliver m1")
     assert run.world.nodes == before.nodes and not run.state.flights
     reason = "b cannot handle Use after tampering: there is no entry for 7 (fragile.py:"
     assert event_json(run.last())["discarded"].startswith(reason)
-    run.say("undo")
+    run.execute("undo")
     assert run.world == before
 
 
@@ -75,7 +75,7 @@ def test_an_endless_loop_on_a_small_number_is_stopped():
 def test_an_exception_in_an_untampered_run_is_an_error(lines):
     run = played(FRAGILE, "ask a Go", *lines, setup={"honest": 7})
     with pytest.raises(BadInput, match="KeyError"):
-        run.say("deliver m1")
+        run.execute("deliver m1")
 
 
 def test_properties_and_pictures_say_that_they_cannot_read_a_state():

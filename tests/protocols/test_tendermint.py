@@ -23,14 +23,14 @@ def feed(*messages, n=4):
     last = f"v{n}"
     run = played(NAME, f"ask {last} Propose value=Z", setup={"n": n})
     for i in range(1, n):
-        run.say(f"corrupt v{i} silent")
+        run.execute(f"corrupt v{i} silent")
     for message in messages:
         kind, src, *fields = message.split()
         if kind == "fire":
-            run.say(f"fire {last} {src}")
+            run.execute(f"fire {last} {src}")
         else:
-            run.say(f"forge {kind} {src}>{last} {' '.join(fields)}")
-            run.say(f"deliver {kind} {src}>{last}")
+            run.execute(f"forge {kind} {src}>{last} {' '.join(fields)}")
+            run.execute(f"deliver {kind} {src}>{last}")
     return run.world.nodes[last]
 
 
@@ -112,7 +112,7 @@ def test_the_backdated_proposal_gets_no_prevote_from_correct_validators():
     steps = load_scenario(scenarios.find("tm_backdated")).scenario.step[:3]
     run = played(NAME, *(line for step in steps for line in step.do))
     assert [run.world.nodes[pid].step for pid in ("v3", "v4")] == ["propose", "propose"]
-    run.say("finish")
+    run.execute("finish")
     assert {v.decision for v in run.world.correct(Validator)} == {"A"}
 
 

@@ -101,8 +101,8 @@ def test_locks_are_kept_from_the_vote_to_the_decision() -> None:
     lines = "ask c Begin", "deliver CANCOMMIT c>*", "ask p1 Lock tx=T2"
     run = played(NAME, *lines)
     assert "T2" not in str(run.state.told)
-    run.say("finish")
-    run.say("ask p1 Lock tx=T2")
+    run.execute("finish")
+    run.execute("ask p1 Lock tx=T2")
     assert "T2" in str(run.state.told)
 
 
@@ -115,8 +115,8 @@ def test_who_was_away_does_not_count_as_a_site_that_is_up() -> None:
 def test_who_follows_a_later_attempt_no_longer_follows_the_coordinator() -> None:
     lines = "ask c Begin", "deliver CANCOMMIT c>*", "deliver VOTE *>c", "forge Elect p2>p1 n=(1,p2)"
     run = played(NAME, *lines, setup={"termination": "quorum"})
-    run.say("deliver Elect p2>p1")
-    run.say("deliver PRECOMMIT c>p1")
+    run.execute("deliver Elect p2>p1")
+    run.execute("deliver PRECOMMIT c>p1")
     assert vars(run.world.nodes["p1"])["state"] == "w"
 
 
@@ -129,7 +129,7 @@ def test_a_partial_state_request_does_not_make_two_leaders():
     votes = "ask c Begin", "deliver CANCOMMIT c>*", "crash c", "tick", "tick"
     run = played(NAME, *votes, "crash p1", "deliver STATEREQ p1>p2", "drop STATEREQ p1>*")
     while not (leaders := [pid for pid in ("p2", "p3") if run.world.nodes[pid].leads]):
-        run.say("tick")
+        run.execute("tick")
     assert leaders == ["p2"]
 
 
@@ -154,8 +154,8 @@ def test_recovered_sites_wait_for_the_site_that_may_have_committed() -> None:
     lines = *committed, "drop * c>*", "recover p1", "recover p2", "run live 30"
     run = played(NAME, *lines, setup={"participants": 2})
     assert [site.state for site in run.world.all(Site)] == ["c", "w", "w"]
-    run.say("recover c")
-    run.say("finish")
+    run.execute("recover c")
+    run.execute("finish")
     assert [site.state for site in run.world.all(Site)] == ["c", "c", "c"]
 
 

@@ -33,9 +33,9 @@ def run_history(name, history, **setup):
     run = played(name, setup={"clients": 3, **setup})
     for value, (kind, client, *key) in enumerate(history.split()):
         fields = [f"key={k}" for k in key] + [f"value={value}"] * (kind == "w")
-        run.say(" ".join([f"ask t{client} {KINDS[kind]}", *fields]))
+        run.execute(" ".join([f"ask t{client} {KINDS[kind]}", *fields]))
         while run.state.flights:
-            run.say("deliver *")
+            run.execute("deliver *")
     return run
 
 
@@ -57,7 +57,7 @@ def states(run):
 def test_each_protocol_aborts_only_for_its_own_kind_of_conflict(history, commits):
     runs = [run_history(name, history) for name in (LOCKING, OPTIMISTIC, SNAPSHOTS)]
     for run in runs:
-        run.say("finish")
+        run.execute("finish")
     assert tuple(states(run).count("committed") for run in runs) == commits
 
 
@@ -71,19 +71,19 @@ def test_a_transaction_reads_its_own_write_and_pays_two_messages_an_operation(na
 def test_a_deadlock_of_three_aborts_only_the_last_to_wait():
     run = run_history(LOCKING, "w1x w2y w3z w3x w1y w2z c1 c2 c3")
     assert run.world.nodes["db"].wait_for_graph() == [("t3", "t1"), ("t1", "t2"), ("t2", "t3")]
-    run.say("finish")
+    run.execute("finish")
     assert states(run) == ["committed", "aborted", "committed"]
 
 
 def test_a_transaction_that_waits_outside_the_cycle_is_not_aborted():
     run = run_history(LOCKING, "w1x w2y w1y w2x r3x c1 c2 c3")
-    run.say("finish")
+    run.execute("finish")
     assert states(run) == ["committed", "aborted", "committed"]
 
 
 def test_the_rest_of_an_aborted_transaction_has_no_effect():
     run = run_history(LOCKING, "r1x r2x w1x w2x w2y c2 c1")
-    run.say("finish")
+    run.execute("finish")
     assert [txn.client for txn in run.world.nodes["db"].log] == ["t1"]
 
 
@@ -121,7 +121,7 @@ def test_the_serialization_graph_agrees_with_trying_every_serial_order(name, exp
             programs[n] = [f"r{n}{first}", f"r{n}{second}", f"w{n}{second}", f"c{n}"]
         turns = random.sample("123" * 4, 12)
         run = run_history(name, " ".join(programs[n].pop(0) for n in turns))
-        run.say("finish")
+        run.execute("finish")
         assert (run.verdicts()["serializable"] == "holds") == has_serial_order(run), seed
         found.add(has_serial_order(run))
     assert found == expected
@@ -200,7 +200,7 @@ MISTAKES = [
 def test_a_property_fails_under_a_planted_mistake(module, role, name, history, monkeypatch):
     def judge():
         run = run_history(module.__name__.rpartition(".")[-1], history)
-        run.say("finish")
+        run.execute("finish")
         return run.verdicts()[name]
 
     assert judge() in ("holds", "reached")

@@ -44,7 +44,7 @@ def test_who_still_collects_votes_gives_no_answer() -> None:
 def test_a_root_that_has_forgotten_the_transaction_aborts() -> None:
     run = played(NAME, "ask p1 Begin", "drop * *>*", "crash p1", "recover p1")
     assert vars(run.world.nodes["p1"])["outcome"] == "abort"  # at once, and not after a timeout
-    run.say("finish")
+    run.execute("finish")
     assert {site.outcome for site in run.world.all(tree_commit.Site)} == {"abort"}
     assert run.verdicts()["decided"] == "reached"
 

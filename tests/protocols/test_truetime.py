@@ -29,7 +29,7 @@ def test_commit_wait_lasts_until_twice_epsilon_has_passed(epsilon):
     lines = ["ask c1 Write key=x value=1", "deliver *"]
     run = played("truetime", *lines, setup={"epsilon": epsilon, "skew": 0})
     assert run.world.time.next() == 2 * epsilon + 1
-    run.say("finish")
+    run.execute("finish")
     assert (cost(run.state)["total"], cost(run.state)["stable_writes"]) == (2, 1)
 
 
@@ -59,7 +59,7 @@ def test_a_read_at_the_timestamp_of_a_committing_write_waits_for_it():
     write = ["ask c1 Write key=x value=1", "deliver *"]
     run = played("truetime", *write, "ask c2 Read", "deliver ReadReq c2>s1", setup={"skew": 0})
     assert run.world.nodes["s1"].readers
-    run.say("finish")
+    run.execute("finish")
     assert run.world.nodes["c2"].values == {"x": 1, "y": 0}
 
 

@@ -157,10 +157,10 @@ def test_it_costs_k_messages_and_k_delays(K: int, copies: int) -> None:
 def test_a_split_is_no_bug_as_the_model_does_not_make_the_links_reliable() -> None:
     run = session("impossibility/two_generals")
     for line in ("ask A Start plan=dawn", "drop M A>B", "fire A Deadline", "fire B Deadline"):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["agreement"] == "holds"  # K = 3: both stay
     for line in ("undo 3", "deliver M A>B", "deliver M B>A", "drop M A>B", "finish"):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["agreement"] == "violated"
     assert run.outside() == []
     assert bugs(run.state, run.properties) == []

@@ -269,7 +269,7 @@ def test_a_blocked_run_is_called_blocked() -> None:
     for lines in (BEFORE, AFTER):
         blocked = played(NAME, *lines, setup={"cooperative": True})
         assert blocked.verdicts()["decided"] == "blocked"
-        blocked.say("finish")
+        blocked.execute("finish")
         assert blocked.verdicts()["decided"] == "blocked"
         assert {p.state for p in blocked.world.all(Participant)} == {"prepared"}
         assert blocked.outside() == []
@@ -280,8 +280,8 @@ def test_the_participants_cannot_tell_a_logged_commit_from_none() -> None:
     after = played(NAME, *AFTER, setup={"cooperative": True})
     assert before.world.all(Participant) == after.world.all(Participant)
     for run, outcome in ((before, "aborted"), (after, "committed")):
-        run.say("recover c")
-        run.say("finish")
+        run.execute("recover c")
+        run.execute("finish")
         assert {p.state for p in run.world.all(Participant)} == {outcome}
         assert run.verdicts()["decided"] == "reached"
 
@@ -291,16 +291,16 @@ def chaos(seed: int, last: str | None, **setup: Any) -> Session:
     last: an input of the last participant."""
     run = session(NAME, setup)
     if last:
-        run.say(f"ask p{setup['participants']} {last}")
+        run.execute(f"ask p{setup['participants']} {last}")
     for pid, asks in TPC.workload(run.nodes):
         run.history.do(Ask(pid, asks))
     chance = RandomSchedule(seed, Odds(loss=0.2, duplicate=0.2, crashes=4, recover=0.5))
     run.run(chance, 40)
     if "p1" not in run.world.down:
-        run.say("ask p1 Lock tx=T2")
+        run.execute("ask p1 Lock tx=T2")
     run.run(chance, 80)
     for pid in sorted(run.world.down):
-        run.say(f"recover {pid}")
+        run.execute(f"recover {pid}")
     for p in run.world.all(Participant):
         if p.state == "working":  # nobody may ever ask it, and it may give up
             run.history.do(Ask(p.pid, LocalAbort()))
@@ -320,7 +320,7 @@ def test_once_all_failures_are_repaired_everybody_decides(
     seed: int, last: str | None, **setup: Any
 ) -> None:
     run = chaos(seed, last, **setup)
-    run.say("finish")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
     assert not any(p.locked for p in run.world.all(Participant))
     assert run.state.broken == () and run.outside() == []
@@ -339,7 +339,7 @@ def happy(n: int, form: str = "plain", presume: str = "nothing") -> Session:
     unasked = [(f"p{i}", PrepareNow()) for i in range(1, n + 1)] if form == "unasked" else []
     for pid, asks in [*FORMS[form], *unasked]:
         run.history.do(Ask(pid, asks))
-    run.say("finish")
+    run.execute("finish")
     assert {p.state for p in run.world.all(Participant)} == {"committed"}
     assert run.verdicts()["decided"] == "reached"
     return run
@@ -423,7 +423,7 @@ def test_a_presumed_commit_needs_no_acks() -> None:
 def test_replaying_every_message_of_a_happy_run_breaks_nothing(presume: str, form: str) -> None:
     run = happy(3, form, presume)
     for number in range(1, run.state.numbers + 1):
-        run.say(f"replay m{number}")
+        run.execute(f"replay m{number}")
     run.run(FairSchedule(), 200)
     assert not run.state.flights
     assert run.state.broken == ()
@@ -437,7 +437,7 @@ def test_a_late_question_may_get_a_wrong_answer_that_does_not_matter() -> None:
     run = played(NAME, *lines, "deliver INQUIRE p1>c", setup={"presume": "abort"})
     [answer] = run.state.in_flight()
     assert answer.envelope.message == Decision("abort")
-    run.say("deliver DECISION c>p1")
+    run.execute("deliver DECISION c>p1")
     assert state(run, "p1") == "committed"
     assert run.state.broken == () and not run.state.flights
 
@@ -458,9 +458,9 @@ def test_under_presumed_commit_nobody_prepares_unasked() -> None:
 def test_a_forged_vote_breaks_the_veto_unless_it_is_seen_to_be_forged(auth: str, word: str) -> None:
     run = with_auth(auth)
     for line in ("ask p3 Refuse", "ask c Begin", "deliver PREPARE c>*", "hold VOTE p3>c"):
-        run.say(line)
+        run.execute(line)
     for line in ("forge VOTE p3>c vote=yes", "deliver VOTE p3>c vote=yes", "finish"):
-        run.say(line)
+        run.execute(line)
     verdicts = run.verdicts()
     assert verdicts["unanimity"] == verdicts["agreement"] == word
     assert bugs(run.state, run.properties) == []
@@ -475,9 +475,9 @@ def test_a_forged_decision_breaks_agreement_unless_it_is_seen_to_be_forged(
 ) -> None:
     run = with_auth(auth)
     for line in ("ask c Begin", "deliver PREPARE c>*", "forge DECISION c>p1 outcome=commit"):
-        run.say(line)
+        run.execute(line)
     for line in ("deliver DECISION c>p1", "fire c VoteTimeout", "finish"):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["agreement"] == run.verdicts()["commit_point"] == word
     assert bugs(run.state, run.properties) == []
 
@@ -489,8 +489,8 @@ def with_auth(auth: Any) -> Session:
 def test_an_operator_leaves_the_model() -> None:
     run = played(NAME, *AFTER, "ask p2 Heuristic outcome=abort", setup={"cooperative": True})
     assert run.outside() == ["Heuristic at p2"]
-    run.say("recover c")
-    run.say("finish")
+    run.execute("recover c")
+    run.execute("finish")
     assert run.verdicts()["agreement"] == run.verdicts()["no_unilateral_abort"] == "violated"
     assert bugs(run.state, run.properties) == []
 
@@ -591,5 +591,5 @@ def test_termination_is_promised_only_if_a_recovered_coordinator_announces_its_a
 def test_a_transaction_that_never_began_leaves_only_the_prepared_waiting(script, is_reached):
     run = Session(TPC)
     for command in script.split("; "):
-        run.say(command)
+        run.execute(command)
     assert bool(TPC.property("decided")(run.world)) == is_reached

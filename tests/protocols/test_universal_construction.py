@@ -51,5 +51,5 @@ def test_a_call_made_during_a_read_is_announced_before_it_is_proposed():
 def test_a_call_is_unanswered_while_its_access_is_pending():
     run = played(NAME, "ask p1 Call f=read", "run fifo 5")
     assert run.verdicts()["answered"] == "open" and not any(r.reply for r in run.state.requests)
-    run.say("step")
+    run.execute("step")
     assert run.verdicts()["answered"] == "reached" and all(r.reply for r in run.state.requests)

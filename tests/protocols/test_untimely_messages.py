@@ -66,7 +66,7 @@ def assert_duplicates_change_nothing(run: Session) -> None:
     for _, result in run.history.walk(1, run.state.step):
         numbers |= {f.envelope: f.name for f in result.state.in_flight()}
     for envelope, name in numbers.items():
-        run.say(f"replay {name}")
+        run.execute(f"replay {name}")
         drain(run)
         assert run.outside() == [] and bugs(run.state, run.properties) == [], envelope
         assert decisions(run) == before, envelope
@@ -115,7 +115,7 @@ def test_a_traitors_message_of_any_kind_may_arrive_first(name: str) -> None:
     run = with_workload(load(name))
     mark = run.history.mark()
     for early in (each for envelope in samples for each in with_other_instances(envelope)):
-        run.say(f"corrupt {early.src} silent")
+        run.execute(f"corrupt {early.src} silent")
         with suppress(NotEnabled):  # it holds a signature that the traitor does not have yet
             run.history.do(Forge(early))
             run.history.do(MessageAction("deliver", run.state.keys - 1))

@@ -67,7 +67,7 @@ def test_a_command_costs_2n_minus_2_messages_and_a_disk_write_only_if_asked(
 def test_each_backup_sends_its_log_once_when_the_view_changes(n: int) -> None:
     run = played(NAME, "crash p1", "fire p3 ViewTimeout", setup={"n": n})
     for _ in range(3):
-        run.say("deliver * *>*")
+        run.execute("deliver * *>*")
     assert vars(run.world.nodes["p2"])["status"] == "normal"
     assert cost(run.state)["delays"] == 3
     messages = cost(run.state)["messages"]
@@ -90,7 +90,7 @@ def test_after_a_crash_all_go_on_with_everything(seed: int) -> None:
     run = played(NAME, "ask p1 Submit command=A")
     run.run(RandomSchedule(seed, Odds(loss=0.1, duplicate=0.1, crashes=1)), 100)
     for down in sorted(run.world.down):
-        run.say(f"recover {down}")
+        run.execute(f"recover {down}")
     run.run(FairSchedule(), 200)
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert {vars(node)["status"] for node in run.world.nodes.values()} <= {"normal", "view-change"}
@@ -103,8 +103,8 @@ def test_an_even_number_of_replicas_is_refused() -> None:
 
 def test_who_has_forgotten_everything_begins_no_view() -> None:
     run = played(NAME, "crash p2", "recover p2", "fire p3 ViewTimeout")
-    run.say("deliver StartViewChange p3>p1")
-    run.say("deliver DoViewChange *>p2")
+    run.execute("deliver StartViewChange p3>p1")
+    run.execute("deliver DoViewChange *>p2")
     assert vars(run.world.nodes["p2"])["status"] == "recovering"
 
 
@@ -150,5 +150,5 @@ def test_a_replica_that_keeps_its_log_during_a_state_transfer_loses_nothing() ->
     *steps, _, _ = load_scenario(scenarios.find("vr_state_transfer")).scenario.step
     run = played(NAME, *(line for step in steps for line in step.do), "crash p2")
     assert (run.world.all(Replica)[2].view, run.world.all(Replica)[2].log) == (0, {1: "A"})
-    run.say("finish")
+    run.execute("finish")
     assert (run.state.broken, run.verdicts()["committed"]) == ((), "reached")

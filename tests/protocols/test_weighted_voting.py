@@ -39,9 +39,9 @@ def test_who_has_the_votes_within_reach_is_served(data: st.DataObject) -> None:
     run = session(NAME, {"votes": votes})
     down = data.draw(st.sets(st.integers(1, len(votes))))
     for number in down:
-        run.say(f"crash S{number}")
-    run.say("ask w1 Write value=A")
-    run.say("finish")
+        run.execute(f"crash S{number}")
+    run.execute("ask w1 Write value=A")
+    run.execute("finish")
     up = sum(share for number, share in enumerate(votes, 1) if number not in down)
     assert (run.verdicts()["answered"] == "reached") == (up > sum(votes) // 2)
 

@@ -47,8 +47,8 @@ def test_the_live_schedule_replaces_a_failed_primary(fault, omega):
     run = played(NAME, *lines, setup={"omega": omega})
     assert delivered(run)[1:] == ["AB", "AB"]
     assert [request.reply is not None for request in run.state.requests] == [True, True]
-    run.say(fault[1])
-    run.say("run live 400")
+    run.execute(fault[1])
+    run.execute("run live 400")
     assert delivered(run) == ["AB"] * 3 and not run.state.broken
 
 

@@ -94,7 +94,7 @@ def test_a_suggestion_comes_out_as_the_notes_say(name: str, number: int) -> None
     *_, last = playback.play(number)
     [lines] = TRY.findall(last.step.notes)
     for line in re.findall("`([^`]+)`", lines):
-        playback.session.say(line)
+        playback.session.execute(line)
     for what, expected in TRIED[name, number].items():
         [found] = compare(playback.session, number, what, expected)
         assert found.ok, found

@@ -13,7 +13,7 @@ def play_on(name, until, lines):
     for _ in playback.play(until):
         pass
     for line in lines:
-        playback.session.say(line)
+        playback.session.execute(line)
     return playback.session
 
 

@@ -75,7 +75,7 @@ def counter(tmp_path):
 def after_workload(name, *lines):
     session = with_workload(load(name))
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -182,5 +182,5 @@ def test_the_fair_schedule_examines_a_message_behind_a_cut_fifo_link_once(monkey
     monkeypatch.setattr(
         schedule, "why_not_deliverable", lambda *call: examined.append(1) or examine(*call)
     )
-    session.say("run fifo 200")
+    session.execute("run fifo 200")
     assert len(session.state.flights) > 20 and len(examined) <= session.state.keys

@@ -13,7 +13,7 @@ from tests.helpers import played
 def paxos(*lines: str) -> Session:
     session = Session(load("consensus/paxos"), {"proposers": 2, "acceptors": 3})
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 

@@ -12,7 +12,7 @@ DECIDED = f"{VOTING}; deliver VOTE *>c"
 def run(lines):
     session = Session(catalog.load("commit/two_phase_commit"))
     for line in lines.split("; "):
-        session.say(line)
+        session.execute(line)
     return session
 
 

@@ -26,7 +26,7 @@ def test_a_goal_that_waits_for_an_input_is_open(name, step, goal):
 def test_waiting_is_blocked_only_once_the_holder_can_no_longer_leave():
     session = Session(catalog.load("ricart_agrawala"), {"n": 3})
     for line in ("ask p1 Enter", "ask p2 Enter", "ask p3 Enter", "finish"):
-        session.say(line)
+        session.execute(line)
     assert session.verdicts()["served"] == "open"
-    session.say("crash p1")
+    session.execute("crash p1")
     assert session.verdicts()["served"] == "blocked"

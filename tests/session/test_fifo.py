@@ -28,13 +28,13 @@ def test_an_edit_that_changes_nothing_leaves_every_link_as_it_was(name: str) -> 
             run.history.do(EditInFlight(flight.key, flight.envelope.message))
             assert run.world.network == before
             edits += 1
-        run.say("run fifo 1")
+        run.execute("run fifo 1")
     assert edits
 
 
 def test_a_checkpoint_keeps_the_place_of_an_edited_message() -> None:
     run = paid(1, 2)
-    run.say("edit m1 amount=9")
+    run.execute("edit m1 amount=9")
     assert pack(run.state).state().in_flight() == run.state.in_flight()
 
 
@@ -53,6 +53,6 @@ def test_a_checkpoint_keeps_the_place_of_an_edited_message() -> None:
 def test_messages_arrive_in_the_order_of_sending(faults, amounts, delivery) -> None:
     run = paid(1, 2, 1)
     for line in [*faults.split("; "), delivery]:
-        run.say(line)
+        run.execute(line)
     assert received(run) == amounts
     assert "reordering on a FIFO link" not in run.outside()

@@ -231,7 +231,7 @@ def test_no_state_of_a_real_run_is_called_unreachable(protocol, size, always_sta
         run = session(protocol, size)
         schedule = RandomSchedule(seed, Odds(loss=0.1))
         for turn in range(20):
-            run.say(f"ask p{turn % 3 + 1} {request}=V{turn}")
+            run.execute(f"ask p{turn % 3 + 1} {request}=V{turn}")
             run.run(schedule, 25)
             for variables in (always_stated, run.protocol.given_states.variables):
                 setup = describe_nodes(run, variables)
@@ -253,8 +253,8 @@ def test_no_state_of_a_real_run_is_called_unreachable(protocol, size, always_sta
 def test_runs_from_a_given_state_raise_no_false_alarm(protocol, setup):
     for seed in range(3):
         run = session(protocol, setup)
-        run.say("ask p2 Submit command=A" if protocol == "raft" else "ask p2 Propose value=A")
-        run.say(f"seed {seed} random 150")
+        run.execute("ask p2 Submit command=A" if protocol == "raft" else "ask p2 Propose value=A")
+        run.execute(f"seed {seed} random 150")
         assert not run.state.broken
 
 

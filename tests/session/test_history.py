@@ -240,17 +240,17 @@ def test_every_branch_stays_as_it_was(
 
 def test_bookmarks_name_moments_of_any_branch() -> None:
     paxos = played("consensus/paxos", "ask p1 Propose value=A", "deliver Prepare p1>a1")
-    paxos.say("bookmark promised")
+    paxos.execute("bookmark promised")
     there = paxos.state
     for line in ("undo 1", "drop Prepare p1>a1", "bookmark lost"):
-        paxos.say(line)
+        paxos.execute(line)
     lost = paxos.state
-    paxos.say("goto promised")
+    paxos.execute("goto promised")
     assert paxos.state == there
-    paxos.say("goto lost")
+    paxos.execute("goto lost")
     assert paxos.state == lost
     with pytest.raises(BadInput, match="bookmarks: promised, lost"):
-        paxos.say("goto nowhere")
+        paxos.execute("goto nowhere")
 
 
 # ---- checkpoints and the cache
@@ -295,7 +295,7 @@ def test_a_checkpoint_holds_the_whole_state(choices: list[tuple[str, int]]) -> N
 def test_in_fifo_worlds_a_checkpoint_keeps_the_order_of_links() -> None:
     paxos = Session(load("consensus/paxos"), {}, Model(links=("fifo",)))
     for line in ("ask p1 Propose value=A", "fire p1 Retry", "duplicate m1", "fire p1 Retry"):
-        paxos.say(line)
+        paxos.execute(line)
     state = paxos.state
     again = pack(state).state()
     assert again == state

@@ -40,7 +40,7 @@ def test_a_leader_stays_until_it_is_cut_off_and_then_its_successor_stays(
     run = played(protocol, RUN, setup=setup)
     assert values(run, field) == {first}
     for line in (isolate(run, "p1"), RUN, "heal", RUN):
-        run.say(line)
+        run.execute(line)
     assert values(run, field) == {second}
 
 
@@ -63,11 +63,11 @@ def test_a_leader_stays_until_it_is_cut_off_and_then_its_successor_stays(
 def test_requests_succeed_after_the_leader_fails(protocol, setup, leader, ask, crash):
     run = played(protocol, ask + "A", RUN, setup=setup)
     for line in (f"crash {leader}" if crash else isolate(run, leader), RUN, ask + "B", RUN):
-        run.say(line)
+        run.execute(line)
     assert [request.reply is not None for request in run.state.requests] == [True, True]
     if not crash:
-        run.say("heal")
-        run.say(RUN)
+        run.execute("heal")
+        run.execute(RUN)
     assert run.reached(run.state) and not run.state.broken and not run.outside()
 
 
@@ -93,9 +93,9 @@ def test_restarting_a_timer_is_no_crash_point():
 def test_a_backlog_does_not_stall_a_healed_cluster():
     run = played("paxos", "ask p1 Propose value=A")
     for line in (isolate(run, "p1"), RUN, "heal", "run live 40"):
-        run.say(line)
+        run.execute(line)
     assert run.reached(run.state) and len(run.state.flights) > 500
-    run.say("run live 3000")
+    run.execute("run live 3000")
     assert len(run.state.flights) < 5
 
 
@@ -135,7 +135,7 @@ def setup():
     return [Player("a", "b"), Player("b", "a")]
 ''')
     run = Session(load(str(tmp_path / "rally.py")))
-    run.say(RUN)
+    run.execute(RUN)
     assert values(run, "over") == {True}
 
 
@@ -153,14 +153,14 @@ def test_a_live_simulation_of_raft_holds_one_election():
 
 def test_finish_ends_where_the_fair_schedule_would_elect_forever():
     run = played("raft", "fire p1 ElectionTimeout", "deliver RequestVote p1>p3")
-    run.say("fire p3 ElectionTimeout")
+    run.execute("fire p3 ElectionTimeout")
     for message in ("RequestVote p3>p2", "Vote p2>p3", "AppendEntries p3>p2", "Appended p2>p3"):
-        run.say(f"deliver {message}")
-    run.say("ask p3 Transfer to=p2")
-    run.say("deliver TimeoutNow p3>p2")
-    run.say("deliver RequestVote p2>p3")
-    run.say("fire p3 ElectionTimeout")
-    run.say("finish")
+        run.execute(f"deliver {message}")
+    run.execute("ask p3 Transfer to=p2")
+    run.execute("deliver TimeoutNow p3>p2")
+    run.execute("deliver RequestVote p2>p3")
+    run.execute("fire p3 ElectionTimeout")
+    run.execute("finish")
     assert run.reached(run.state) and values(run, "term") == {4}
 
 
@@ -169,7 +169,7 @@ def test_heartbeats_are_no_livelock(protocol):
     run = played(protocol, "run live 60", "ask p1 Submit command=A")
     assert run.verdicts()["committed"] == "open"
     for line in (isolate(run, "p1"), RUN, SUBMIT + "B", RUN):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["committed"] == "blocked"
 
 
@@ -262,7 +262,7 @@ def test_reads_that_starve_a_writer_are_a_livelock(tmp_path):
 def test_an_isolated_candidate_is_no_livelock():
     run = played("raft", "run live 60", setup={"n": 5})
     for line in (isolate(run, "p5"), SUBMIT + "A", "run live 80"):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["committed"] == "blocked"
 
 
@@ -270,7 +270,7 @@ def test_an_isolated_candidate_is_no_livelock():
 def test_committed_waits_for_an_open_command(protocol):
     run = played(protocol, SUBMIT + "A", "finish", "ask p1 Submit command=B", "drop * p1>*")
     assert not run.reached(run.state)
-    run.say("finish")
+    run.execute("finish")
     assert "B" in run.world.nodes["p2"].log.values() and run.reached(run.state)
 
 
@@ -302,6 +302,6 @@ def test_nodes_that_only_return_to_earlier_states_are_cycling_and_not_steady():
 def test_the_program_of_a_client_that_turns_silent_does_not_stop_the_run():
     run = played("lamport_mutex", "ask p2 Enter then Leave", "deliver *", "deliver *")
     assert run.world.programs["p2"].busy is False
-    run.say("corrupt p2 silent")
-    run.say("run live 30")
+    run.execute("corrupt p2 silent")
+    run.execute("run live 30")
     assert not run.state.flights and "p2" in run.world.programs

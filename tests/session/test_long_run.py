@@ -37,7 +37,7 @@ def test_it_comes_to_the_same_as_the_command(line: str) -> None:
         run.run_for(0.002)
     assert run.done == 700
     whole = Session(load("detectors/heartbeat"))
-    whole.say(line)
+    whole.execute(line)
     assert session.state == whole.state and told == [line]
     assert session.history.undo(300) == whole.history.undo(300)
 
@@ -49,14 +49,14 @@ def test_stopped_it_is_the_same_run_of_fewer_steps() -> None:
     run.stop()
     assert told == [f"seed 7 random {run.done}"] and session.state.step == run.done < 100_000
     whole = Session(load("detectors/heartbeat"))
-    whole.say(told[0])
+    whole.execute(told[0])
     assert session.state == whole.state
 
 
 def test_where_nothing_more_happens_it_is_over() -> None:
     session = Session(load("consensus/paxos"))
-    session.say("ask p1 Propose value=A")
-    session.say("crash p1")
+    session.execute("ask p1 Propose value=A")
+    session.execute("crash p1")
     run = running(session, c.RunCommand("fifo", 9_000))
     run.finish()
     assert run.over and not run.stopped and 2 < session.state.step < 22
@@ -66,7 +66,7 @@ def test_a_step_that_can_not_be_taken_takes_all_of_it_back(tmp_path: Path) -> No
     path = tmp_path / "failing.py"
     path.write_text(FAILING, encoding="utf-8")
     session = Session(load(str(path)))
-    session.say("ask a Start")
+    session.execute("ask a Start")
     run = running(session, c.RunCommand("fifo", 9_000))
 
     def to_the_end() -> None:
@@ -82,7 +82,7 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     path = tmp_path / "failing.py"
     path.write_text(FAILING, encoding="utf-8")
     session = Session(load(str(path)))
-    session.say("ask a Start")
+    session.execute("ask a Start")
     log, overview = StepLog(session), RunOverview(session)
 
     def told() -> tuple[str, object, object, object]:
@@ -93,8 +93,8 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     assert told()[0] == "deliver"
     with pytest.raises(BadInput, match="ZeroDivisionError"):
         list(run)
-    session.say("crash a")
-    session.say("run fifo 15")
+    session.execute("crash a")
+    session.execute("run fifo 15")
     assert told() == (
         "crash",
         StepLog(session).clock(2),

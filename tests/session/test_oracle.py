@@ -14,7 +14,7 @@ def leaders(*lines: str) -> list[str | None]:
 def test_a_client_without_a_detector_does_not_rule_out_omega() -> None:
     run = played("replication/state_machine", "leader * p1", setup={"clients": 1})
     assert "Omega" in DetectorChecker(run.history).collect_opinions().classes()
-    run.say("leader p2 p2")
+    run.execute("leader p2 p2")
     assert "Omega" not in DetectorChecker(run.history).collect_opinions().classes()
 
 

@@ -67,7 +67,7 @@ def play_source(tmp_path, source, script, **setup):
     (path := tmp_path / "mine.py").write_text(source)
     session = Session(load(str(path)), setup)
     for line in script.split("; "):
-        session.say(line)
+        session.execute(line)
     return session
 
 

@@ -88,26 +88,26 @@ def test_a_goal_that_a_live_run_reaches_waits_for_no_repair():
     session = with_workload(load("viewstamped_replication"))
     partition = ("run fifo 9", "cut {p1} | {p2,p3}", "run live 7")
     for line in (*partition, "drop m11", "run live 6", "cut p3>p2"):
-        session.say(line)
+        session.execute(line)
     assert session.verdicts()["committed"] == "blocked"
     verdict = judge_goals(session)["committed"]
     assert verdict.format_word() == "blocked if a timeout fires too early"
     assert not verdict.detail
-    session.say("run live 5")
+    session.execute("run live 5")
     assert session.verdicts()["committed"] == "reached"
 
 
 def test_a_cycle_that_the_fair_order_leaves_is_a_livelock_despite_a_partition():
     session = with_workload(load("raft_snapshots"))
     for line in ("cut p2>p1", "cut p1>p3", "run live 20"):
-        session.say(line)
+        session.execute(line)
     assert judge_goals(session)["committed"].word == "livelock"
 
 
 def test_a_tolerated_crash_beside_a_partition_is_not_the_cause():
     session = with_workload(load("virtual_synchrony"))
     for line in ("run live 3", "crash p1", "cut {p3} | {p1,p2}"):
-        session.say(line)
+        session.execute(line)
     scopes = {verdict.scope for verdict in judge_goals(session).values() if verdict.scope}
     assert scopes and not any("p1" in scope for scope in scopes)
 
@@ -115,19 +115,19 @@ def test_a_tolerated_crash_beside_a_partition_is_not_the_cause():
 def test_why_leaves_out_a_crash_that_only_awaits_its_report():
     session = with_workload(load("multi_paxos"))
     for line in ("run live 6", "crash p1", "cut {p2} | {p1,p3}"):
-        session.say(line)
+        session.execute(line)
     assert [fault.kind for fault in explain(session).culprits] == ["partition"]
 
 
 def test_a_duel_is_a_livelock_although_an_acceptor_is_down():
     session = played("paxos", "crash a3", "ask p1 Propose value=A", "ask p2 Propose value=B")
     for proposer, rival in [("p1", "p2"), ("p2", "p1")] * 4:
-        session.say(f"fire {proposer} Retry")
+        session.execute(f"fire {proposer} Retry")
         for kind, sender in [("Prepare", proposer), ("Accept", rival), ("Promise", "*")]:
             with suppress(BadInput):  # the first round has no Accept yet
-                session.say(f"deliver {kind} {sender}>*")
+                session.execute(f"deliver {kind} {sender}>*")
         with suppress(BadInput):
-            session.say("deliver AcceptRefused *")
+            session.execute("deliver AcceptRefused *")
     assert judge_goals(session)["chosen"].word == "livelock"
 
 
@@ -150,21 +150,21 @@ def test_blocked_is_not_expected_of_a_livelock():
 def inject_faults(session, rng):
     """Crash a node, isolate one, or do both, after some events."""
     pids = session.world.rules.pids
-    session.say(f"run fifo {rng.randrange(1, 8)}")
+    session.execute(f"run fifo {rng.randrange(1, 8)}")
     alone, victim = rng.choice(pids), rng.choice(pids)
     others = ",".join(pid for pid in pids if pid != alone)
     faults = [f"crash {victim}", f"cut {{{alone}}} | {{{others}}}"]
     for line in rng.choice([faults[:1], faults[1:], faults]):
         if others and session.refusal(line) is None:
-            session.say(line)
+            session.execute(line)
 
 
 def carry_out(session, release):
     """Make the repairs as a user would, with commands."""
     if release.heals:
-        session.say("heal")
+        session.execute("heal")
     for pid in release.recovers:
-        session.say(f"recover {pid}")
+        session.execute(f"recover {pid}")
     oracle = LiveSchedule(session.properties)
     while release.reports and (report := oracle.report(session.state)):
         session.history.do(report)

@@ -49,14 +49,14 @@ def test_a_round_is_one_delay_even_for_a_node_that_receives_nothing() -> None:
 def test_a_new_round_says_why_it_loses_messages(lines, detail) -> None:
     run = Session(load("flood_set"), model=Model(timing="rounds", crashes=1, partitions="drop"))
     for line in (*PROPOSALS, *lines):
-        run.say(line)
+        run.execute(line)
     assert run.last().detail == detail
 
 
 def test_time_that_loses_a_message_is_still_stated() -> None:
     run = Session(load("heartbeat"))
     for line in ("deliver * *>p1,p2", "deliver * p1>p3", "crash p3", "advance 5"):
-        run.say(line)
+        run.execute(line)
     assert run.last().detail == "the time is now 5; 1 lost: its receiver is down"
 
 
@@ -100,7 +100,7 @@ def test_random_runs_have_no_recoveries_in_a_crash_stop_model() -> None:
 def test_the_budget_of_faults_reports_how_much_of_it_is_spent() -> None:
     run = played("synchronous/om", "corrupt c")
     assert "byzantine 1/1, n=4 > 3f" in describe_assumptions(run.world)
-    run.say("undo")
+    run.execute("undo")
     assert "byzantine 0/1" in describe_assumptions(run.world)
     three = played("synchronous/om", "corrupt c", setup={"n": 3})
     assert "byzantine 1/0" in describe_assumptions(three.world)
@@ -129,8 +129,8 @@ def test_a_signed_message_can_be_replayed_to_other_nodes() -> None:
     run = played("byzantine/pbft", *lines, "replay m5 to=r3", "deliver m8")
     assert run.outside() == []
     assert run.world.nodes["r3"].log == {Signed(Prepare(0, 1, "write_A.c1.1"), "r1")}
-    run.say("forge Prepare r2>r3 v=0 n=1 d=write_A.c1.1")  # which r2 never sent
-    run.say("deliver m9")
+    run.execute("forge Prepare r2>r3 v=0 n=1 d=write_A.c1.1")  # which r2 never sent
+    run.execute("deliver m9")
     assert run.last().rejected
 
 
@@ -211,14 +211,14 @@ def test_in_a_fair_run_each_timer_fires_once_a_round() -> None:
     rounds = Model(timing="rounds")
     run = Session(load("consensus/paxos"), {"proposers": 1, "acceptors": 1}, rounds)
     for line in ("ask p1 Propose value=A", "drop Prepare p1>a1"):
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["decided"] == "open"
-    run.say("finish")
+    run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
     fired = [event.number for event in run.past() if event.verb == "fire"]
     assert fired == [3]
     chance = Session(load("consensus/paxos"), {"proposers": 1, "acceptors": 1}, rounds)
-    chance.say("ask p1 Propose value=A")
+    chance.execute("ask p1 Propose value=A")
     chance.run(RandomSchedule(1), 60)
     assert chance.state.ticks > 5
 

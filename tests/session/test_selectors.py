@@ -16,7 +16,7 @@ ELECTIONS = ("fire p1 ElectionTimeout", "fire p1 ElectionTimeout")
 def play(protocol, *lines):
     session = Session(load(protocol))
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -73,14 +73,14 @@ def test_a_saved_line_has_the_fewest_fields_that_select_its_message(lines, saved
 @pytest.mark.parametrize(("links", "count"), [("p1>a1,a3", 2), ("p1>*", 3)])
 @pytest.mark.parametrize("line", ["edit Prepare {} n=(9,p1)", "replay Prepare {}"])
 def test_edit_and_replay_take_several_links(line, links, count):
-    assert len(play("paxos", ASK).say(line.format(links))) == count
+    assert len(play("paxos", ASK).execute(line.format(links))) == count
 
 
 def test_a_message_that_a_crash_took_back_is_not_replayed():
     session = play("paxos", ASK, "crash p1 after=2")
-    session.say("replay Prepare p1>a1")
+    session.execute("replay Prepare p1>a1")
     with pytest.raises(BadInput, match="no Prepare p1>a3 has been in flight"):
-        session.say("replay Prepare p1>a3")
+        session.execute("replay Prepare p1>a3")
 
 
 @pytest.mark.parametrize("line", ["edit Prepare p1>a2 n=(9,p1)", "replay Prepare p1>a1 to=a3"])

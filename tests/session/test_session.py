@@ -68,50 +68,50 @@ def test_a_step_is_what_a_fair_schedule_would_do_that_looks_at_all_again(lines: 
                 if line == "step" and each is other:
                     each.run(FairSchedule(), 1)
                 else:
-                    each.say(line)
+                    each.execute(line)
         assert one.state == other.state
 
 
 def test_a_wild_selector_takes_what_was_in_flight_oldest_first() -> None:
     one = played("consensus/paxos", ASK)
-    taken = one.say("deliver Prepare p1>*")
+    taken = one.execute("deliver Prepare p1>*")
     assert [e.command for e in one.past(taken)] == ["deliver m1", "deliver m2", "deliver m3"]
 
 
 def test_one_selector_may_name_several_receivers() -> None:
     one = played("consensus/paxos", ASK)
-    taken = one.say("deliver Prepare p1>a1,a3")
+    taken = one.execute("deliver Prepare p1>a1,a3")
     assert [e.dst for e in one.past(taken)] == ["a1", "a3"]
 
 
 def test_the_label_of_a_paper_is_understood() -> None:
-    assert len(played("consensus/paxos", ASK).say("deliver 1a p1>*")) == 3
+    assert len(played("consensus/paxos", ASK).execute("deliver 1a p1>*")) == 3
 
 
 def test_fields_distinguish_messages_of_one_kind() -> None:
     one = played("consensus/paxos", ASK, "forge Prepare p1>a1 n=(7,p1)")
     with pytest.raises(BadInput, match=r"2 messages; .* write deliver Prepare p1>a1 n=\(1"):
-        one.say("deliver Prepare p1>a1")
-    one.say("deliver Prepare p1>a1 n=(7,p1)")
+        one.execute("deliver Prepare p1>a1")
+    one.execute("deliver Prepare p1>a1 n=(7,p1)")
     assert "m4" not in [f.name for f in one.state.in_flight()]
 
 
 def test_a_held_message_waits_until_it_is_released() -> None:
     one = played("consensus/paxos", ASK, "hold m1")
     with pytest.raises(BadInput, match="it is held"):
-        one.say("deliver m1")
-    assert len(one.say("deliver Prepare p1>*")) == 2
-    one.say("release m1")
-    assert len(one.say("deliver m1")) == 1
+        one.execute("deliver m1")
+    assert len(one.execute("deliver Prepare p1>*")) == 2
+    one.execute("release m1")
+    assert len(one.execute("deliver m1")) == 1
 
 
 def test_nothing_arrives_at_a_node_that_is_down_or_across_a_cut() -> None:
     one = played("consensus/paxos", ASK, "crash a1", "cut p1>a2")
     with pytest.raises(BadInput, match="a1 is down"):
-        one.say("deliver m1")
+        one.execute("deliver m1")
     with pytest.raises(BadInput, match="the link p1>a2 is cut"):
-        one.say("deliver m2")
-    assert [e.dst for e in one.past(one.say("deliver Prepare p1>*"))] == ["a3"]
+        one.execute("deliver m2")
+    assert [e.dst for e in one.past(one.execute("deliver Prepare p1>*"))] == ["a3"]
 
 
 @pytest.mark.parametrize(
@@ -143,7 +143,7 @@ def test_a_refused_command_says_why_and_changes_nothing(line: str, sentence: str
     one = played("consensus/paxos", ASK)
     before = one.state
     with pytest.raises(BadInput) as error:
-        one.say(line)
+        one.execute(line)
     assert sentence in str(error.value)
     assert one.state is before
 
@@ -157,16 +157,16 @@ def test_a_crash_after_some_effects_cuts_short_the_step_just_taken() -> None:
 def test_undoing_such_a_crash_gives_the_whole_step_back() -> None:
     one = played("consensus/paxos", ASK)
     whole = one.state
-    one.say("crash p1 after=0")
+    one.execute("crash p1 after=0")
     assert not one.state.in_flight()
-    one.say("undo")
+    one.execute("undo")
     assert one.state is whole or one.state == whole
 
 
 def test_a_crash_after_some_effects_waits_for_the_next_step_of_a_node_that_has_not_run() -> None:
     one = played("consensus/paxos", ASK, "crash a1 after=1")
     assert not one.world.down
-    one.say("deliver m1")
+    one.execute("deliver m1")
     assert one.world.down == {"a1"}
     assert one.world.nodes["a1"].__dict__["promised"] == (1, "p1")
     assert names(ASK, "crash a1 after=1", "deliver m1") == ["m2", "m3"]
@@ -175,9 +175,9 @@ def test_a_crash_after_some_effects_waits_for_the_next_step_of_a_node_that_has_n
 def test_only_actions_outside_the_model_are_reported() -> None:
     one = played("consensus/paxos", ASK, "drop m1", "duplicate m2", "crash a1")
     assert one.outside() == []
-    one.say("forge Accept p2>a2 n=(9,p2) value=X")
-    one.say("crash a2")
-    one.say("recover a2 amnesia")
+    one.execute("forge Accept p2>a2 n=(9,p2) value=X")
+    one.execute("crash a2")
+    one.execute("recover a2 amnesia")
     assert one.outside() == ["forged Accept", "2 crashes > 1", "amnesia of a2"]
 
 
@@ -186,32 +186,32 @@ def test_a_goal_is_reached_or_blocked_or_open() -> None:
     assert played("consensus/paxos", ASK, "finish").verdicts()["chosen"] == "reached"
     dead = played("consensus/paxos", ASK, "crash a1", "crash a2")
     assert dead.verdicts()["chosen"] == "blocked"
-    dead.say("finish")
+    dead.execute("finish")
     assert dead.verdicts()["chosen"] == "blocked"
 
 
 def test_costs_are_those_of_the_present_line() -> None:
     one = played("consensus/paxos", ASK, "deliver Prepare p1>*")
     assert cost(one.state)["messages"] == {"Prepare": 3, "Promise": 3}
-    one.say("undo 3")
+    one.execute("undo 3")
     assert cost(one.state)["messages"] == {"Prepare": 3}
 
 
 def test_the_same_seed_is_the_same_run() -> None:
     runs = [played("consensus/paxos", ASK, "ask p2 Propose value=B") for _ in range(2)]
     for one in runs:
-        one.say("seed 7 random 60")
+        one.execute("seed 7 random 60")
     assert list(runs[0].past()) == list(runs[1].past())
 
 
 def test_a_saved_session_replays_to_the_same_state(tmp_path: Path) -> None:
     one = played("consensus/paxos", ASK, "ask p2 Propose value=B", "seed 3 random 40")
-    one.say("crash a1")
-    one.say("recover a1")
-    one.say("cut {p1,a1} | {p2,a2,a3}")
-    one.say('forge Accept p1>a2 n=(99,p1) value="X Y"')
-    one.say("heal")
-    one.say("run fifo 10")
+    one.execute("crash a1")
+    one.execute("recover a1")
+    one.execute("cut {p1,a1} | {p2,a2,a3}")
+    one.execute('forge Accept p1>a2 n=(99,p1) value="X Y"')
+    one.execute("heal")
+    one.execute("run fifo 10")
     path = tmp_path / "saved.toml"
     assert [*save_in_slices(one, path, "Saved")][: one.state.step] == [
         *range(1, one.state.step + 1)
@@ -230,45 +230,45 @@ def test_a_saved_session_replays_to_the_same_state(tmp_path: Path) -> None:
 def test_no_bookmark_takes_the_name_of_a_step_or_a_branch(name: str) -> None:
     one = session()
     with pytest.raises(BadInput, match=f"{name} already names an event"):
-        one.say(f"bookmark {name}")
+        one.execute(f"bookmark {name}")
     assert not one.history.bookmarks
 
 
 def test_bookmarks_are_places_to_go_back_to() -> None:
     one = session()
-    one.say("bookmark start")
-    one.say(ASK)
-    one.say("goto start")
+    one.execute("bookmark start")
+    one.execute(ASK)
+    one.execute("goto start")
     assert one.state.step == 0
 
 
 def test_a_refused_command_leaves_nothing_to_redo() -> None:
     one = played("consensus/paxos", ASK, "crash a2")
     with pytest.raises(BadInput, match="a2 is down"):
-        one.say("deliver Prepare p1>a1,a2")
+        one.execute("deliver Prepare p1>a1,a2")
     assert one.state.step == 2 and one.history.branch.tip == 2
     with pytest.raises(BadInput, match="nothing to redo"):
-        one.say("redo")
+        one.execute("redo")
 
 
 def test_a_refused_command_leaves_what_could_be_redone() -> None:
     one = played("consensus/paxos", ASK, "deliver m1", "deliver m2", "crash a3", "undo 3")
     with pytest.raises(BadInput):
-        one.say("deliver Prepare p1>a1,p2")
+        one.execute("deliver Prepare p1>a1,p2")
     assert len(one.history.branches) == 1
-    one.say("redo 3")
+    one.execute("redo 3")
     assert one.world.down == {"a3"}
 
 
 def test_a_receiver_that_is_named_must_get_its_message() -> None:
     one = played("consensus/paxos", ASK, "deliver m2")
     with pytest.raises(BadInput, match="no Prepare p1>a2 is in flight"):
-        one.say("deliver Prepare p1>a1,a2")
-    assert [e.dst for e in one.past(one.say("deliver Prepare p1>a1,a3"))] == ["a1", "a3"]
+        one.execute("deliver Prepare p1>a1,a2")
+    assert [e.dst for e in one.past(one.execute("deliver Prepare p1>a1,a3"))] == ["a1", "a3"]
 
 
 def test_a_kind_alone_means_all_of_its_messages() -> None:
-    assert len(played("consensus/paxos", ASK).say("deliver Prepare *")) == 3
+    assert len(played("consensus/paxos", ASK).execute("deliver Prepare *")) == 3
 
 
 def test_a_text_may_stand_in_single_quotes() -> None:
@@ -284,7 +284,7 @@ def test_a_look_ahead_that_meets_a_fault_of_the_protocol_is_no_fault_of_the_mome
     one = played(str(path), "ask n Go")
     assert one.verdicts() == {"done": "open"}
     with pytest.raises(BadInput, match=r"n failed on Later\(\): ZeroDivisionError"):
-        one.say("step")
+        one.execute("step")
     assert one.state.step == 1
 
 
@@ -293,7 +293,7 @@ def test_a_property_that_fails_is_named_and_changes_nothing(tmp_path: Path) -> N
     path.write_text(FAULTY + "@always()\ndef sound(s): return not s.all(Node)[0].asked or 1 / 0\n")
     one = played(str(path))
     with pytest.raises(BadInput, match="the property sound failed: ZeroDivisionError"):
-        one.say("ask n Go")
+        one.execute("ask n Go")
     assert one.state.step == 0
 
 
@@ -340,5 +340,5 @@ def test_it_is_reported_whether_a_node_could_crash_in_the_middle_of_the_last_ste
     one = played("consensus/paxos", ASK)
     assert one.refusal("crash p1 after=1") is None and one.state.step == 1
     assert one.refusal("crash a1 after=1") is None
-    one.say("crash p1")
+    one.execute("crash p1")
     assert one.refusal("crash p1 after=1") == "p1 is down"

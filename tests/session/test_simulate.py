@@ -96,5 +96,5 @@ def test_a_late_request_replaces_only_its_own_kind_at_a_node_with_a_blank(tmp_pa
     path = tmp_path / "town.py"
     path.write_text(TOWN, encoding="utf-8")
     session = Session(load(str(path)))
-    session.say('ask "New York" Close')
+    session.execute('ask "New York" Close')
     assert repeat_workload(session) == ['ask "New York" Close', 'ask "New York" Open']

@@ -110,7 +110,7 @@ def test_a_scenario_with_invalid_times_is_refused(
 def test_the_fair_schedule_delivers_then_fires_what_is_due_then_lets_time_pass() -> None:
     run = played(HEARTBEAT, "run fifo 7")
     assert [event.verb for event in run.past()] == [*["deliver"] * 6, "advance"]
-    run.say("run fifo 3")
+    run.execute("run fifo 3")
     assert [event.verb for event in run.past()][7:] == ["fire", "deliver", "deliver"]
 
 
@@ -155,7 +155,7 @@ def test_a_drifting_clock_makes_the_cycle_longer_but_finite() -> None:
 def test_a_cycle_before_a_fault_does_not_count_against_a_goal_reached_in_it() -> None:
     run = played(HEARTBEAT, "run fifo 90")
     assert run.verdicts()["completeness"] == "reached"
-    run.say("crash p3")
+    run.execute("crash p3")
     assert run.verdicts()["completeness"] == "open"
 
 

@@ -89,16 +89,16 @@ def play(folder, lines, report="Accuse", timing="async"):
     file.write_text(PROTOCOL.format(report=report, timing=timing), encoding="utf-8")
     session = Session(catalog.load(str(file)))
     for line in ("ask a Start", *lines):
-        session.say(line)
+        session.execute(line)
     return session
 
 
 def repeat_last_step(session):
     """Undo the last step, and repeat it by its command. Return its verb and that command."""
     action = session.history.action(session.state.step)
-    session.say("undo")
+    session.execute("undo")
     command = spell(session.state, action)
-    session.say(command)
+    session.execute(command)
     assert session.history.action(session.state.step) == action
     return find_verb(action), command
 

@@ -146,7 +146,7 @@ def duel() -> Session:
 
 def test_verdicts_that_take_long_pause_often_and_come_to_the_same() -> None:
     session = duel()
-    session.say("step")
+    session.execute("step")
     pauses = sum(1 for _ in session.judging())
     assert pauses > session.state.step
     assert session.verdicts()["chosen"] == "livelock"
@@ -155,7 +155,7 @@ def test_verdicts_that_take_long_pause_often_and_come_to_the_same() -> None:
 
 def test_a_cycle_is_found_even_if_the_states_are_not_cached() -> None:
     session = duel()
-    session.say("step")
+    session.execute("step")
     session.history._cache = {session.state.step: session.state}
     assert session.verdicts()["chosen"] == "livelock"
 
@@ -167,7 +167,7 @@ def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path
     found = find_violation(told, SearchOptions(drops=1, exact=True, asks=parse_inputs(told)))
     assert not found.bug and found.blame.left == ("drop on a reliable link",)
     for line in found.trace:
-        found.session.say(line)
+        found.session.execute(line)
     assert blamed(found.session) == []
     [row] = property_rows(found.session, found.session.verdicts())
     assert row.blame.clause() == "not a bug: the model excludes a drop on a reliable link"
@@ -175,8 +175,8 @@ def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path
 
 def test_a_broken_assumption_comes_before_one_that_the_model_lacks() -> None:
     forged = session("eventually_perfect")
-    forged.say("forge Heartbeat p1>p2 incarnation=1 seq=1")
-    forged.say("deliver Heartbeat p1>p2 incarnation=1")
+    forged.execute("forge Heartbeat p1>p2 incarnation=1 seq=1")
+    forged.execute("deliver Heartbeat p1>p2 incarnation=1")
     [row] = (each for each in property_rows(forged, forged.verdicts()) if each.word == "violated")
     assert row.blame.clause().endswith("excludes forged Heartbeat messages, and lacks synchrony")
 

@@ -19,7 +19,7 @@ RELAYING = "corrupt l2; tick; deliver *; tick"
 def open_after(name, lines):
     opened = OpenSession.open(name, 1)
     for line in filter(None, lines.split("; ")):
-        opened.session.say(line)
+        opened.session.execute(line)
     return opened
 
 

@@ -53,7 +53,7 @@ def test_a_claim_survives_resuming_and_saving_until_a_run_refutes_it():
     reopened = OpenSession.open(save(OpenSession.from_journal(resuming), "claim"))
     assert reopened.claims_impossible
     for line in ELECTION:
-        reopened.session.say(line)
+        reopened.session.execute(line)
     assert not scenario.load(Path(save(reopened, "run"))).scenario.impossible
     with pytest.raises(BadInput, match="already found a run"):
         reopened.claim_impossible()

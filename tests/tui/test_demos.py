@@ -44,7 +44,7 @@ async def test_the_point_is_shown_and_the_run_replays(
         assert [text for text in expected if text not in d.text()] == [], d.text()
         again = Session(load(name))
         for line in commands(d):
-            again.say(line)
+            again.execute(line)
         assert again.world == d.session.world
 
 
@@ -65,7 +65,7 @@ async def test_ten_seconds_reach_the_goals_and_every_cue(name: str) -> None:
 
 def test_run_live_ignores_the_demo() -> None:
     cristian, nakamoto = with_workload(load("cristian")), with_workload(load("nakamoto"))
-    assert (len(cristian.say("run live 99")), len(nakamoto.say("run live 99"))) == (2, 14)
+    assert (len(cristian.execute("run live 99")), len(nakamoto.execute("run live 99"))) == (2, 14)
 
 
 @pytest.mark.parametrize(("first", "crashes"), [((), True), (("enter",), False)])

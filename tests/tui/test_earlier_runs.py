@@ -17,7 +17,7 @@ from tests.tui.driver import on_screen, playing, starting
 def leave_runs(name, year, copies=1):
     """Store runs of a lesson or protocol that were played in this year."""
     opened = OpenSession.open(name)
-    opened.session.say("bookmark mine")
+    opened.session.execute("bookmark mine")
     opened.close()
     text = opened.journal.path.read_bytes()
     opened.journal.path.unlink()

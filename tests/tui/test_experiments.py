@@ -62,7 +62,7 @@ async def test_the_moves_lead_to_the_evidence(name):
         )
         rehearsal = start_free_play(protocol, {})
         for command in [*workload(rehearsal), *spell_experiment(protocol)]:
-            rehearsal.say(command)
+            rehearsal.execute(command)
         assert rehearsal.world == d.session.world, "the answer's page would play another run"
 
 
@@ -74,7 +74,7 @@ def test_an_experiment_on_a_crashed_sender_stays_inside_the_model(name):
     protocol = catalog.load(name)
     session = start_free_play(protocol, {})
     for command in [*workload(session), *spell_experiment(protocol)]:
-        session.say(command)
+        session.execute(command)
     assert session.world.down and not session.state.outside
 
 
@@ -117,14 +117,14 @@ def test_the_request_form_proposes_the_experiments_requests(name):
     protocol = catalog.load(name)
     session = start_free_play(protocol, {})
     for command in workload(session):
-        session.say(command)
+        session.execute(command)
     for command in spell_experiment(protocol):
         if command in list_asks(name):
             form = ask_form(session, {})
             proposed = session.resolver.ask(parse(form.spell(form.values())))
             wanted = session.resolver.ask(parse(command))
             assert (proposed.pid, proposed.input) == (wanted.pid, wanted.input)
-        session.say(command)
+        session.execute(command)
 
 
 def test_the_readme_quotes_an_experiment():

@@ -103,7 +103,7 @@ def test_80_columns_hold_the_main_keys_and_every_remedy(fault, diverged):
 def test_free_play_always_offers_the_keys_for_the_selected_message(faults):
     session = OpenSession.open("pbft").session
     for fault in faults:
-        session.say(fault)
+        session.execute(fault)
     for situation in list_situations(session):
         if not (situation.running or situation.follows_script or situation.challenge):
             for columns in (MIN_COLUMNS, 80):

@@ -114,7 +114,7 @@ def check_outlook(session):
     state = session.state
     outlook = run_to_end(foresee_from(state, session.properties))
     if doomed := [(each.pid, each.input) for each in list_unanswerable(state, outlook)]:
-        session.say("run live 200")
+        session.execute("run live 200")
         waiting = [(each.pid, each.input) for each in session.state.requests if each.pending]
         assert all(each in waiting for each in doomed)
 
@@ -137,7 +137,7 @@ def play_at_random(name, seed, presses):
         [key] = random.choices(keys, [WEIGHTS.get(key, 1) for key in keys])
         before = session.state
         try:
-            session.say(command_for(key, session, selection, random.choice(views).pid))
+            session.execute(command_for(key, session, selection, random.choice(views).pid))
         except BadInput as error:  # the form says why, and another choice in it may work
             if key == "ask" and str(error).endswith("is full"):
                 continue

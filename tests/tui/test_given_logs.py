@@ -56,11 +56,11 @@ async def test_a_given_leader_repairs_the_logs_in_a_live_run_and_they_still_fit(
 
 def test_a_given_state_is_saved_and_resumed():
     opened = OpenSession.open(write_without_script())
-    opened.session.say("run live 20")
+    opened.session.execute("run live 20")
     reopened = OpenSession.open(save(opened, "mine"), 1)
     assert reopened.session.world == opened.session.world
     free = OpenSession.set_up(opened.session.protocol, "setup 'p1.log=1 2' p2.log=1")
-    free.session.say("step")
+    free.session.execute("step")
     free.close()
     resuming = begin_resume(free.journal.path)
     resuming.run_for(float("inf"))

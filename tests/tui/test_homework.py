@@ -53,7 +53,7 @@ def edit(old, new):
 def leave_after(*lines):
     opened = OpenSession.open(TASK)
     for line in lines:
-        opened.session.say(line)
+        opened.session.execute(line)
     opened.close()
 
 
@@ -237,7 +237,7 @@ async def test_a_challenge_without_steps_starts_over():
 def save_after(*lines, task=TASK):
     opened = OpenSession.open(task)
     for line in lines:
-        opened.session.say(line)
+        opened.session.execute(line)
     opened.close()
     return save(opened, "mine")
 

@@ -186,7 +186,7 @@ async def test_space_does_not_restart_the_script_in_the_other_order():
 async def test_a_return_to_the_script_ends_its_continuation_on_a_diverged_run():
     async with playing("px_happy") as d:
         opened = d.play.opened
-        opened.session.say("crash a3")
+        opened.session.execute("crash a3")
         assert not opened.is_continued_off_script
         await d.press("space")
         await d.until(lambda: opened.is_continued_off_script)

@@ -9,8 +9,8 @@ async def test_the_queue_shows_which_layer_a_message_is_for() -> None:
     async with playing(
         str(ROOT / "tests/protocol/examples/slots.py"), (120, 50), details=True
     ) as d:
-        d.session.say("ask p1 Append slot=3 value=a")
-        d.session.say("ask p1 Append slot=4 value=a")
+        d.session.execute("ask p1 Append slot=3 value=a")
+        d.session.execute("ask p1 Append slot=4 value=a")
         d.play.sync()
         await d.pilot.pause()
         rows = [line for line in d.text().splitlines() if "p1>p2" in line or "p1 > p2" in line]

@@ -96,7 +96,7 @@ async def test_a_goal_that_is_given_up_is_not_drawn_as_a_failure() -> None:
 
 def test_a_property_that_only_lacks_an_assumption_raises_an_alarm() -> None:
     playback = Playback(scenario.load(scenarios.find("pb_failover")))
-    playback.session.say("suspect p2 p1")
+    playback.session.execute("suspect p2 p1")
     assert [each.property for each in playback.session.state.list_alarms()] == ["one_primary"]
 
 
@@ -153,7 +153,7 @@ def test_a_lesson_with_a_bug_waives_only_the_lemmas_that_it_lists(
 def test_a_demo_waives_a_property_whose_assumption_the_model_lacks() -> None:
     session = start_free_play(catalog.load("eventually_perfect"), {})
     for line in ("advance 10", "fire * Beat", "advance 2", "fire p2 Check of=p1"):
-        session.say(line)
+        session.execute(line)
     assert [each.property for each in session.state.broken] == ["accuracy"]
     assert session.state.list_alarms() == []
 
@@ -161,9 +161,9 @@ def test_a_demo_waives_a_property_whose_assumption_the_model_lacks() -> None:
 def test_a_later_alarm_does_not_mark_an_anomaly_that_was_waived() -> None:
     session = start_free_play(catalog.load("causal_store"), {})
     for line in ("ask p1 Put key=x value=A", "ask p2 Get key=x"):
-        session.say(line)
-    session.say("forge Update p1>p2 key=x value=X vt={p1: 1} stamp=(1, p1)")
-    session.say("deliver Update p1>p2 value=X")
+        session.execute(line)
+    session.execute("forge Update p1>p2 key=x value=X vt={p1: 1} stamp=(1, p1)")
+    session.execute("deliver Update p1>p2 value=X")
     timeline = draw_state(session.protocol.pictures[0], session.state)
     assert session.state.list_alarms()
     assert {bar.mark for _, bars in timeline.lanes for bar in bars} == {"warn"}
@@ -171,8 +171,8 @@ def test_a_later_alarm_does_not_mark_an_anomaly_that_was_waived() -> None:
 
 def test_a_demo_does_not_waive_what_a_forgery_violates() -> None:
     session = start_free_play(catalog.load("eventually_perfect"), {})
-    session.say("forge Heartbeat p1>p2 incarnation=1 seq=1")
-    session.say("deliver Heartbeat p1>p2 incarnation=1")
+    session.execute("forge Heartbeat p1>p2 incarnation=1 seq=1")
+    session.execute("deliver Heartbeat p1>p2 incarnation=1")
     assert [each.property for each in session.state.list_alarms()] == ["accuracy"]
 
 

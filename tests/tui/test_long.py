@@ -180,7 +180,7 @@ def test_a_long_session_is_saved_in_parts(tmp_path: Path, progress: list[int]) -
     @on_screen
     async def save() -> None:
         async with playing("detectors/heartbeat") as d:
-            d.session.say("seed 7 random 200")
+            d.session.execute("seed 7 random 200")
             d.play.sync()
             await d.command(f"save {tmp_path / 'long'}")
             await d.until((tmp_path / "long.toml").exists)
@@ -190,7 +190,7 @@ def test_a_long_session_is_saved_in_parts(tmp_path: Path, progress: list[int]) -
     again = Playback(load_scenario(tmp_path / "long.toml"))
     assert len(again.scenario.step[0].do) == 200
     whole = Session(load("detectors/heartbeat"))
-    whole.say("seed 7 random 200")
+    whole.execute("seed 7 random 200")
     assert [*again.play()] and again.session.world == whole.world
 
 
@@ -225,7 +225,7 @@ async def test_ten_thousand_messages_are_dropped_in_parts(progress: list[int]) -
 async def test_the_preview_is_not_refreshed_during_a_long_run() -> None:
     async with playing("consensus/paxos", details=True) as d:
         assert d.highlighted == "m1"
-        d.session.say("deliver m1")  # as a part of a run does
+        d.session.execute("deliver m1")  # as a part of a run does
         await d.press("1")
         assert d.play.selection.node == "a1"
         d.play.sync()

@@ -81,11 +81,11 @@ async def test_a_comparison_takes_answers_and_hides_its_narration_off_the_script
 def test_a_fault_hides_this_question_and_later_narration(command):
     opened = OpenSession.open(DUEL, 3)
     narrator = ScriptNarrator(opened)
-    opened.session.say(command)
+    opened.session.execute(command)
     assert DIVERGED in read(narrator) and "?" not in read(narrator) and not narrator.reveal()
     opened.playback.next()
     assert [*map(plain_text, narrator.current_text())] == [DIVERGED]
-    opened.session.say(f"goto {opened.playback.diverged_after}")
+    opened.session.execute(f"goto {opened.playback.diverged_after}")
     assert narrator.open and DIVERGED not in read(narrator)
 
 
@@ -98,8 +98,8 @@ def test_every_included_question_explains_its_answer():
 def test_a_detour_that_changes_nothing_keeps_the_narration():
     opened = OpenSession.open(DUEL, 3)
     narrator = ScriptNarrator(opened)
-    opened.session.say("duplicate m7")
-    opened.session.say("drop m7'")
+    opened.session.execute("duplicate m7")
+    opened.session.execute("drop m7'")
     assert narrator.open
     opened.playback.next()
     assert not narrator.withheld
@@ -107,7 +107,7 @@ def test_a_detour_that_changes_nothing_keeps_the_narration():
 
 def test_the_middle_of_a_step_is_not_narrated_by_the_step_before():
     opened = OpenSession.open(DUEL, 4)
-    opened.session.say("undo")
+    opened.session.execute("undo")
     assert (
         read(ScriptNarrator(opened)) == "Step 4 of the script is partly undone. space completes it."
     )
@@ -120,7 +120,7 @@ def test_a_failed_expectation_replaces_the_narration(home):
 
 def test_a_challenge_keeps_its_task_while_the_student_moves():
     opened = OpenSession.open("new_then_old", 1)
-    opened.session.say("step")
+    opened.session.execute("step")
     assert ":ask r1 Read" in read(ScriptNarrator(opened))
 
 

@@ -126,7 +126,7 @@ async def test_the_notice_has_one_row_at_80_columns(plant: Plant, home: Path) ->
 @on_screen
 async def test_a_session_opens_although_its_first_frame_fails(plant: Plant, home: Path) -> None:
     opened = OpenSession.open("paxos", 0)
-    opened.session.say("step")
+    opened.session.execute("step")
     last = opened.session.state.step
     plant(StagePanes, "redraw", lambda: opened.session.state.step == last)
     async with recovering(Playground(opened=opened)) as d:

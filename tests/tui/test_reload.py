@@ -33,7 +33,7 @@ def edit(path, old, new):
 def played(name, *lines, **options):
     opened = OpenSession.open(str(name), **options)
     for line in lines:
-        opened.session.say(line)
+        opened.session.execute(line)
     return opened
 
 

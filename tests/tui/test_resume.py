@@ -74,7 +74,7 @@ def test_leaving_without_a_new_step_keeps_the_whole_journal(left: Path) -> None:
 async def test_a_short_session_is_resumed_without_a_progress_dialog() -> None:
     one = Session(load("detectors/heartbeat"))
     log = Journal.begin(one, None)
-    one.say("seed 7 random 60")
+    one.execute("seed 7 random 60")
     log.close()
     async with starting(Playground()) as d:
         await d.press("enter")
@@ -92,7 +92,7 @@ def test_a_fully_resumed_session_has_its_former_state() -> None:
     one = Session(load("detectors/heartbeat"))
     log = Journal.begin(one, None)
     for line in ("seed 7 random 150", "undo 30", "step", "run fifo 70"):
-        one.say(line)
+        one.execute(line)
     log.close()
 
     @on_screen

@@ -50,7 +50,7 @@ def test_settings_apply_without_a_terminal(capsys):
 
 def test_a_set_up_survives_saving_and_resuming(tmp_path):
     opened = OpenSession.open("raft", setup={"n": 5, "bug": "forget_vote", "noop": False})
-    opened.session.say("run fifo 10")
+    opened.session.execute("run fifo 10")
     path = opened.begin_save(str(tmp_path / "five")).finish()
     opened.close()
     assert begin_resume_latest().finish().session.world.nodes == opened.session.world.nodes

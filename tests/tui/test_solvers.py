@@ -18,7 +18,7 @@ SOLUTION = ("finish", "forge REPLY p1>p2 time=1", "step")
 def open_after(name: str, *lines: str) -> OpenSession:
     opened = OpenSession.open(name, 1)
     for line in lines:
-        opened.session.say(line)
+        opened.session.execute(line)
     return opened
 
 

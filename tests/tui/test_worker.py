@@ -14,7 +14,7 @@ from tests.tui.driver import on_screen
 
 def request(line: str) -> SearchTask:
     session = Session(load("consensus/paxos"))
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     return SearchTask(SessionSnapshot.of(session), line)
 
 

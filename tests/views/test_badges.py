@@ -32,7 +32,7 @@ def test_a_checker_follows_every_step_and_undo(lines: list[str]) -> None:
     witness = DetectorChecker(run.history)
     for line in lines:
         with suppress(BadInput):
-            run.say(line)
+            run.execute(line)
         assert witness.collect_opinions().classes() == whole(run)
 
 
@@ -40,9 +40,9 @@ def test_a_false_suspicion_leaves_only_the_classes_that_allow_it() -> None:
     run = played("detectors/scripted", "leader * p1")
     witness = DetectorChecker(run.history)
     assert plain_text(detector_badges(witness.judge_classes())).endswith("✓P ✓S ✓◇P ✓◇S ✓Ω ")
-    run.say("suspect p1 p2")
+    run.execute("suspect p1 p2")
     assert plain_text(detector_badges(witness.judge_classes())).endswith("✗P ✓S …◇P ✓◇S ✓Ω ")
-    run.say("trust p1 p2")
+    run.execute("trust p1 p2")
     assert plain_text(detector_badges(witness.judge_classes())).endswith("✗P ✓S ✓◇P ✓◇S ✓Ω ")
 
 

@@ -64,7 +64,7 @@ def rows(role):
 def session(name, *commands):
     run = Session(load(name))
     for command in commands:
-        run.say(command)
+        run.execute(command)
     return run
 
 
@@ -148,7 +148,7 @@ def test_a_leader_is_marked_until_it_crashes():
     assert "A₁" in card(make_scene(run.state), view)[1] and "match_index" in [
         row.name for row in view.fields
     ]
-    run.say("crash p1")
+    run.execute("crash p1")
     view = node_view("p1", None, run.state)
     assert (view.status, view.leads) == ("", False) and "A₁" in card(make_scene(run.state), view)[1]
 

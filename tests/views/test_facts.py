@@ -33,7 +33,7 @@ def test_a_narrower_caption_has_fewer_facts(columns, rest):
 def test_a_tally_is_read_aloud_in_both_tenses():
     session = played("paxos", *PREPARED, "drop m2", "drop m3")
     assert preview(session) == "p1 would have 1 of 2 promises."
-    session.say("deliver Promise a1>p1")
+    session.execute("deliver Promise a1>p1")
     assert caption(session).endswith("from a1 and has 1 of 2 promises.")
 
 

@@ -41,7 +41,7 @@ def workload(nodes): return []
 def run(tmp_path):
     (path := tmp_path / "counter.py").write_text(COUNTER, "utf-8")
     session = Session(load(str(path)))
-    session.say("ask p1 Add")
+    session.execute("ask p1 Add")
     return session
 
 

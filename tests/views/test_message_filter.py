@@ -12,7 +12,7 @@ from playground.views.message_filter import MessageFilter
 def paxos() -> Session:
     """Return a run in which p1 has sent Prepare to eleven acceptors, as m1 to m11."""
     session = Session(load("consensus/paxos"), {"proposers": 1, "acceptors": 11})
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     return session
 
 
@@ -43,8 +43,8 @@ def test_links_and_fields_match_in_script_syntax(paxos: Session) -> None:
 
 
 def test_the_blocking_reason_matches_in_full_and_in_brief(paxos: Session) -> None:
-    paxos.say("crash a1")
-    paxos.say("cut p1>a2")
+    paxos.execute("crash a1")
+    paxos.execute("cut p1>a2")
     assert receivers(paxos, "a1 is down") == receivers(paxos, "down") == {"a1"}
     assert receivers(paxos, "cut") == {"a2"} and not fitting(paxos, "cut down")
 
@@ -53,27 +53,27 @@ def test_the_blocking_reason_is_checked_again_in_each_state(paxos: Session) -> N
     message_filter = MessageFilter(paxos.world.rules.pids)
     message_filter.set_words("down")
     assert not again(message_filter, paxos)
-    paxos.say("crash a1")
+    paxos.execute("crash a1")
     assert len(again(message_filter, paxos)) == 1
-    paxos.say("recover a1")
+    paxos.execute("recover a1")
     assert not again(message_filter, paxos)
 
 
 def test_a_changed_message_is_matched_again(paxos: Session) -> None:
     message_filter = MessageFilter(paxos.world.rules.pids)
     message_filter.set_words("held")
-    paxos.say("hold m3")
+    paxos.execute("hold m3")
     assert again(message_filter, paxos) == ["m3"]
-    paxos.say("release m3")
+    paxos.execute("release m3")
     assert not again(message_filter, paxos)
     message_filter.set_words("edited (9,")
-    paxos.say("edit m4 n=(9,p1)")
+    paxos.execute("edit m4 n=(9,p1)")
     assert len(again(message_filter, paxos)) == 1
 
 
 def test_in_order_all_but_the_first_message_of_a_link_are_stuck() -> None:
     session = Session(load("consensus/paxos"), {}, Model(links=("fifo",)))
-    session.say("ask p1 Propose value=A")
-    session.say("forge Prepare p1>a1,a2 n=(2,p1)")
+    session.execute("ask p1 Propose value=A")
+    session.execute("forge Prepare p1>a1,a2 n=(2,p1)")
     assert fitting(session, "prepare p1>a1") == ["m1", "m4"]
     assert fitting(session, "not first") == fitting(session, "older") == ["m4", "m5"]

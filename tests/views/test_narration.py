@@ -30,7 +30,7 @@ def workload(nodes: Nodes) -> list[Ask]: return [("{Rome}", Start())]
 
 
 def told(session: Session, line: str) -> str:
-    session.say(line)
+    session.execute(line)
     last = session.last()
     assert last is not None
     return narrate(last)
@@ -58,7 +58,7 @@ def told(session: Session, line: str) -> str:
 def test_the_actions_of_all_models_are_described(timing: str, line: str, sentence: str) -> None:
     one = Session(load("consensus/paxos"), {"proposers": 1}, Model(timing=timing))
     if line.startswith("recover"):
-        one.say("crash a1")
+        one.execute("crash a1")
     assert told(one, line).startswith(sentence)
 
 
@@ -99,15 +99,15 @@ def test_the_narration_and_the_caption_say_when_a_delivery_changes_nothing():
     lines = "ask p1 Propose value=A", "deliver m1", "duplicate m4", "deliver m4"
     run = played("paxos", *lines)
     assert "nothing" not in caption(run)
-    run.say("deliver m4'")
+    run.execute("deliver m4'")
     assert narrate(run.last()).endswith(". Nothing changes.")
     assert caption(run).endswith("from a1 and changed nothing.")
 
 
 def test_a_delivery_that_sets_a_timer_is_not_said_to_change_nothing():
     run = play_first_fault("ntp", "duplicate", "deliver m1")
-    run.say("advance 1")
-    run.say("deliver m1'")
+    run.execute("advance 1")
+    run.execute("deliver m1'")
     step = run.last()
     assert not (step.changes or step.sent or step.outputs)
     assert "Nothing changes" not in narrate(step)

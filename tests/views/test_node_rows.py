@@ -77,7 +77,7 @@ def test_a_value_never_exceeds_its_columns():
 def test_every_change_is_visible_in_ten_columns(name):
     session = Session(catalog.load(name), {})
     for command in (*workload(session), "run live 30"):
-        session.say(command)
+        session.execute(command)
     for step in range(session.state.step):
         before, now = session.history.at(step), session.history.at(step + 1)
         for pid, node in now.world.nodes.items():

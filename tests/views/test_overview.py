@@ -48,9 +48,9 @@ def test_a_row_counts_its_steps_correctly(session: Session) -> None:
 def test_crashes_and_partitions_match_the_steps_on_any_branch(
     session: Session,
 ) -> None:
-    session.say("goto 8")
-    session.say("crash a3")
-    session.say("cut p1>a2")
+    session.execute("goto 8")
+    session.execute("crash a3")
+    session.execute("cut p1>a2")
     step_log, overview = StepLog(session), RunOverview(session)
     assert len(overview) == session.state.step == 10
     for n in range(1, len(overview) + 1):
@@ -77,10 +77,10 @@ def test_landmarks_are_in_order_and_include_a_new_bookmark(session: Session) -> 
         ("▲", "a1 recovers"),
         ("!", "forged from p2"),
     ]
-    session.say("bookmark end")
+    session.execute("bookmark end")
     assert ("⚑", "bookmark end") in [(m.kind.sign, m.what) for m in overview.landmarks()]
-    session.say("goto 2")
-    session.say("crash p1")
+    session.execute("goto 2")
+    session.execute("crash p1")
     assert [m.kind.sign for m in overview.landmarks()] == ["┴", "✖"]
 
 

@@ -27,9 +27,9 @@ def rows(run: Session, columns: int = 80) -> list[str]:
 
 def test_paxos_is_ballots_against_acceptors() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "run fifo 6")
-    run.say("ask p2 Propose value=B")
-    run.say("deliver Prepare p2>a1")
-    run.say("deliver Accept p1>a1,a2")
+    run.execute("ask p2 Propose value=B")
+    run.execute("deliver Prepare p2>a1")
+    run.execute("deliver Accept p1>a1,a2")
     assert rows(run) == [
         "ballot  value  a1        a2        a3        status",
         "(1,p1)  A      refused   accepted  promised  leading",
@@ -39,10 +39,10 @@ def test_paxos_is_ballots_against_acceptors() -> None:
 
 def test_a_ballot_is_preempted_even_if_it_never_had_a_majority() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "deliver Prepare p1>a1")
-    run.say("ask p2 Propose value=B")
-    run.say("deliver Prepare p2>a2")
+    run.execute("ask p2 Propose value=B")
+    run.execute("deliver Prepare p2>a2")
     assert rows(run)[1].endswith("1 promise")
-    run.say("deliver Prepare p2>a3")
+    run.execute("deliver Prepare p2>a3")
     assert rows(run)[1].endswith("preempted")
 
 
@@ -54,13 +54,13 @@ def test_of_too_many_columns_the_first_and_the_last_are_shown() -> None:
 def test_a_register_is_operations_over_time_and_marks_the_conflict() -> None:
     run = played("registers/abd_regular", "ask w1 Write value=A", "finish", "ask w1 Write value=B")
     for line in ("deliver Store w1>S1", "ask r1 Read", "deliver Query r1>S1,S2"):
-        run.say(line)
-    run.say("drop Query *")
-    run.say("deliver Present *")
+        run.execute(line)
+    run.execute("drop Query *")
+    run.execute("deliver Present *")
     assert rows(run)[0].startswith("w1 ├ write A ┤ ├ write B ")
-    run.say("ask r1 Read")
-    run.say("deliver Query r1>S2,S3")
-    run.say("deliver Present *")
+    run.execute("ask r1 Read")
+    run.execute("deliver Query r1>S2,S3")
+    run.execute("deliver Present *")
     assert "├ read → B ┤ ├ ✗ read → A ┤" in rows(run)[1]
 
 
@@ -122,8 +122,8 @@ def test_a_blocked_site_shows_whom_it_waits_for_also_in_a_narrow_column() -> Non
 def test_the_culprit_pair_stays_visible_however_much_follows(columns: int) -> None:
     run = after("reg_new_then_old")
     for value in "CDEFG":
-        run.say("finish")
-        run.say(f"ask w1 Write value={value}")
+        run.execute("finish")
+        run.execute(f"ask w1 Write value={value}")
     lines = fit_pictures(drawings(run, run.state, run.state), columns, 2).lines
     assert "├ read → B ┤" in plain_text(lines[0]) and "├ ✗ read → A ┤" in plain_text(lines[1])
 
@@ -146,8 +146,8 @@ def test_every_picture_can_be_drawn_and_fits(name: str) -> None:
         pytest.skip("it has none")
     assert rows(run)
     for line in workload(run):
-        run.say(line)
-    run.say("finish")
+        run.execute(line)
+    run.execute("finish")
     assert all(len(row) <= 60 for row in rows(run, 60))
     assert json.dumps(as_json(run))
     assert all(

@@ -19,7 +19,7 @@ from tests.helpers import played, with_workload
 def open_protocol(name):
     session = start_free_play(catalog.load(name), {})
     for line in workload(session):
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -33,7 +33,9 @@ def press_enter(session):
         if not (action or selection.flight):
             return
         yield plain_text(describe_selection(session, selection, 78)[1])
-        session.say(spell(session.state, action) if action else f"deliver {selection.flight.name}")
+        session.execute(
+            spell(session.state, action) if action else f"deliver {selection.flight.name}"
+        )
 
 
 def list_previews(name):
@@ -91,7 +93,7 @@ def test_a_preview_has_the_point_of_its_step(name, preview):
 @pytest.mark.parametrize(("name", "pid"), [("om", "c"), ("sm", "c"), ("bg_from_c", "p1")])
 def test_a_crashed_commander_shows_no_order_that_it_never_gave(name, pid):
     session = with_workload(catalog.load(name))
-    session.say(f"crash {pid}")
+    session.execute(f"crash {pid}")
     assert all(row.is_empty for row in node_view(pid, None, session.state).rows)
 
 
@@ -109,17 +111,17 @@ def test_an_entry_shows_an_order_once_it_arrives_and_the_default_once_it_is_too_
 
     session = played("ic_from_c", f"ask p1 Propose value={value}", "tick")
     assert list_entries() == ["-", "-"]
-    session.say("deliver Order p1>p2")
+    session.execute("deliver Order p1>p2")
     assert list_entries() == [value[0], "-"]
-    session.say("drop Order p1>p3")
-    session.say("tick")
+    session.execute("drop Order p1>p3")
+    session.execute("tick")
     assert list_entries() == [value[0], "R"]
 
 
 def test_only_a_replica_that_would_act_is_marked_as_the_primary():
     session = start_free_play(catalog.load("primary_backup"), {"n": 2, "lease": 20})
-    session.say("run live 4")
-    session.say("cut {p1} | {p2}")
+    session.execute("run live 4")
+    session.execute("cut {p1} | {p2}")
     marked = [
         [pid for pid in ("p1", "p2") if node_view(pid, None, session.state).leads]
         for _ in press_enter(session)
@@ -129,21 +131,21 @@ def test_only_a_replica_that_would_act_is_marked_as_the_primary():
 
 def test_a_lost_message_raises_no_alarm_about_logical_clocks():
     session = open_protocol("logical_clocks")
-    session.say("drop News p1>p2")
+    session.execute("drop News p1>p2")
     assert [row.tag for row in judge_rows(session) if row.has_failed] == ["dim"]
 
 
 def test_a_report_does_not_give_an_excluded_member_its_view_back():
     session = open_protocol("group_membership")
     for line in ("run live 40", "ask p2 Leave", "run live 40", "crash p1", "run live 40"):
-        session.say(line)
+        session.execute(line)
     assert node_view("p2", None, session.state).since
 
 
 def test_a_suspicion_does_not_displace_a_decision():
     session = with_workload(catalog.load("omega_consensus"))
     for line in ("finish", "crash p1", "run live 60"):
-        session.say(line)
+        session.execute(line)
     assert type(session.state.told["p2"].output).__name__ != "Decided"
     assert node_view("p2", None, session.state).outcome == "★ Decided v1"
 
@@ -151,7 +153,7 @@ def test_a_suspicion_does_not_displace_a_decision():
 def test_a_suspicion_does_not_displace_a_commit():
     session = open_protocol("multi_paxos")
     for line in ("finish", "crash p1", "suspect p2 p1"):
-        session.say(line)
+        session.execute(line)
     assert not node_view("p2", None, session.state).since
 
 
@@ -166,7 +168,7 @@ def test_a_suspicion_does_not_displace_a_commit():
 def test_a_row_says_what_its_value_is(name, script, pid, row, value):
     session = open_protocol(name)
     for line in script.split("; "):
-        session.say(line)
+        session.execute(line)
     rows = {each.name: each.now for each in node_view(pid, None, session.state).rows}
     assert rows[row] == value
 
@@ -180,6 +182,6 @@ def test_a_row_says_what_its_value_is(name, script, pid, row, value):
 )
 def test_a_violation_names_the_receiver_and_quotes_the_body(name, forgery, why):
     session = open_protocol(name)
-    session.say(f"forge {forgery}")
-    session.say(f"deliver m{len(session.state.flights)}")
+    session.execute(f"forge {forgery}")
+    session.execute(f"deliver m{len(session.state.flights)}")
     assert why in session.state.broken[0].why

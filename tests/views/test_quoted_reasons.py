@@ -82,7 +82,7 @@ def bid(tmp_path):
         (path := tmp_path / "auction.py").write_text(AUCTION)
         session = Session(load(str(path)))
         for line in (f"ask b Offer price={price}", *lines):
-            session.say(line)
+            session.execute(line)
         return session
 
     return send
@@ -181,7 +181,7 @@ def test_nodes_that_say_the_same_share_the_reason_for_the_end_of_a_round():
     session = play_om()
     said = plain_text(describe_tick(session, session.state, 78))
     assert said == f"Next, each of l1,l2,l3 {DECISION} 3 to 0."
-    session.say("tick")
+    session.execute("tick")
     assert caption(session, 100) == f"Round 2 ended. Each of l1,l2,l3 {DECISION} 3 to 0."
     assert caption(session, 76) == f"Each of l1,l2,l3 {DECISION} 3 to 0."
 
@@ -194,7 +194,7 @@ def test_a_node_with_other_words_is_only_counted():
 
 def test_a_traitor_does_not_displace_the_reason_of_the_loyal_nodes():
     session = play_om("corrupt l3 turncoat")
-    session.say("tick")
+    session.execute("tick")
     assert caption(session, 76) == f"Each of l1,l2 {DECISION} 2 to 1."
 
 
@@ -207,14 +207,14 @@ def test_no_reason_hides_that_nodes_decide_differently():
 def test_an_open_question_hides_the_reason_for_the_end_of_a_round():
     session = play_om()
     before = session.state
-    session.say("tick")
+    session.execute("tick")
     said = describe_step(session.last(), before, session.state, 100, asking=True)
     assert plain_text(said) == "Round 2 ended: l1,l2,l3 decided ATTACK."
 
 
 def test_a_trace_has_a_row_for_the_reason_of_a_decision_at_the_end_of_a_round():
     session = play_om()
-    session.say("tick")
+    session.execute("tick")
     step = session.state.step
     [(_, rows)] = EventTrace(session, 80).format_steps(range(step, step + 1))
     assert plain_text(rows[-1].margin).strip() == "l1,l2,l3"

@@ -26,7 +26,7 @@ def describe_last(session):
 def run_workload(name):
     session = Session(catalog.load(name), {})
     for command in (*workload(session), "finish"):
-        session.say(command)
+        session.execute(command)
     return session
 
 
@@ -66,11 +66,11 @@ def test_a_repeated_request_at_an_isolated_node_is_answered_by_no_other(name):
     session = run_workload(name)
     for first in session.state.requests[:1]:
         others = ",".join(pid for pid in session.world.rules.pids if pid != first.pid)
-        session.say(f"cut {{{first.pid}}} | {{{others}}}")
+        session.execute(f"cut {{{first.pid}}} | {{{others}}}")
         before = session.state
-        session.say(f"ask {first.pid} {spell_event(first.input)}")
+        session.execute(f"ask {first.pid} {spell_event(first.input)}")
         index = len(before.requests)
-        session.say("run live 40")
+        session.execute("run live 40")
         request = session.state.requests[index]
         assert set(request.replies) <= {first.pid}
         assert request.reply is None or session.state.told[first.pid].step > before.step
@@ -83,7 +83,7 @@ def test_equal_requests_do_not_both_claim_the_reply_to_one(name):
     if session.world.rules.model.capacity:
         pytest.skip("a full link refuses the second request")
     for command in (RUN, *asks[:1] * 2, RUN):
-        session.say(command)
+        session.execute(command)
     twins = session.state.requests[-2:] if asks else ()
     if len(twins) < 2 or not all(each.reply and reply_rule(each.reply) for each in twins):
         pytest.skip("the protocol does not answer both requests")
@@ -105,8 +105,8 @@ def test_only_equal_requests_that_overlap_share_a_reply():
     produce = "ask b1 Produce value=A"
     session = played("kafka", produce, produce, RUN)
     assert describe_last(session) == "committed at offset 0 at b1 (this or an equal request)"
-    session.say(produce)
-    session.say(RUN)
+    session.execute(produce)
+    session.execute(RUN)
     assert describe_last(session) == "committed at offset 2 at b1"
 
 
@@ -122,13 +122,13 @@ def test_no_valence_is_open_after_an_agreement_protocol_has_finished(name):
 def test_a_traitor_does_not_keep_the_valence_open():
     session = played("om", "corrupt c", "ask c Command value=ATTACK", "step")
     assert describe_decided(session) == ""
-    session.say("finish")
+    session.execute("finish")
     assert describe_decided(session) == "decided ATTACK"
 
 
 def test_a_late_request_replaces_its_like_in_the_next_run():
     session = run_workload("flood_set")
-    session.say("ask p2 Propose value=Z")
+    session.execute("ask p2 Propose value=Z")
     assert repeat_workload(session) == ["ask p2 Propose value=Z", *workload(session)[::2]]
 
 
@@ -136,9 +136,9 @@ def test_an_arrival_answers_only_the_request_for_that_receiver():
     asks = [f"ask p1 Transmit to={pid} body=a" for pid in ("p2", "p3")]
     session = Session(catalog.load("links"), {"n": 3})
     for command in (*asks, "deliver Text p1>p3"):
-        session.say(command)
+        session.execute(command)
     assert [each.pending for each in session.state.requests] == [True, False]
-    session.say("deliver Text p1>p2")
+    session.execute("deliver Text p1>p2")
     assert not any(each.pending for each in session.state.requests)
 
 

@@ -13,7 +13,7 @@ from playground.views.spoken.signs import spell_signs, spell_value
 
 
 def tell(session, line):
-    [(before, record, _)] = session.retrace(session.say(line))
+    [(before, record, _)] = session.retrace(session.execute(line))
     return tell_event(record, before)
 
 
@@ -50,14 +50,14 @@ def test_an_event_names_its_node_once_and_at_most_three_fields():
 def test_a_crashed_node_loses_its_volatile_fields():
     session = Session(load("paxos"))
     for line in ("ask p1 Propose value=A", "finish"):
-        session.say(line)
+        session.execute(line)
     assert tell(session, "crash a1") == "a1 crashes. a1 loses what it held in learned."
 
 
 @pytest.mark.parametrize("fault", ["duplicate m2", "replay m2", "edit m2 n=(7,p1)"])
 def test_no_node_sends_what_the_network_has_made(fault):
     session = Session(load("paxos"))
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     assert "sends" not in tell(session, fault)
     assert "sends" not in narrate(session.last())
 
@@ -65,7 +65,7 @@ def test_no_node_sends_what_the_network_has_made(fault):
 def test_a_broadcast_in_flight_is_one_sentence_unless_its_copies_differ():
     session = Session(load("paxos"))
     for line in ("ask p1 Propose value=A", "crash a3", "duplicate m1"):
-        session.say(line)
+        session.execute(line)
     assert [*tell_flights(session.state, session.state.in_flight())] == [
         "m1 and m2 from p1 to a1 and a2: Prepare with n (1, p1).",
         "m3 from p1 to a3: Prepare with n (1, p1). Not deliverable now: a3 is down.",

@@ -92,7 +92,7 @@ def session(tmp_path):
 
 
 def previewed(session, message):
-    session.say(f"forge {message}")
+    session.execute(f"forge {message}")
     return [*map(plain_text, preview_lines(preview(session, session.state.in_flight()[0])))]
 
 
@@ -125,7 +125,7 @@ def test_a_condition_is_explained_by_the_facts_that_decide_it(condition, value, 
 
 def test_past_deliveries_and_inputs_are_traced(session):
     for command in ("forge Add a>b n=2", "step", "ask b Reset"):
-        session.say(command)
+        session.execute(command)
     assert past(session, 1) == []
     assert past(session, 2) == ["  b · Counter.add", *ADD]
     assert past(session, 3)[:3] == ["  b · Counter.reset", "▸ self.store(0)", "  ╭ Base.store"]
@@ -133,9 +133,9 @@ def test_past_deliveries_and_inputs_are_traced(session):
 
 def test_a_step_far_back_in_a_long_run_is_traced_as_it_was_then():
     raft = Session(load("raft"))
-    raft.say("run fifo 5")
+    raft.execute("run fifo 5")
     then = past(raft, 5)
-    raft.say(f"run live {MAX_CACHED_STATES}")  # so that the early states leave the cache
+    raft.execute(f"run live {MAX_CACHED_STATES}")  # so that the early states leave the cache
     assert raft.history.at_hand(4) is None and past(raft, 5) == then != []
 
 

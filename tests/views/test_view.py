@@ -30,7 +30,7 @@ from tests.helpers import find_run_until, played
 def paxos(*lines: str) -> Session:
     session = Session(load("consensus/paxos"), {"proposers": 2})
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -62,9 +62,9 @@ def test_a_timer_of_a_layer_shows_its_deadline_and_its_command_fires_it() -> Non
     form = fault_forms.fire_form(session, {"timer": second.command.removeprefix("fire ")})
     assert form.spell(form.values()) == second.command == "fire p1 omega.Check of=p2"
     assert second.command in completions(session, "fire p1")
-    session.say("advance 10")
+    session.execute("advance 10")
     assert str(node_view("p1", None, session.state).timers[0]) == "Beat due (omega)"
-    session.say(second.command)
+    session.execute(second.command)
 
 
 def test_a_node_shows_its_last_decision_and_its_later_output() -> None:
@@ -72,7 +72,7 @@ def test_a_node_shows_its_last_decision_and_its_later_output() -> None:
     outcomes = [node_view("h1", None, session.state).outcome]
     for lines in (("advance 10", "fire h1 Expire"), ("ask h1 Acquire", "deliver *", "deliver *")):
         for line in lines:
-            session.say(line)
+            session.execute(line)
         outcomes.append(node_view("h1", None, session.state).outcome)
     assert outcomes == [
         "★ Acquired epoch 1",
@@ -124,7 +124,7 @@ def test_a_violation_outside_the_model_is_not_a_bug() -> None:
     agreement = next(r for r in property_rows(session, words) if r.name == "agreement")
     assert agreement.word == "violated" and not agreement.blame.bug
     assert "ballot 9 of p2 chose X" in agreement.why
-    session.say("corrupt a3")  # which came too late to be blamed
+    session.execute("corrupt a3")  # which came too late to be blamed
     again = next(r for r in property_rows(session, words) if r.name == "agreement")
     assert (
         again.blame.clause()
@@ -136,7 +136,7 @@ def test_a_violation_outside_the_model_is_not_a_bug() -> None:
 def test_a_violation_within_the_model_is_a_bug() -> None:
     session = Session(load("consensus/paxos"), {"bug": "decide_on_accept"})
     for command in ("ask p1 Propose value=A", "deliver *", "deliver *", "deliver Accept p1>a1"):
-        session.say(command)
+        session.execute(command)
     rows = property_rows(session, quick_verdicts(session.state, session.properties))
     assert [(r.name, r.blame.bug) for r in rows if r.word == "violated"] == [("only_chosen", True)]
 
@@ -338,11 +338,11 @@ def test_the_step_log_follows_the_current_branch() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1")
     step_log = StepLog(session)
     assert step_log[2].record.command == "deliver m1"
-    session.say("undo")
+    session.execute("undo")
     assert step_log[2].record.command == "deliver m1" and len(step_log) == 2
-    session.say("drop m1")
+    session.execute("drop m1")
     assert step_log[2].record.command == "drop m1"
-    session.say("goto 1")
+    session.execute("goto 1")
     assert len(step_log) == 2
 
 
@@ -371,7 +371,7 @@ def test_everything_that_is_suggested_can_be_done() -> None:
         elif verb in VERBS:
             assert str(search_request.read(session, line)) == line
         else:
-            session.say(line)
+            session.execute(line)
     assert {"deliver m1", "fire p1 Retry", "recover a3", "crash a1", "heal"} <= set(lines)
     assert "deliver m2" not in lines and "deliver m3" not in lines
 
@@ -393,7 +393,7 @@ def test_a_partial_command_is_completed_from_the_possible_ones() -> None:
 
 def test_a_message_that_others_have_overtaken_is_late() -> None:
     session = paxos("ask p1 Propose value=A", "ask p2 Propose value=B", "deliver Prepare p2>a1")
-    session.say("deliver Prepare p1>*")
+    session.execute("deliver Prepare p1>*")
     log = StepLog(session)
     assert [log.row(n).late for n in range(1, 7)] == [False, False, False, True, False, False]
 

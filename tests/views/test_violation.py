@@ -160,7 +160,7 @@ def test_two_chosen_values_blame_no_result_until_nodes_decide_differently():
     assert find_banner(session).why == "ballot 1 of p1 chose A, ballot 9 of p2 chose X"
     assert list_alarms(session) == {}
     for line in FORGED_DECIDE:
-        session.say(line)
+        session.execute(line)
     banner = find_banner(session)
     assert banner.step == step
     assert banner.why.endswith("ballot 9 of p2 chose X; later a1 decided A, a3 decided X")
@@ -194,7 +194,7 @@ def test_a_wrong_reply_fails_its_own_request_and_gives_way_to_the_next():
     *earlier, stale = list_outcomes(session)
     assert stale == ("✗", "returned A, which violates Regular Register")
     assert {sign for sign, _ in earlier} == {"·"}
-    session.say("ask r1 Read")
+    session.execute("ask r1 Read")
     assert plain_text(draw_results(session.state)["r1"]) == "… Read waits"
 
 
@@ -213,11 +213,11 @@ def test_a_ballot_leads_only_while_its_proposer_knows_it():
         return text_of(drawing_of(session.protocol.pictures[0], session.world).rows[0][-1])
 
     session = played("paxos", "ask p1 Propose value=A", "deliver Prepare *")
-    session.say("deliver Promise a1>p1")
+    session.execute("deliver Promise a1>p1")
     assert find_status() == "3 promises"
-    session.say("deliver Promise a2>p1")
+    session.execute("deliver Promise a2>p1")
     assert find_status() == "leading"
-    session.say("crash p1")
+    session.execute("crash p1")
     assert find_status() == "3 promises"
 
 
@@ -229,8 +229,8 @@ def test_siblings_get_no_possible_order():
     writes = ("ask w1 Put key=x value=A", "ask w2 Put key=x value=B", "finish")
     session = played("dynamo", *writes, setup={"writers": 2})
     assert find_note(session) == ""
-    session.say("ask w1 Get key=x")
-    session.say("finish")
+    session.execute("ask w1 Get key=x")
+    session.execute("finish")
     assert find_note(session) == ""
 
 
@@ -240,11 +240,11 @@ def test_a_possible_order_ends_with_the_write_that_the_servers_hold():
         chance = Random(seed)
         session = played("abd_mwmr", setup={"servers": 3, "writers": 2, "readers": 1})
         for request in ("ask w1 Write value=A", "ask w2 Write value=B", "ask r1 Read"):
-            session.say(request)
+            session.execute(request)
             for _ in range(chance.randrange(20)):
                 if names := sorted(flight.name for flight in session.state.flights.values()):
-                    session.say(f"deliver {chance.choice(names)}")
-        session.say("finish")
+                    session.execute(f"deliver {chance.choice(names)}")
+        session.execute("finish")
         if written := re.findall(r"write (\w)", find_note(session)):
             offered += 1
             assert {session.world.nodes[pid].v for pid in ("S1", "S2", "S3")} == {written[-1]}

@@ -80,7 +80,7 @@ async def test_a_visitors_lecture_has_no_key_for_notes(course, monkeypatch):
 
 def test_a_run_that_was_stored_with_notes_is_not_outdated_without_them(course):
     opened = OpenSession.open("lesson.toml", 1)
-    opened.session.say("step")
+    opened.session.execute("step")
     opened.close()
     course.copy_to(Path())
     assert adopt_correction(opened.journal.path) == (opened.journal.path, "")

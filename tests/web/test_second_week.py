@@ -60,7 +60,7 @@ class Class:
     def play(self, link: str, *lines: str) -> OpenSession:
         opened = open_link(links.parse(link), self.host).session
         for line in lines:
-            opened.session.say(line)
+            opened.session.execute(line)
         opened.close()
         return opened
 
@@ -114,7 +114,7 @@ def test_a_reload_keeps_the_steps_if_only_the_wording_or_goal_was_corrected(
     course.correct("[challenge]", '[[step]]\nsay = "A hint."\n[challenge]')
     course.publish(TASK)
     run = open_link(links.parse("?open=task&until=2"), course.host).session
-    run.session.say("crash a")
+    run.session.execute("crash a")
     if not in_use:
         run.close()
     course.correct('[[step]]\nsay = "A hint."\n', "")
@@ -166,7 +166,7 @@ def test_a_challenges_own_link_opens_the_solution(course: Class, link: str) -> N
 def test_a_reload_finds_a_run_that_another_tab_has_continued(course: Class) -> None:
     name = course.play("?open=relay.py", "crash a").journal.path.name
     other = open_link(links.parse(""), course.host, name).session
-    other.session.say("crash b")
+    other.session.execute("crash b")
     assert course.open("?open=relay.py", name).session.session.world.down == {"a", "b"}
     other.journal.path.unlink()
     assert "starts again" in course.open("?open=relay.py", name).problem

@@ -101,7 +101,7 @@ async def from_page(d: Driver, kind: str, value: Any) -> None:
 def test_a_copied_link_leads_to_the_same_state(browser: Browser, start: str, lines: list[str]):
     opened = browser.open(start).session
     for line in lines:
-        opened.session.say(line)
+        opened.session.execute(line)
     again = browser.open(link_to_run(opened, browser.host.own_files()).suffix())
     assert not again.problem and state(again.session.session) == state(opened.session)
 
@@ -345,7 +345,7 @@ def test_every_released_link_to_the_semester_opens_its_lesson(
 
 def test_a_link_keeps_the_names_of_the_nodes(browser: Browser) -> None:
     opened = browser.open("?open=paxos&set=names%3DAlice+Bob+0+1+2").session
-    opened.session.say("crash 0")
+    opened.session.execute("crash 0")
     again = browser.open(link_to_run(opened, browser.host.own_files()).suffix()).session
     assert again.session.world == opened.session.world
     assert again.session.world.down == {"0"}

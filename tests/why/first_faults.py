@@ -30,17 +30,17 @@ def open_protocol(name):
     """Return a session as the screen opens it, run on until a message is in flight."""
     session = Session(load(name))
     for line in workload(session):
-        session.say(line)
+        session.execute(line)
     for _ in range(MAX_QUIET_STEPS):
         if not session.state.flights:
-            session.say("run live 1")
+            session.execute("run live 1")
     return session
 
 
 def play(name, *lines):
     session = open_protocol(name)
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -65,8 +65,8 @@ def play_first_fault(name, verb, after):
     flight = Selection(session.state).flight
     if flight is None:
         return None
-    session.say(f"{verb} {flight.name}")
-    session.say(after)
+    session.execute(f"{verb} {flight.name}")
+    session.execute(after)
     return session
 
 

@@ -27,7 +27,7 @@ def assert_race_is_true(session, found):
     for step in range(1, first + 1):
         other.history.do(history.action(step))
     for command in race["other_order"]["commands"]:
-        other.say(command)
+        other.execute(command)
     assert first < race["before"] <= found.step
     for late in race["late"]:
         assert_late(history, late, race["before"], found.step)

@@ -125,7 +125,7 @@ class _Driver:
                 case None:
                     pass
                 case str(line):
-                    self.session.say(line)
+                    self.session.execute(line)
                 case action:
                     history.do(action)
         if self.is_inside and self.session.state.outside:

@@ -46,9 +46,9 @@ class Keyboard:
         if key != "enter":
             press(session, key)
         elif selection.action:
-            session.say(spell(session.state, selection.action))
+            session.execute(spell(session.state, selection.action))
         elif selection.flight:
-            session.say(f"deliver {selection.flight.name}")
+            session.execute(f"deliver {selection.flight.name}")
         selection.follow(session.state)
 
     def count_results(self, until):

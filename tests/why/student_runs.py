@@ -52,7 +52,7 @@ def draw_moves(name: str, seed: int) -> list[str]:
 def press(session: Session, move: str) -> None:
     with suppress(BadInput):
         for command in run_to_end(spell_settling(session)) if move == "F" else [move]:
-            session.say(command)
+            session.execute(command)
 
 
 class _Student:

@@ -11,7 +11,7 @@ HEADING = "This schedule needs a late timer, which unbounded delays allow:"
 def play(script, **setup):
     session = Session(SLOTS, {"bounded": False, **setup})
     for line in script.split("; "):
-        session.say(line)
+        session.execute(line)
     return session
 
 

@@ -18,5 +18,5 @@ def test_a_run_with_a_fault_after_its_violation_is_not_said_to_have_none():
     run = play_planted("central_mutex", EntersAtOnce, "ask c1 Enter; ask c2 Enter")
     run.bug = None  # the planted role would be named as the cause instead
     assert "This run has no faults." in explain(run).lines
-    run.say("crash s")
+    run.execute("crash s")
     assert "Up to the violation, this run has no faults." in explain(run).lines

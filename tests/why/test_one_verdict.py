@@ -46,10 +46,10 @@ def test_only_a_replay_excuses_a_violation(lines, verdict):
 def test_a_verdict_outlasts_later_events_but_not_its_branch():
     session = played("paxos", *HARMFUL, setup=BUGGY)
     run_to_end(settle_blames(session))
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     assert read_bar(session) == EXCUSED
     for line in ("goto 0", "forge Decide p2>a2 value=X", "deliver Decide p2>a2"):
-        session.say(line)
+        session.execute(line)
     assert read_bar(session) == LEFT
 
 

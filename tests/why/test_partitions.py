@@ -15,7 +15,7 @@ def isolate(name, pid, after):
     session = open_protocol(name)
     rest = ",".join(each for each in session.world.nodes if each != pid)
     for line in (f"run live {after}", f"cut {{{pid}}} | {{{rest}}}", "run live 60"):
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -46,7 +46,7 @@ def test_a_block_is_not_local_if_the_others_lack_something(name, pid):
 
 def test_the_others_are_not_said_to_go_on_without_a_majority():
     session = isolate("raft", "p3", 4)
-    session.say("crash p2")
+    session.execute("crash p2")
     assert explain(session).lines[0].startswith("Blocked until")
 
 
@@ -73,7 +73,7 @@ def test_nobody_waits_for_a_decision_that_has_not_been_made():
 def test_nobody_waits_for_a_leader_that_has_been_replaced():
     session = open_protocol("multi_paxos")
     for line in ("run live 3", "crash p1", "run live 40"):
-        session.say(line)
+        session.execute(line)
     assert list_waits(session) == set()
 
 

@@ -179,8 +179,8 @@ def test_a_held_message_gets_no_forecast():
 def test_a_request_whose_only_message_is_lost_is_told_from_the_records(tmp_path):
     (path := tmp_path / "echo.py").write_text(ECHO)
     session = Session(load(str(path)))
-    session.say("ask c Go")
-    session.say("drop Ping c>s")
+    session.execute("ask c Go")
+    session.execute("drop Ping c>s")
     assert read(session).splitlines() == [
         "c's Go: no answer.",
         HEADING,

@@ -111,6 +111,6 @@ def test_a_fault_is_not_called_needed_because_the_code_raises_without_it(tmp_pat
     (tmp_path / "brittle.py").write_text(BRITTLE)
     session = Session(load(str(tmp_path / "brittle.py")))
     for line in ("crash p2", "ask p1 Start", "recover p2"):
-        session.say(line)
+        session.execute(line)
     found = explain(session)
     assert found.needed is None and "ZeroDivisionError" in found.limit

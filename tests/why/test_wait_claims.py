@@ -43,7 +43,7 @@ def run_randomly(name, seed):
             links = {(a, b) for a in pids for b in pids if (a in side) != (b in side)}
             session.history.do(Cut(frozenset(links)))
         elif seed % 4 == 1:
-            session.say(f"crash {random.choice(pids)}")
+            session.execute(f"crash {random.choice(pids)}")
         session.run(RandomSchedule(seed, odds), random.randrange(5, 30))
     return session
 

@@ -36,7 +36,7 @@ def replay_actions(session: Session, actions: Iterable[Action]) -> range:
     """
     first = session.state.step + 1
     for line in _spell_actions(session, actions):
-        session.say(line)
+        session.execute(line)
     return range(first, session.state.step + 1)
 
 

@@ -77,7 +77,7 @@ class Ending:
         return len(self.lines) > count
 
     def _execute(self, command: str) -> None:
-        self.lines.append(ScriptLine(command, self.session.say(command)))
+        self.lines.append(ScriptLine(command, self.session.execute(command)))
 
     def _settle(self, limit: int) -> bool:
         """Run the live schedule, and return whether it reaches the goal."""

@@ -313,7 +313,7 @@ class _Run:
         session = self._rewind()
         try:
             replay_actions(session, actions)
-            ending = [line._replace(steps=session.say(line.command)) for line in self.ending]
+            ending = [line._replace(steps=session.execute(line.command)) for line in self.ending]
         except BadInput, CannotStep:
             return None
         other = _Run(session, self.first, self.failed, ending)
@@ -411,7 +411,7 @@ class _Run:
         """Check whether a script takes the same steps to the same end."""
         session = self._rewind()
         try:
-            same = all(session.say(line.command) == line.steps for line in script)
+            same = all(session.execute(line.command) == line.steps for line in script)
         except BadInput:
             return False
         end = self.session.state

@@ -230,13 +230,13 @@ def walk(session: Session, found: SearchReport, branch: Branch, step: int) -> Tr
     """
     history = session.history
     if (history.branch, history.step) != (branch, step):
-        session.say(f"goto b{branch.number}.{step}")
+        session.execute(f"goto b{branch.number}.{step}")
     try:
         for line in found.lines:
-            session.say(line)
+            session.execute(line)
     except BadInput as error:
         raise BadInput(f"the path that was found can't be replayed: {error.sentence}") from error
-    session.say(f"bookmark {_find_free_name(session, found.name)}")
+    session.execute(f"bookmark {_find_free_name(session, found.name)}")
     return Trail(found, history.branch, step)
 
 

@@ -17,7 +17,7 @@ def outline(protocol: ProtocolFile, setup: Mapping[str, Any] = Map()) -> Scenari
     session = Session(protocol, setup)
     lines = workload(session)
     for line in lines:
-        session.say(line)
+        session.execute(line)
     session.do(c.FinishCommand())
     asked = [ScenarioStep(say="The nodes receive the default workload.", do=lines)] if lines else []
     return Scenario(

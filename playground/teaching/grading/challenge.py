@@ -229,7 +229,7 @@ class Task:
         """Return a run's commands after those of the challenge's script. Raises BadInput."""
         session = _open_session(self.file, script=False)
         for line in lines:
-            session.say(line)
+            session.execute(line)
         first = self.start.step
         if session.state.step <= first:
             return []

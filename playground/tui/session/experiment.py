@@ -18,7 +18,7 @@ def spell_experiment(protocol: ProtocolFile) -> list[str]:
     """
     session = start_free_play(protocol, {})
     for command in workload(session):
-        session.say(command)
+        session.execute(command)
     selection = Selection(session.state)
     commands = []
     for move in demo_of(protocol).moves:
@@ -35,7 +35,7 @@ def _press_enter(session: Session, selection: Selection) -> str:
     command = spell_enter(selection)
     if not command:
         raise BadInput(f"`enter` has nothing to do after event {session.state.step}")
-    session.say(command)
+    session.execute(command)
     selection.follow(session.state)
     return command
 

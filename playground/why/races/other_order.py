@@ -160,7 +160,7 @@ class OtherOrder(NamedTuple):
         other.history.go(script.first)
         try:
             for command in script.commands:
-                other.say(command)
+                other.execute(command)
         except BadInput:
             return None
         return script if other.world == steps[-1].result.state.world else None

@@ -57,7 +57,7 @@ def test_a_run_saved_by_a_command_moves_with_its_project(command, name, cli, pro
 
 def test_a_saved_session_moves_with_its_project(cli, project, monkeypatch):
     session = Session(load(project / FILE))
-    session.say("ask s Give value=a")
+    session.execute("ask s Give value=a")
     run_to_end(save_in_slices(session, Path("tests/run.toml"), session.protocol.name))
     assert_replays_after_a_move(cli, project, monkeypatch, "tests/run.toml")
 

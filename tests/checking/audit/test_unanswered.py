@@ -106,6 +106,6 @@ def test_a_declaration_or_a_decision_lets_the_sequence_go_on(tmp_path, parts):
 
 def test_the_inputs_of_a_node_that_stays_down_are_not_counted(tmp_path):
     session = Session(load(write_store(tmp_path, on_put="@no_reply")))
-    session.say("crash a")
+    session.execute("crash a")
     result = search(session.world, session.properties, asks=session.protocol.workload(()))
     assert result.headline == "Complete: no violation with no inputs and no recoveries."

@@ -21,7 +21,7 @@ def search_goal(protocol, drawn, properties=None):
 def assert_stuck(protocol, trace):
     session = Session(protocol)
     for line in trace:
-        session.say(line)
+        session.execute(line)
     verdict = session.verdicts()["released"]
     assert verdict in STUCK and session.outside() == []
     assert explain(session).verdict == verdict

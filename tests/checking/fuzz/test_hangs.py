@@ -113,7 +113,7 @@ def test_a_fault_before_the_campaign_excuses_a_goal_which_is_then_not_checked(tm
     lossy = Gathering("none", network="lossy")
     session = Session(lossy.load(tmp_path, 'released = released.unless("loss")'))
     for line in ("ask p1 Join", "ask p2 Join", "drop m1"):
-        session.say(line)
+        session.execute(line)
     result = fuzz_session(session, Scope(asks=()), Budget(inf, 500)).check()
     assert result.unchecked == ["released"]
     found = find_violation(session, SearchOptions(properties=["released"]))
@@ -160,7 +160,7 @@ def test_a_request_that_is_ignored_may_have_to_be_repeated(tmp_path):
 def test_a_crash_before_the_campaign_still_allows_a_repeated_request(tmp_path):
     session = Session(Gathering("none", crashes=True).load(tmp_path))
     for line in ("ask p1 Join", "ask p2 Join", "deliver m1", "crash hub", "recover hub"):
-        session.say(line)
+        session.execute(line)
     result = fuzz_session(session, Scope(asks=()), Budget(inf, 500)).check()
     assert [note.reason for note in result.goal_notes] == ["failed_node"]
 
@@ -181,7 +181,7 @@ def test_only_the_order_at_one_node_counts_as_the_workloads(order, is_reordered)
 
 def test_a_goal_may_wait_for_the_part_of_the_workload_that_a_session_lacks(tmp_path):
     session = Session(Gathering("none").load(tmp_path))
-    session.say("ask p1 Join")
+    session.execute("ask p1 Join")
     result = fuzz_session(session, Scope(asks=()), Budget(inf, 500)).check()
     assert [note.reason for note in result.goal_notes] == ["other_inputs"]
 
@@ -203,7 +203,7 @@ def test_an_ignored_request_may_have_to_be_replaced_by_another():
 @pytest.mark.parametrize("has_history", [True, False], ids=["command", "screen"])
 def test_a_request_from_before_the_campaign_may_be_repeated(has_history):
     session = Session(load("paxos"))
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     if not has_history:
         session, _ = SessionSnapshot.of(session).restore(session.protocol)
     plan = make_plan(session, Scope(asks=()))
@@ -214,7 +214,7 @@ def test_a_request_from_before_the_campaign_may_be_repeated(has_history):
 def test_a_snapshot_knows_the_faults_before_it():
     session = Session(load("paxos"))
     for line in ("ask p1 Propose value=A", "crash p1", "recover p1"):
-        session.say(line)
+        session.execute(line)
     restored, _ = SessionSnapshot.of(session).restore(session.protocol)
     plan = make_plan(restored, Scope(asks=()))
     assert find_acquittal(plan, session.protocol.property("decided"), ()) == "failed_node"

@@ -44,7 +44,7 @@ def test_an_unknown_role_is_named() -> None:
 
 def test_random_crashes_keep_to_their_roles() -> None:
     session = Session(PAXOS)
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     odds = Odds(crashes=Map({"acceptor": 2}), recover=0)
     session.run(RandomSchedule(1, odds), 200)
     crashes = [

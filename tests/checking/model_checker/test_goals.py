@@ -180,7 +180,7 @@ def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:
         duel, SearchOptions(properties=["chosen"], asks=asked, bounds=Bounds(states=2_000))
     )
     for line in found.trace:
-        duel.say(line)
+        duel.execute(line)
     assert duel.verdicts()["chosen"] == "livelock"
 
 
@@ -195,7 +195,7 @@ def test_two_proposals_are_bivalent_until_a_majority_has_accepted() -> None:
     open_ = played("consensus/paxos", *asked, setup={"acceptors": 2})
     assert valence(compute_valence(open_)) == "bivalent A|B"
     for line in ("deliver Prepare p1>*", "deliver Promise *>p1", "deliver Accept p1>a1,a2"):
-        open_.say(line)
+        open_.execute(line)
     assert valence(compute_valence(open_)) == "A-valent"
 
 
@@ -280,7 +280,7 @@ def test_messages_lost_in_a_crash_can_make_a_goal_unreachable() -> None:
     found = find_violation(start, quarry)
     assert found.result.violation is not None and found.outside == ()
     for line in found.trace:
-        start.say(line)
+        start.execute(line)
     assert start.verdicts()["returns"] == "blocked"
 
 

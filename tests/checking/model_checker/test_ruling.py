@@ -26,7 +26,7 @@ USE_ONCE = f"{WAIT}; deliver Answer s>c2; ask c2 Unlock; deliver Release c2>s"
 def play(protocol, script):
     session = Session(protocol)
     for line in script.split("; "):
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -201,7 +201,7 @@ def test_a_run_is_judged_alike_from_each_of_its_states_and_by_play(tmp_path, sub
 def test_the_agreement_of_a_broadcast_is_owed_although_its_only_sender_has_crashed(script, outcome):
     session = Session(load("uniform_reliable_broadcast"), {"bug": "delivers_at_once"})
     for line in script.split("; "):
-        session.say(line)
+        session.execute(line)
     goal = session.protocol.property("uniform_agreement")
     past = session.state.summarise_past()
     assert judge_run(session.world, (), goal, past, parse_inputs(session)).outcome == outcome

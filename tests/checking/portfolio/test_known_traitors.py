@@ -55,7 +55,7 @@ def test_a_fault_has_the_same_effect_as_after_corrupt(tmp_path, auth, fault):
     for first in ([], ["corrupt c"]):
         session = Session(protocol, {"bug": "two_faced"})
         for line in [*first, "ask c Go", fault]:
-            session.say(line)
+            session.execute(line)
         assert not session.state.outside
         world = session.world
         while action := next(enabled_actions(world), None):

@@ -107,7 +107,7 @@ def test_the_traitors_of_a_set_up_lie_in_python(orders):
 
 def test_silent_traitors_of_a_world_prove_nothing_unless_they_are_asked_for(orders):
     session = Session(load(orders), {})
-    session.say("corrupt c")
+    session.execute("corrupt c")
     rows = session.protocol.property("rows")
     assert search(session.world, rows).outcome == "unknown"
     assert search(session.world, rows, Faults(forgeries=0)).complete

@@ -122,7 +122,7 @@ def test_an_interrupt_of_the_random_runs_keeps_the_search(tmp_path):
 
 def test_the_screen_finds_it_from_its_state_and_can_walk_the_run(tmp_path):
     session = Session(load(counter(tmp_path, "n.pings > 1")))
-    session.say("ask a Go")
+    session.execute("ask a Go")
     report = answer_request(session, read(session, "search"))
     assert report.bug and any(re.search("lacked .* Go input", each.text) for each in report.grounds)
     walk(session, report, session.history.branch, session.state.step)
@@ -131,7 +131,7 @@ def test_the_screen_finds_it_from_its_state_and_can_walk_the_run(tmp_path):
 
 def test_random_runs_skip_a_property_whose_assumptions_the_user_has_broken(tmp_path):
     session = Session(load(counter(tmp_path, "n.pings > 2")))
-    session.say("forge Ping a>b")
+    session.execute("forge Ping a>b")
     assert check_protocol(session, SearchOptions()).random is None
 
 

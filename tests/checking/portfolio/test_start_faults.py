@@ -131,8 +131,8 @@ def test_the_fuzzer_says_that_it_has_none(cli, tmp_path):
 
 def test_a_session_takes_back_what_the_node_never_did(tmp_path):
     session = Session(load(write(tmp_path, "crashes=2")))
-    session.say("crash a start=1")
-    session.say("crash b start=0")
+    session.execute("crash a start=1")
+    session.execute("crash b start=0")
     assert [(e.src, e.dst) for e in session.world.network] == [("a", "b"), ("c", "a"), ("c", "b")]
     assert len(session.state.in_flight()) == session.state.sent["Here"] == 3
     assert [pid for pid, _ in session.state.outputs.values()] == ["c"]
@@ -142,11 +142,11 @@ def test_a_session_takes_back_what_the_node_never_did(tmp_path):
 @pytest.mark.parametrize("earlier", ["deliver m1", "hold m1", "crash b"])
 def test_such_a_crash_must_come_first(tmp_path, earlier):
     session = Session(load(write(tmp_path)))
-    session.say(earlier)
+    session.execute(earlier)
     with pytest.raises(BadInput, match="before all other events"):
-        session.say("crash a start=0")
+        session.execute("crash a start=0")
 
 
 def test_it_is_refused_where_no_start_has_an_effect():
     with pytest.raises(BadInput, match="use crash a1"):
-        Session(load("paxos")).say("crash a1 start=0")
+        Session(load("paxos")).execute("crash a1 start=0")

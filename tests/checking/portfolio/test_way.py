@@ -67,7 +67,7 @@ def ticker(tmp_path):
 def start(name, setup=None, *commands):
     session = Session(catalog.load(name), setup or {})
     for line in commands:
-        session.say(line)
+        session.execute(line)
     return session
 
 

@@ -101,7 +101,7 @@ def shrink(start: Session, name: str, *lines: str) -> list[object]:
     """Return the simplest run that shrinking makes of these lines."""
     world, actions = start.world, []
     for line in lines:
-        steps = start.say(line)
+        steps = start.execute(line)
         actions += [done.action for _, done in start.history.walk(steps[0], steps[-1])]
     assert name in [broken.property for broken in start.state.broken]
     *_, simplest = shrink_trace(world, actions, start.protocol.property(name))

@@ -75,14 +75,16 @@ def test_a_traitor_forges_in_any_instance_of_a_layer_and_the_run_can_be_typed():
     trace = find_violation(run, options).trace
     assert any(line.startswith("forge led_by.p3.Order p3>") for line in trace)
     for line in trace:
-        run.say(line)
+        run.execute(line)
     assert run.verdicts()["one_vector"] == "violated"
 
 
 @pytest.mark.parametrize(("layer", "said"), [("lead.p3", "led_by"), ("led_by", "add a key")])
 def test_a_forgery_for_a_layer_that_is_not_there_is_refused(layer, said):
     with pytest.raises(BadInput, match=said):
-        session("synchronous/ic_from_bg").say(f"forge {layer}.Order p3>p1 path=(p3,) value=ATTACK")
+        session("synchronous/ic_from_bg").execute(
+            f"forge {layer}.Order p3>p1 path=(p3,) value=ATTACK"
+        )
 
 
 def test_a_traitor_that_the_list_leaves_out_still_forges():

@@ -99,7 +99,7 @@ def test_each_kind_of_search_has_its_fields(kind: str, spelled: str) -> None:
 def test_a_crash_is_usual_only_while_the_model_allows_another() -> None:
     here = paxos()
     assert default_limits(here, SearchRequest("search"))["crashes"] == 1
-    here.say("crash a1")
+    here.execute("crash a1")
     assert default_limits(here, SearchRequest("search"))["crashes"] == 0
     assert default_limits(here, SearchRequest("search"))["recoveries"] == 1
 
@@ -108,15 +108,15 @@ def test_the_path_that_was_found_begins_where_the_search_did() -> None:
     here = paxos()
     found = asked(here, "way a3 decided").what
     began = here.history.branch
-    here.say("drop m1")
-    here.say("run fifo 5")
+    here.execute("drop m1")
+    here.execute("run fifo 5")
     trail = walk(here, found, began, 1)
     assert here.state.step == trail.last == 1 + len(found.lines)
     assert "a3" in here.state.decisions and "way" in here.history.bookmarks
     assert trail.at(here) == len(found.lines)
-    here.say("undo")
+    here.execute("undo")
     assert trail.at(here) == len(found.lines) - 1
-    here.say(f"goto b{began.number}.{began.tip}")
+    here.execute(f"goto b{began.number}.{began.tip}")
     assert trail.at(here) is None
 
 
@@ -131,7 +131,7 @@ def asked(here: Session, line: str) -> SearchUpdate:
 def test_an_answer_from_a_moment_alone_is_the_same() -> None:
     here = paxos()
     for line in ("run fifo 3", "crash a1", "forge Promise a2>p1 n=(1,p1) accepted=-"):
-        here.say(line)
+        here.execute(line)
     for line in ("search timers=0", "reach chosen", "way p1.phase == done"):
         aim = read(here, line)
         there = asked(here, line).what
@@ -145,7 +145,7 @@ def test_an_answer_from_a_moment_alone_is_the_same() -> None:
 def test_a_session_with_a_bug_in_it_can_go_elsewhere(protocol: str, bug: str) -> None:
     here = session(protocol, {"bug": bug})
     for pid, what in here.protocol.workload(here.nodes):
-        here.say(f"ask {pid} {type(what).__name__}" + (" value=A" if bug[0] == "d" else ""))
+        here.execute(f"ask {pid} {type(what).__name__}" + (" value=A" if bug[0] == "d" else ""))
     told = asked(here, "search")
     assert told.kind == "answer" and told.what.bug
 
@@ -158,13 +158,13 @@ def test_a_silent_node_can_go_elsewhere() -> None:
 def test_what_a_timer_could_still_bring_can_be_decided() -> None:
     here = played("consensus/paxos", "ask p1 Propose value=A", "drop *")
     assert asked(here, "").what == "A-valent"
-    here.say("crash p1")
+    here.execute("crash p1")
     assert asked(here, "").what == "no decision"
 
 
 def test_a_handler_that_raises_is_an_answer(tmp_path_protocol: str) -> None:
     here = session(tmp_path_protocol)
-    here.say("ask p1 Go")
+    here.execute("ask p1 Go")
     told = asked(here, "search")
     assert told.kind == "answer", told
     assert "ZeroDivisionError" in told.what.head

@@ -114,10 +114,10 @@ def test_a_showpiece_is_reached_and_violates_only_the_assumptions_it_declares(ca
     found = shown(session, piece.name)
     assert is_there(session, piece, found)
     for line in found.trace:
-        session.say(line)
+        session.execute(line)
     assert {o.breach.assumption for o in session.state.outside} == {*piece.leaves}
     assert read_condition(session, FACTS[case]).holds(session.state)
-    session.say(f"undo {len(found.trace)}")
+    session.execute(f"undo {len(found.trace)}")
     assert session.world == set_up(name).world
     assert piece.doc
 
@@ -197,7 +197,7 @@ def test_a_showpiece_uses_the_crashes_that_the_model_still_allows() -> None:
     whole = shown(session, "secret").trace
     assert sum(line.startswith("crash") for line in whole) == 2
     for line in whole[: whole.index(next(x for x in whole if x.startswith("crash"))) + 1]:
-        session.say(line)
+        session.execute(line)
     assert sum(line.startswith("crash") for line in shown(session, "secret").trace) == 1
 
 
@@ -221,14 +221,14 @@ def test_a_waypoint_is_reached_first() -> None:
     said = report_path(session, read(session, "show fenced"), found)
     assert any("may not be the shortest" in ground.text for ground in said.grounds)
     for line in found.trace[:-1]:
-        session.say(line)
+        session.execute(line)
     assert shown(session, "fenced").trace == found.trace[-1:]
 
 
 def test_a_showpiece_that_already_holds_needs_no_waypoint() -> None:
     session = set_up("registers/abd_regular")
     for line in shown(session, "inversion").trace:
-        session.say(line)
+        session.execute(line)
     found = shown(session, "inversion")
     said = report_path(session, read(session, "show inversion"), found)
     assert (found.trace, said.head) == ((), "Possible: inversion; this already holds.")

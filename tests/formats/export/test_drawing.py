@@ -8,7 +8,7 @@ from playground.session.session import Session
 def paxos(*lines: str) -> Session:
     session = Session(load("consensus/paxos"), {"proposers": 2, "acceptors": 3})
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 

@@ -22,7 +22,7 @@ def test_a_resumed_session_is_where_it_was(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
     for line in LINES:
-        one.say(line)
+        one.execute(line)
     book.close()
     two = journal.resume(book.path).session
     assert two.state == one.state
@@ -35,7 +35,7 @@ def test_the_place_in_the_script_is_resumed(tmp_path: Path) -> None:
     for besides in ("drop Promise a1>p1", "bookmark here"):
         duel.next()
         book.record_script(duel.position, duel.began_after)
-        duel.session.say(besides)
+        duel.session.execute(besides)
     book.close()
     again = journal.resume(book.path).playback
     assert again is not None and again.position == 2
@@ -52,7 +52,7 @@ from playground.session.journal.journal import Journal
 s = session()
 Journal.begin(s, None, Path({str(tmp_path)!r}))
 for line in {LINES!r}:
-    s.say(line)
+    s.execute(line)
 os.kill(os.getpid(), signal.SIGKILL)
 """
     done = subprocess.run([sys.executable, "-c", program], cwd=ROOT, check=False)
@@ -62,14 +62,14 @@ os.kill(os.getpid(), signal.SIGKILL)
     again = journal.resume(found.path).session
     here = session()
     for line in LINES:
-        here.say(line)
+        here.execute(line)
     assert again.state == here.state
 
 
 def test_a_line_that_was_cut_short_counts_as_not_written(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     book.close()
     with book.path.open("a") as file:
         file.write("deliver Prep")
@@ -80,7 +80,7 @@ def test_a_line_that_was_cut_short_counts_as_not_written(tmp_path: Path) -> None
 def test_a_journal_that_is_being_written_is_not_left(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     assert find_latest(tmp_path) is None
     book.close()
     assert find_latest(tmp_path) is not None
@@ -89,7 +89,7 @@ def test_a_journal_that_is_being_written_is_not_left(tmp_path: Path) -> None:
 def test_a_place_in_the_script_that_is_no_number_costs_only_what_came_after(tmp_path: Path) -> None:
     game = playback(DUEL)
     book = Journal.begin(game.session, game, tmp_path)
-    game.session.say(LINES[0])
+    game.session.execute(LINES[0])
     book.close()
     with book.path.open("a") as file:
         file.write("# script abc\n")
@@ -105,7 +105,7 @@ def test_a_folder_that_can_not_be_made_leaves_the_session_playing(tmp_path: Path
     blocked.write_text("not a folder")
     one = session()
     book = Journal.begin(one, None, blocked)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     assert one.state.step == 1
     assert book.error is not None and not book.is_full
 
@@ -125,7 +125,7 @@ def test_a_file_that_is_no_journal_is_reported(tmp_path: Path, content: str) -> 
 def test_journals_are_for_their_owner_only(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     assert book.path.stat().st_mode & 0o077 == 0
 
 
@@ -134,15 +134,15 @@ def test_a_line_that_can_not_be_replayed_loses_only_later_lines(
 ) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
-    one.say(LINES[1])
+    one.execute(LINES[0])
+    one.execute(LINES[1])
     book.close()
     book.path.write_text(book.path.read_text() + "deliver m99\ndrop m2\n")
     resumed = journal.resume(book.path)
     assert resumed.session.state == one.state
     assert resumed.problem is not None and "2 of 4 lines" in resumed.problem
     more = Journal.resume(resumed)
-    resumed.session.say("drop m2")
+    resumed.session.execute("drop m2")
     more.close()
     again = journal.resume(more.path)
     assert again.problem is None and again.session.state == resumed.session.state
@@ -157,7 +157,7 @@ def test_a_protocol_from_a_file_is_found_from_any_folder(
     monkeypatch.chdir(tmp_path)
     one = session("my_generals.py")
     book = Journal.begin(one, None, tmp_path)
-    one.say("ask A Start plan=dawn")
+    one.execute("ask A Start plan=dawn")
     book.close()
     monkeypatch.chdir("/")
     assert journal.resume(book.path).session.state.step == 1
@@ -167,14 +167,14 @@ def test_what_follows_a_torn_line_is_not_lost(tmp_path: Path) -> None:
     """A full disk or a power failure truncated the last line."""
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     book.close()
     with book.path.open("ab") as file:
         file.write(b"deliver Prep\0\0")
     for step, line in enumerate(LINES[1:3], 2):
         resumed = journal.resume(book.path)
         book = Journal.resume(resumed)
-        resumed.session.say(line)
+        resumed.session.execute(line)
         book.close()
         again = journal.resume(book.path)
         assert again.session.state.step == step and again.problem is None
@@ -184,12 +184,12 @@ def test_what_follows_a_torn_line_is_not_lost(tmp_path: Path) -> None:
 def test_two_sessions_that_go_on_with_one_journal_do_not_share_it(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     book.close()
     both = [journal.resume(book.path), journal.resume(book.path)]
     books = [Journal.resume(each) for each in both]
     for resumed, line in zip(both, ("deliver m1", "drop m2"), strict=True):
-        resumed.session.say(line)
+        resumed.session.execute(line)
     for each, resumed in zip(books, both, strict=True):
         each.close()
         assert each.error is None
@@ -200,7 +200,7 @@ def test_a_damaged_byte_costs_no_more_than_what_follows_it(tmp_path: Path) -> No
     one = session()
     book = Journal.begin(one, None, tmp_path)
     for line in LINES[:3]:
-        one.say(line)
+        one.execute(line)
     book.close()
     book.path.write_bytes(book.path.read_bytes().replace(b"hold m2", b"hold m2\xff"))
     found = find_latest(tmp_path)
@@ -213,7 +213,7 @@ def play(*lines, where=None):
     one = session()
     book = Journal.begin(one, None, where)
     for line in lines:
-        one.say(line)
+        one.execute(line)
     book.close()
     return book.path
 
@@ -222,7 +222,7 @@ def continue_run(path, *lines):
     resumed = journal.resume(path)
     book = Journal.resume(resumed)
     for line in lines:
-        resumed.session.say(line)
+        resumed.session.execute(line)
     book.close()
     return book.path
 
@@ -236,9 +236,9 @@ def test_a_session_has_no_file_before_the_first_move(tmp_path):
     one = session()
     book = Journal.begin(one, None, tmp_path)
     with book.opening():
-        one.say(LINES[0])
+        one.execute(LINES[0])
     assert list(tmp_path.iterdir()) == []
-    one.say(LINES[1])
+    one.execute(LINES[1])
     assert journal.resume(book.path).session.state == one.state
 
 
@@ -258,12 +258,12 @@ def test_a_resumed_run_becomes_the_latest_only_with_a_move_and_is_found_by_its_o
 def test_a_run_that_another_window_has_continued_meanwhile_is_not_replaced(tmp_path):
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     resumed = journal.resume(book.path)
-    one.say("drop m2")
+    one.execute("drop m2")
     book.close()
     Journal.resume(resumed)
-    resumed.session.say("drop m1")
+    resumed.session.execute("drop m1")
     assert journal.resume(book.path).session.state == one.state
 
 
@@ -271,9 +271,9 @@ def test_a_run_that_another_window_has_continued_meanwhile_is_not_replaced(tmp_p
 def test_a_journal_that_was_deleted_is_written_again_with_the_next_move(tmp_path):
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    one.say(LINES[0])
+    one.execute(LINES[0])
     book.path.unlink()
-    one.say(LINES[1])
+    one.execute(LINES[1])
     assert journal.resume(book.path).session.state == one.state
 
 

@@ -46,7 +46,7 @@ def limit_files(size: int) -> Iterator[None]:
 def play(name: str) -> Path:
     """Play the start of a scenario, and return its journal."""
     opened = OpenSession.open(name, 2)
-    opened.session.say("crash a1")
+    opened.session.execute("crash a1")
     opened.close()
     return opened.journal.path
 
@@ -99,13 +99,13 @@ def test_a_full_disk_costs_no_earlier_journal_and_the_next_move_catches_up() -> 
     resumed = journal.resume(earlier)
     book = Journal.resume(resumed)
     with limit_files(10):
-        resumed.session.say("crash a2")
+        resumed.session.execute("crash a2")
     assert book.is_full and [*last_session.folder().iterdir()] == [earlier]
-    resumed.session.say("crash a3")
+    resumed.session.execute("crash a3")
     with limit_files(book.path.stat().st_size + 3):
-        resumed.session.say("recover a1")
+        resumed.session.execute("recover a1")
     assert book.is_full
-    resumed.session.say("recover a2")
+    resumed.session.execute("recover a2")
     [whole] = last_session.folder().iterdir()
     assert book.error is None and journal.resume(whole).session.world.down == {"a3"}
 
@@ -116,7 +116,7 @@ def test_nothing_stored_says_where_the_playground_is_installed() -> None:
     record_completed(script)
     session = Session(catalog.load(str(protocol_index.files()["consensus/paxos"])), {})
     Journal.begin(session, None)
-    session.say("crash a1")
+    session.execute("crash a1")
     save.write(save.as_scenario(session, "Mine"), data_folder() / "saved.toml")
     here = lecture.LecturePlace(str(script), course=str(courses.find("semester")), part="px_duel")
     lecture.publish(here)
@@ -148,7 +148,7 @@ def test_a_released_journal_of_another_installation_plays_the_included_lesson(
 
 def test_a_released_journal_finds_an_included_protocol_that_was_opened_by_path(tmp_path) -> None:
     opened = OpenSession.open("paxos")
-    opened.session.say("step")
+    opened.session.execute("step")
     opened.close()
     gone = tmp_path / "old" / "protocols" / "consensus" / "paxos.py"
     store_as_released(opened.journal.path, protocol=str(gone))

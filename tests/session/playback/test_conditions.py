@@ -166,7 +166,7 @@ def test_until_and_expectations_ask_about_outputs_too() -> None:
     assert not failed.ok and "Delivered X · from p1, Delivered Y · from p2" in failed.got
     with pytest.raises(BadInput, match="did you mean X"):
         compare(session, 0, "p3 delivered x", False)
-    session.say("goto 3")
+    session.execute("goto 3")
     assert compare(session, 0, "p3 delivered X", False)[0].ok
 
 

@@ -68,6 +68,6 @@ def test_an_initial_ballot_can_be_written_as_a_dash_or_in_full(field, value):
     session = played("paxos")
     condition = read(session, f"{field} == {value}")
     assert condition.holds(session.state)
-    session.say("ask p1 Propose value=A")
-    session.say("deliver m1")
+    session.execute("ask p1 Propose value=A")
+    session.execute("deliver m1")
     assert not condition.holds(session.state)

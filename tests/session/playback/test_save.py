@@ -48,9 +48,9 @@ def test_the_script_keeps_its_narration_and_its_questions() -> None:
 
 def test_what_was_done_besides_the_script_comes_where_it_was_done() -> None:
     one = duel(2)
-    one.session.say("drop m7")
+    one.session.execute("drop m7")
     list(one.play(4))
-    one.session.say("forge Accept p1>a1,a2 n=(9, p1) value=X")
+    one.session.execute("forge Accept p1>a1,a2 n=(9, p1) value=X")
     steps = again(one).scenario.step
     assert [bool(step.say) for step in steps] == [True, True, False, True, True, False]
     assert steps[2].do == ["drop Accept p1>a1"]
@@ -73,13 +73,13 @@ ASK = "ask p1 Propose value=A"
 def test_a_step_ends_before_a_new_cause_or_when_it_is_full(lines, sizes) -> None:
     one = duel(0)
     for line in lines:
-        one.session.say(line)
+        one.session.execute(line)
     assert [len(step.do) for step in again(one).scenario.step] == sizes
 
 
 def test_a_saved_run_has_only_the_changed_assumptions_and_the_known_verdicts() -> None:
     one = playback('title = "T"\nprotocol = "paxos"\nmodel = { auth = "mac" }')
-    one.session.say(ASK)
+    one.session.execute(ASK)
     saved = again(one).scenario
     assert saved.model == Assumptions(auth="mac")
     assert saved.end.pop("outside") == []
@@ -90,12 +90,12 @@ def test_a_saved_run_has_only_the_changed_assumptions_and_the_known_verdicts() -
 def test_a_run_of_26_commands_is_saved_in_50_lines(name) -> None:
     session = Session(load_protocol(name))
     for line in workload(session):
-        session.say(line)
+        session.execute(line)
     while session.state.step < 26:
         try:
-            session.say("step")
+            session.execute("step")
         except BadInput:  # the workload is done
-            session.say(workload(session)[0])
+            session.execute(workload(session)[0])
     source = dump(as_scenario(session, "Saved"))
     assert len(source.splitlines()) <= 50
     assert "[model]" not in source
@@ -104,7 +104,7 @@ def test_a_run_of_26_commands_is_saved_in_50_lines(name) -> None:
 def test_a_saved_run_still_plays_after_a_line_is_inserted() -> None:
     session = Session(load_protocol("raft"))
     for line in (*["fire p1 ElectionTimeout"] * 2, "deliver m3", "edit m4 term=9", "replay m1"):
-        session.say(line)
+        session.execute(line)
     saved = as_scenario(session, "Saved")
     saved.step[0].do.insert(0, "fire p3 ElectionTimeout")
     edited = Playback(parse(dump(saved), Path("saved.toml")))
@@ -114,7 +114,7 @@ def test_a_saved_run_still_plays_after_a_line_is_inserted() -> None:
 
 def test_undone_steps_are_not_narrated() -> None:
     one = duel(4)
-    one.session.say("undo 3")
+    one.session.execute("undo 3")
     steps = again(one).scenario.step
     assert [s.say for s in steps[:3]] == [s.say for s in one.scenario.step[:3]]
     assert steps[3].say == "" and len(steps) == 4
@@ -164,7 +164,7 @@ def test_a_script_that_undoes_an_earlier_step_comes_to_its_end() -> None:
 def test_after_an_undo_by_hand_the_script_goes_on_from_there() -> None:
     play = playback(BACK)
     list(play.play(3))
-    play.session.say("undo")
+    play.session.execute("undo")
     assert play.position == 0
     numbers = [played.number for played in islice(play.play(), 20)]
     assert numbers == [1, 2, 3, 4, 5, 6]
@@ -179,7 +179,7 @@ def test_what_a_traitor_remembers_is_saved_and_played_again(tmp_path: Path) -> N
         encoding="utf-8",
     )
     session = Session(load_protocol(str(tmp_path / "my_faith.py")))
-    session.say("corrupt s counting")
+    session.execute("corrupt s counting")
     write(as_scenario(session, "Saved"), tmp_path / "saved.toml")
     again = Playback(load(tmp_path / "saved.toml"))
     assert [*again.play()] and again.session.world.nodes["s"].lies == 0
@@ -248,7 +248,7 @@ def test_subclasses_of_builtin_types_are_saved_and_replayed(tmp_path, kind, valu
     source.write_text(SUBCLASSES.replace("KIND", kind).replace("VALUE", value))
     session = Session(load_protocol(str(source)))
     if written:
-        session.say(f"ask s Put value={written}")
+        session.execute(f"ask s Put value={written}")
     saved = as_scenario(session, "Saved")
     saved.end |= expect_values(session, "s", [("value", session.world.nodes["s"].value)])
     write(saved, tmp_path / "saved.toml")

@@ -18,7 +18,7 @@ from tests.helpers import find_run_until, played, with_workload
 def paxos(*lines: str) -> Session:
     session = Session(load("consensus/paxos"), {"proposers": 2, "acceptors": 3})
     for line in lines:
-        session.say(line)
+        session.execute(line)
     return session
 
 
@@ -81,12 +81,12 @@ def test_branches_are_reported_and_goto_takes_to_the_end_of_one() -> None:
     told = [(plain_text(cells), where) for cells, where in branch_lines(session.history)]
     assert "events 1 to 6" in told[0][0] and told[0][1] == "b1"
     assert "events 3 to 4, from event 2 of branch 1" in told[1][0] and told[1][0].startswith("▸")
-    session.say("goto b1")
+    session.execute("goto b1")
     assert session.state.step == 6
-    session.say("goto b2.3")
+    session.execute("goto b2.3")
     assert (session.state.step, session.history.branch.number) == (3, 2)
     with pytest.raises(BadInput, match="there is no branch b7; the last one is b2"):
-        session.say("goto b7")
+        session.execute("goto b7")
 
 
 def test_what_changed_between_two_moments_is_reported_also_across_branches() -> None:
@@ -121,7 +121,7 @@ def test_an_invalid_position_is_reported(where: str) -> None:
 def test_a_timer_that_is_set_again_is_reported_once() -> None:
     session = Session(load("detectors/heartbeat"))
     for line in ("advance 10", "fire p1 Beat"):
-        session.say(line)
+        session.execute(line)
     told = [plain_text(cells) for cells in compare_steps(session, "0")]
     assert [each for each in told if "Beat at" in each] == ["  ◷ Beat at 20 is set"]
 
@@ -150,7 +150,7 @@ def test_a_search_finds_the_shortest_path_to_a_condition(wanted: str, steps: int
     found = find_path(session, read(session, wanted).goal())
     assert found.result.violation is not None
     for line in found.trace:
-        session.say(line)
+        session.execute(line)
     assert read(session, wanted).holds(session.state)
     assert len(found.trace) == steps
 
@@ -170,7 +170,7 @@ def test_a_condition_compares_values_and_not_how_they_are_typed(wanted: str) -> 
     found = find_path(session, read(session, f"p1.accepts == {wanted}").goal())
     assert len(found.trace) == 8
     for line in found.trace:
-        session.say(line)
+        session.execute(line)
     [expected] = compare(session, 1, "p1.accepts", wanted)
     assert expected.ok
 
@@ -201,7 +201,7 @@ def test_a_goal_that_until_foresees_after_a_crash_is_reached(protocol: str) -> N
     verdicts = set()
     for pid in Session(load(protocol)).world.nodes:
         session = with_workload(load(protocol))
-        session.say(f"crash {pid}")
+        session.execute(f"crash {pid}")
         for goal in (p.name for p in session.properties if p.kind == "eventually"):
             with suppress(BadInput):
                 session.do(find_run_until(session, f"{goal} reached"))
@@ -213,5 +213,5 @@ def test_until_says_that_a_crash_has_yet_to_be_reported() -> None:
     session = played("chain_replication", "ask c1 Write value=A", "crash s2")
     with pytest.raises(BadInput, match="never holds unless a crash is reported"):
         find_run_until(session, "answered reached")
-    session.say("finish")
+    session.execute("finish")
     assert session.verdicts()["answered"] == "reached"

@@ -150,7 +150,7 @@ def test_a_custom_lane_can_join_those_of_another_file(tmp_path: Path) -> None:
 def test_a_side_without_requests_has_no_availability_verdict() -> None:
     session = Session(catalog.load("registers/abd_mwmr"))
     for line in ("ask w1 Write value=A", "finish", "cut {w1,S1,S2} | {r1,r2,w2,S3}"):
-        session.say(line)
+        session.execute(line)
     left, right = partition_status(session).totals
     assert (left.verdict, right.verdict) == ("available", "not asked")
     assert [name for name, _ in phases([partition_status(session)])] == ["side 1", "side 2"]
@@ -161,7 +161,7 @@ def test_a_phase_counts_only_the_requests_since_its_partition_began() -> None:
 
     def judge(*lines):
         for line in lines:
-            session.say(line)
+            session.execute(line)
         return [status.verdict for _, status in phases([partition_status(session)])]
 
     judge("ask w1 Write value=A", "finish", "ask r1 Read", "finish")
@@ -211,12 +211,12 @@ def test_a_crashed_client_is_not_waiting_and_other_objects_are_not_checked() -> 
     protocol = catalog.load("replication/state_machine")
     session = Session(protocol, {"object": "register"})
     for line in ("ask c1 Call f=write value=1", "ask c2 Call f=read", "crash c1", "recover c1"):
-        session.say(line)
+        session.execute(line)
     assert [status.available for status in partition_status(session).clients] == [None, False]
-    session.say("ask c1 Call f=cas value=(1,2)")
+    session.execute("ask c1 Call f=cas value=(1,2)")
     assert partition_status(session).clients == ()
     counter = Session(protocol)
-    counter.say("ask c1 Call f=read")
+    counter.execute("ask c1 Call f=read")
     assert partition_status(counter).clients == ()
 
 
@@ -325,7 +325,7 @@ def test_a_stopped_turn_ends_at_the_same_step_in_all_lanes(tmp_path: Path) -> No
     )
     again = Session(catalog.load("detectors/heartbeat"))
     for line in two.lines("8"):
-        again.say(line)
+        again.execute(line)
     assert again.state == two.sessions["8"].state
     assert two.back() and two.sessions["7"].state.step == 0
 

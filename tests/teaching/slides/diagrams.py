@@ -54,7 +54,7 @@ def record(name, *commands, **setup):
     session = Session(catalog.load(name), setup)
     recorder = Recorder(session, Hues(commands), ())
     for command in commands:
-        session.say(command)
+        session.execute(command)
     return recorder.take(ScenarioStep(), {})
 
 

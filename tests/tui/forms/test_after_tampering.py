@@ -37,7 +37,7 @@ FORMS: list[FormMaker] = [
 def tamper(name: str) -> Iterator[tuple[Session, Envelope]]:
     """Yield a session after each of many attacks, with the message that was tampered with."""
     session = with_workload(load(name))
-    session.say(f"run live {STEPS}")
+    session.execute(f"run live {STEPS}")
     end = session.history.mark()
     todo = [(at, f, lines) for _, at, f in moments([session]) for lines in attacks(at, f)]
     Random(name).shuffle(todo)
@@ -45,7 +45,7 @@ def tamper(name: str) -> Iterator[tuple[Session, Envelope]]:
         session.history.go(state.step)
         with suppress(BadInput):
             for line in lines:
-                session.say(line)
+                session.execute(line)
         if session.state.step > state.step:
             yield session, flight.envelope
         session.history.roll_back(end)
@@ -81,7 +81,7 @@ def find_refusal(session: Session, commands: str) -> str:
     mark = session.history.mark()
     try:
         for line in commands.splitlines():
-            session.say(line)
+            session.execute(line)
     except BadInput as error:
         return f"{line}: {error}"
     finally:

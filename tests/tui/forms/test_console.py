@@ -21,7 +21,7 @@ def chosen(form: Console, **told: str) -> dict[str, str]:
 def do(session: Session, form: Console, **told: str) -> list[str]:
     lines = form.spell(chosen(form, **told)).splitlines()
     for each in lines:
-        session.say(each)
+        session.execute(each)
     return lines
 
 
@@ -30,7 +30,7 @@ def test_a_commander_orders_one_lieutenant_to_retreat_as_the_round_begins() -> N
     form = build_console(session, {"src": "c"})
     assert form.options.keys() == {"l1", "l2", "l3"}
     assert do(session, form, l2="RETREAT") == ["corrupt c", "tick", "edit m2 value=RETREAT"]
-    session.say("deliver *")
+    session.execute("deliver *")
     form = build_console(session, {})
     told = [field.value for field in form.fields[:3]]
     assert told == ["sent ATTACK", "sent RETREAT", "sent ATTACK"]
@@ -54,7 +54,7 @@ def test_what_a_loyal_node_has_signed_can_be_shown_to_one_that_lacks_it() -> Non
     form = build_console(session, {"kind": "Prepare"})
     assert "r1's m7" not in form.options["r2"]  # it is on its way there
     assert do(session, form, r3="r1's m7") == ["replay m7 to=r3"]
-    session.say("deliver Prepare r1>r3")
+    session.execute("deliver Prepare r1>r3")
     assert "r1" in {proof.by for proof in vars(session.world.nodes["r3"])["log"]}
     assert session.outside() == []
 

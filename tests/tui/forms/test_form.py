@@ -20,7 +20,7 @@ from playground.tui.forms.suggest import possible_commands
 @pytest.fixture
 def session() -> Session:
     session = Session(load("consensus/paxos"), {"proposers": 2})
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     return session
 
 
@@ -30,10 +30,10 @@ def default_command(form: Form) -> Command:
 
 
 def test_only_nodes_that_are_up_are_asked(session: Session) -> None:
-    session.say("crash p1")
+    session.execute("crash p1")
     assert messages.ask_form(session, {"pid": "p1"}).fields[0].choices == ("p2",)
     assert not any(line.startswith("ask p1") for line, _ in possible_commands(session))
-    session.say("crash p2")
+    session.execute("crash p2")
     with pytest.raises(BadInput, match="is down"):
         messages.ask_form(session, {})
 
@@ -90,8 +90,8 @@ def test_the_crash_form_names_the_step_that_it_cuts_short(session: Session) -> N
 
 
 def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
-    session.say("crash a1")
-    session.say("cut p1>a2")
+    session.execute("crash a1")
+    session.execute("cut p1>a2")
     recover, heal = faults.recover_form(session, {"disk": "lost"}), faults.heal_form(session, {})
     assert str(default_command(recover)) == "recover a1 amnesia"
     assert str(default_command(heal)) == "heal"
@@ -144,13 +144,13 @@ def test_a_clock_is_set_by_a_rate_an_offset_or_to_the_right_time() -> None:
 def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
     session = Session(load("consensus/paxos"), {"proposers": 11, "acceptors": 11})
     for pid in ("p10", "p2", "p1"):
-        session.say(f"ask {pid} Propose value=A")
-        session.say(f"cut {pid}>a{pid[1:]}")
+        session.execute(f"ask {pid} Propose value=A")
+        session.execute(f"cut {pid}>a{pid[1:]}")
     timers = faults.fire_form(session, {}).fields[0].choices
     assert timers == ("p1 Retry", "p2 Retry", "p10 Retry")
     assert faults.heal_form(session, {}).fields[0].choices == ("all", "p1>a1", "p2>a2", "p10>a10")
     for pid in ("a10", "a2"):
-        session.say(f"crash {pid}")
+        session.execute(f"crash {pid}")
     assert faults.recover_form(session, {}).fields[0].choices == ("a2", "a10")
 
 
@@ -169,7 +169,7 @@ def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
 def test_a_field_for_any_value_takes_plain_text(typed: str, value: Any) -> None:
     session = Session(load("replication/raft"))
     form = messages.ask_form(session, {"field.command": typed})
-    session.say(str(default_command(form)))
+    session.execute(str(default_command(form)))
     assert session.state.requests[-1].input.command == value
 
 

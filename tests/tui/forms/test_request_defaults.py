@@ -37,7 +37,7 @@ def test_nodes_take_turns_with_new_values_and_a_retry_keeps_its_value(protocol, 
     for request in requests.split(", "):
         command = pattern.format(*request.split())
         assert proposed(run) == command
-        run.say(command)
+        run.execute(command)
 
 
 def test_a_second_proposer_is_offered_after_the_decision_too():
@@ -60,7 +60,7 @@ def test_the_advised_set_up_leads_to_a_second_node_with_a_value(name):
         run = Session(protocol, read_setup(command))
         assert not advise_on_rival(run)
         for _ in run.nodes:
-            run.say(proposed(run))
+            run.execute(proposed(run))
         asked = {each.pid for each in run.state.requests if type(each.input).__name__ == kind}
         assert asked > {first}
 
@@ -85,7 +85,7 @@ def test_values_stay_distinct_beyond_the_alphabet_and_the_recent_requests():
     run, seen = played("best_effort_broadcast"), set()
     for _ in range(MAX_REQUESTS + 5):
         seen.add(command := proposed(run))
-        run.say(command)
+        run.execute(command)
     assert len(seen) == MAX_REQUESTS + 5
 
 

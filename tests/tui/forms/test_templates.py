@@ -17,13 +17,13 @@ from tests.sweeps import sweep
 def test_every_template_is_valid(name: str) -> None:
     session = Session(catalog.load(name))
     for line in workload(session):
-        session.say(line)
+        session.execute(line)
     for verb in TEMPLATES:
         for line in completions(session, f"{verb} "):
             if verb in ("run", "seed"):
                 here = session.state.step
                 session.do(replace(parse(line), steps=3))  # a longer run is no more valid
-                session.say(f"goto {here}")
+                session.execute(f"goto {here}")
             elif verb == "until":
                 condition = read(session, line.removeprefix("until "))
                 assert " == " not in line or condition.holds(session.state), line
@@ -41,7 +41,7 @@ def test_a_condition_may_be_about_a_layer() -> None:
 @pytest.fixture
 def paxos() -> Session:
     session = Session(catalog.load("consensus/paxos"), {"proposers": 2})
-    session.say("ask p1 Propose value=A")
+    session.execute("ask p1 Propose value=A")
     return session
 
 
@@ -55,15 +55,15 @@ def test_messages_of_a_kind_and_of_a_node_are_offered_together(paxos: Session) -
     assert list(completions(paxos, "deliver Prepare ")) == [
         f"deliver Prepare {link}" for link in ("p1>a1", "p1>*", "*>*", "p1>a2", "p1>a3")
     ]
-    paxos.say("deliver m1")
+    paxos.execute("deliver m1")
     assert list(completions(paxos, "drop * ")) == ["drop * p1>*", "drop * *>*"]
 
 
 def test_completion_includes_rarely_used_arguments(
     paxos: Session,
 ) -> None:
-    paxos.say("crash a1")
-    paxos.say("cut p1>a2")
+    paxos.execute("crash a1")
+    paxos.execute("cut p1>a2")
     for start, line in (
         ("crash a2 ", "crash a2 after=1"),
         ("recover a1 ", "recover a1 amnesia"),

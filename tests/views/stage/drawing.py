@@ -19,7 +19,7 @@ ROWS = 27
 def play(name, *commands, **setup):
     session = Session(catalog.load(name), setup)
     for command in commands:
-        session.say(command)
+        session.execute(command)
     return session
 
 

@@ -49,7 +49,7 @@ def test_an_edited_message_stays_marked_with_what_it_was():
 def test_a_copy_of_a_forgery_is_marked_in_flight_and_afterwards(again):
     session = play("paxos", "forge Decide p1>a1 value=X", again, "deliver m1")
     assert "☠‶ Decide X" in "".join(text(draw(session)))
-    session.say("deliver Decide *")
+    session.execute("deliver Decide *")
     arrows = [row for row in history(session, since=3) if "▶" in row]
     assert len(arrows) == 2 and all("☠ Decide X (forged)" in row for row in arrows)
 
@@ -63,9 +63,9 @@ def test_a_replay_to_another_receiver_is_a_forgery():
 def test_an_outputs_star_is_at_its_own_lifeline_and_no_row_is_shown_in_part(columns):
     session = play("raft", "run live 12")
     for value in "ABCD":
-        session.say(f"ask p1 Submit command=a_long_command_{value}")
+        session.execute(f"ask p1 Submit command=a_long_command_{value}")
         for _ in range(10):
-            session.say("run live 1")
+            session.execute("run live 1")
             drawing = draw(session, columns=columns)
             rows, log = text(drawing), StepLog(session)
             assert rows[drawing.past[0].y][:4].strip() == str(drawing.past[0].steps[-1])
@@ -87,7 +87,7 @@ def test_wide_chips_at_the_edge_do_not_overlap():
 
 def test_the_honest_reply_to_a_forgery_is_not_marked():
     session = play("paxos", "forge Prepare p1>a1 n=(9,p1)", "deliver m1", "duplicate m2")
-    session.say("deliver Promise *")
+    session.execute("deliver Promise *")
     assert ["☠" in row for row in history(session)] == [True, True, False, False, False]
 
 
@@ -107,13 +107,13 @@ def test_conflicting_decisions_are_crossed_and_the_wall_begins_at_the_cut():
 def test_the_now_line_descends_until_four_rows_remain_and_more_sends_lift_it():
     session = play("raft")
     assert now_row(draw(session)) == 9
-    session.say("run live 20")
+    session.execute("run live 20")
     for value in "BCD":
-        session.say(f"ask p1 Submit command={value}")
-        session.say("run live 10")
+        session.execute(f"ask p1 Submit command={value}")
+        session.execute("run live 10")
     assert now_row(draw(session)) == ROWS - 1 - FLIGHT_ROWS
     for term in range(30):
-        session.say(f"forge Vote p1>p2 term={term} granted=true")
+        session.execute(f"forge Vote p1>p2 term={term} granted=true")
     assert now_row(draw(session)) == 9 + MIN_PAST_ROWS
 
 
@@ -137,7 +137,7 @@ def test_many_nodes_get_a_history_under_names_of_its_own(nodes):
 def test_a_delivered_chip_slides_to_its_row_which_appears_as_it_arrives():
     session = play("paxos", PROPOSE, "ask p2 Propose value=B")
     old = draw(session)
-    session.say("deliver m6")
+    session.execute("deliver m6")
     new = draw(session, since=2)
     motion, y = Motion(old, new, session.last()), new.past[-1].y
     before, arriving, after = (plain_text(motion.draw(n)[y]) for n in (0, 0.39, 0.5))
@@ -190,7 +190,7 @@ def test_an_event_that_a_crash_cut_short_shows_only_the_outputs_that_happened(ef
     votes = "ask c Begin", "deliver Prepare *", "deliver Vote *"
     session = play("two_phase_commit", *votes, f"crash c after={effects}")
     assert " ".join(history(session)).count("Decided") == outputs
-    session.say("undo")
+    session.execute("undo")
     assert " ".join(history(session)).count("Decided") == 1
 
 

@@ -40,7 +40,7 @@ def test_heartbeats_fold_once_they_repeat():
     assert not any("idle" in row for row in history(session))
     first = session.state.step - 1  # the replies to the heartbeat that announced the commit
     for command in BEAT * 2:
-        session.say(command)
+        session.execute(command)
     assert list_folded(watch(session), session) == [range(first, first + 12)]
     assert history(session)[-1] == f"{first + 11} 12 idle events: Appended, Beat, AppendEntries"
 
@@ -50,7 +50,7 @@ def test_a_run_that_is_watched_keeps_an_exact_count_and_its_older_rows():
     past = watch(session)
     *older, folded = list_contents(past, session)
     for _ in range(12):
-        session.say("run live 100")
+        session.execute("run live 100")
         *rows, newest = list_contents(past, session)
     assert rows == older
     assert newest.caption.startswith(f"{1301 - folded.steps.start:,} idle events: ")
@@ -82,7 +82,7 @@ def test_a_routine_that_outgrows_the_view_has_no_count(monkeypatch):
 )
 def test_faults_changes_and_outputs_keep_their_rows(settled, commands):
     for command in "fire p1 Beat", *commands, "run live 60":
-        settled.say(command)
+        settled.execute(command)
     past = watch(settled)
     rows = past.list_rows(settled.state, 200, routines=True)
     assert [step for row in rows for step in row.content.steps] == [*range(1, len(past.log) + 1)]
@@ -119,10 +119,10 @@ def test_an_undo_shortens_a_routine_and_a_branch_replaces_it():
     session = play("raft", "run live 100")
     past = watch(session)
     [whole] = list_folded(past, session)
-    session.say("goto 60")
+    session.execute("goto 60")
     assert list_folded(past, session) == [range(whole.start, 61)]
-    session.say("ask p1 Submit command=A")
-    session.say("run live 39")
+    session.execute("ask p1 Submit command=A")
+    session.execute("run live 39")
     assert list_contents(past, session) == list_contents(watch(session), session)
     assert not any(61 in steps for steps in list_folded(past, session))
 
@@ -137,8 +137,8 @@ def test_a_scripted_step_folds_unless_it_is_narrated(words, folds):
 
 
 def test_a_leaders_election_timeout_is_said_to_have_no_effect(settled):
-    settled.say("ask p1 Submit command=A")
-    settled.say("fire p1 ElectionTimeout")
+    settled.execute("ask p1 Submit command=A")
+    settled.execute("fire p1 ElectionTimeout")
     state = settled.state
     assert history(settled)[-1] == f"{state.step} ◷ no effect: ElectionTimeout"
     headline = draw_headline(StepLog(settled), state, state.step - 1, 78)
@@ -150,7 +150,7 @@ def test_a_leaders_election_timeout_is_said_to_have_no_effect(settled):
 
 
 def test_a_followers_election_timeout_has_an_effect(settled):
-    settled.say("fire p2 ElectionTimeout")
+    settled.execute("fire p2 ElectionTimeout")
     assert history(settled)[-1] == f"{settled.state.step} ◷ ElectionTimeout"
 
 

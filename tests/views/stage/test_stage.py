@@ -27,7 +27,7 @@ from tests.sweeps import sweep
 def play(name, *commands, **setup):
     session = Session(catalog.load(name), setup)
     for command in commands or workload(session):
-        session.say(command)
+        session.execute(command)
     return session
 
 
@@ -88,7 +88,7 @@ def test_a_full_inbox_scrolls_to_the_selected_message():
 def test_a_whole_round_of_pbft_fits_on_80x24():
     session = play("pbft")
     while len(session.state.flights) < 12:
-        session.say("step")
+        session.execute("step")
     drawing = draw(session, 80, 17)
     assert {key for chip in drawing.chips for key in chip.keys} == set(session.state.flights)
 
@@ -147,7 +147,7 @@ def test_a_click_finds_the_chip_the_timer_or_the_card_under_it():
 def test_a_delivered_chip_slides_to_its_card_and_the_reply_travels_to_its_place():
     session = play("paxos", "ask p1 Propose value=A")
     old = draw(session)
-    session.say("deliver m3")
+    session.execute("deliver m3")
     new = draw(session)
     motion = Motion(old, new, session.last())
     frames = ["\n".join(map(plain_text, motion.draw(n / 10))) for n in range(11)]
@@ -167,19 +167,19 @@ def test_the_sentence_names_changes_refusals_violations_and_obstacles():
         return plain_text(describe_effect(session, session.state, key, 120))
 
     assert say("m4") == "a1 would send Promise to p2 and set promised to (1,p2)."
-    session.say("deliver m4")
+    session.execute("deliver m4")
     assert say("m1").startswith("If it arrives, a1 refuses")
-    session.say("crash a2")
+    session.execute("crash a2")
     assert say("m2") == "It cannot arrive: a2 is down. It stays in flight."
-    session.say("forge Accept p1>a1,a3 n=(9,p1) value=X")
-    session.say("deliver Accept p1>a1")
+    session.execute("forge Accept p1>a1,a3 n=(9,p1) value=X")
+    session.execute("deliver Accept p1>a1")
     [second] = [f for f in session.state.in_flight() if f.origin == "forged"]
     assert "✗ Violates" in say(second.name)
 
 
 def test_the_sentence_names_a_new_entry_and_a_new_term_but_not_the_role_that_stays():
     session = play("raft", "run live 20")
-    session.say(
+    session.execute(
         "forge AppendEntries p1>p2 term=5 prev_index=1 prev_term=1 entries=((5, X),) commit=0"
     )
     said = plain_text(describe_effect(session, session.state, session.state.keys - 1, 200))
@@ -222,5 +222,5 @@ def test_a_request_takes_a_row_of_the_picture_only_if_something_is_in_its_way():
     session = play("two_phase_commit", "ask c Begin")
     assert not lists_requests(session, 80, 21)
     assert lists_requests(session, 120, 37)
-    session.say("cut {c} | {p1,p2,p3}")
+    session.execute("cut {c} | {p1,p2,p3}")
     assert lists_requests(session, 80, 21)

@@ -191,5 +191,5 @@ class ProgramReduction:
         failure = self._failure
         if failure.finish and failure.world and not self._subject.real_time:
             with suppress(BadInput):
-                return session.say("finish")
+                return session.execute("finish")
         return replay_actions(session, failure.settling)

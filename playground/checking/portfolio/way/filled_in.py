@@ -59,7 +59,7 @@ def _rules_out(other: WayQuestion, found: SearchOutcome) -> bool:
     condition = read(replayed, other.condition)
     with suppress(BadInput):
         for line in found.trace:
-            replayed.say(line)
+            replayed.execute(line)
         if condition.holds(replayed.state):
             return False
     return other.search(found.options, ALTERNATIVE_STATES).result.complete
@@ -78,7 +78,7 @@ def _start_with(session: Session, settings: Mapping[str, str], script: Sequence[
     """Play a script with further settings. Raises BadInput."""
     other = Session(session.protocol, {**session.setup, **settings}, session.world.rules.model)
     for line in script:
-        other.say(line)
+        other.execute(line)
     return other
 
 
