@@ -8,6 +8,9 @@ from typing import Any
 from playground import values
 from playground.catalog.changes import runs_change
 from playground.catalog.modules import is_users_module
+from playground.checking.forgeries.traitors import select_forgeries, unlisted_forgeries
+from playground.checking.forgeries.unvaried import find_unvaried
+from playground.checking.forgeries.writable import reread_forgery
 from playground.checking.fuzz.initiator import Initiators
 from playground.checking.fuzz.past import departs_from_workload, lacks_requests
 from playground.checking.fuzz.runs.enough_inputs import with_per_request_goals
@@ -21,9 +24,6 @@ from playground.checking.model_checker.unvaried import UnvariedField
 from playground.checking.search.find import add_observations
 from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.outcome import is_large
-from playground.checking.search.traitors import select_forgeries, unlisted_forgeries
-from playground.checking.search.unvaried import find_unvaried
-from playground.checking.search.writable import reread_forgery
 from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes

@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from playground.checking.audit.audit import Audit, is_audited
+from playground.checking.forgeries.traitors import select_forgeries
 from playground.checking.model_checker.result import (
     Progress,
     Result,
@@ -23,7 +24,6 @@ from playground.checking.search.exercise import measure_search
 from playground.checking.search.find import find_violation
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import is_large
-from playground.checking.search.traitors import select_forgeries
 from playground.core import Forge
 from playground.session.session import Session
 

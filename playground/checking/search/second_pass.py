@@ -7,6 +7,7 @@ deep or exhaustive searches.
 from collections.abc import Callable
 from dataclasses import replace
 
+from playground.checking.forgeries.traitors import has_listed_forgeries, unlisted_forgeries
 from playground.checking.model_checker.driver import Driver, DriverResult, Start
 from playground.checking.model_checker.result import (
     Result,
@@ -15,7 +16,6 @@ from playground.checking.model_checker.result import (
     mark_interrupted,
     merge_results,
 )
-from playground.checking.search.traitors import has_listed_forgeries, unlisted_forgeries
 from playground.core.assumptions import tolerated_traitors
 from playground.session.session import Session
 from playground.text.english import format_total

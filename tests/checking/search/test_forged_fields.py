@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
+from playground.checking.forgeries.forging import derive_forgeries, list_honest_messages
+from playground.checking.forgeries.unvaried import find_unvaried
 from playground.checking.model_checker.unvaried import UnvariedField, describe_unvaried
-from playground.checking.search.forging import derive_forgeries, list_honest_messages
-from playground.checking.search.unvaried import find_unvaried
 from playground.search import Faults, search
 from playground.testing import fuzz
 from playground.values import text

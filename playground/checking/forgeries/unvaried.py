@@ -15,11 +15,11 @@ from enum import Flag
 from types import NoneType
 from typing import Any, NamedTuple, Never
 
+from playground.checking.forgeries.candidates import list_all_values
+from playground.checking.forgeries.forging import list_honest_messages
+from playground.checking.forgeries.message_parts import UntypedPart, split_value
+from playground.checking.forgeries.writable import reread_forgery
 from playground.checking.model_checker.unvaried import UnvariedField
-from playground.checking.search.candidates import list_all_values
-from playground.checking.search.forging import list_honest_messages
-from playground.checking.search.message_parts import UntypedPart, split_value
-from playground.checking.search.writable import reread_forgery
 from playground.core import Envelope
 from playground.notation.value_types import has_fields
 from playground.protocol import Message, Pid, Signed

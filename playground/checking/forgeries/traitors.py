@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import chain, combinations, product
 
 from playground.attacks.listed import list_forgeries
-from playground.checking.search.forging import derive_forgeries
-from playground.checking.search.writable import keep_writable
+from playground.checking.forgeries.forging import derive_forgeries
+from playground.checking.forgeries.writable import keep_writable
 from playground.core import Corrupt, Envelope
 from playground.core.crash_bounds import reliable_nodes
 from playground.core.crash_bounds import require_members as nodes_of

@@ -18,7 +18,7 @@ from functools import lru_cache
 from itertools import filterfalse, product
 from typing import Any
 
-from playground.checking.search.candidates import Candidates
+from playground.checking.forgeries.candidates import Candidates
 from playground.core import Envelope, World
 from playground.notation.commands import AskCommand, Command, FinishCommand, RunCommand
 from playground.notation.grammar import parse

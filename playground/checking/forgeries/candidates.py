@@ -18,7 +18,7 @@ from numbers import Real
 from types import NoneType
 from typing import Any
 
-from playground.checking.search.message_parts import (
+from playground.checking.forgeries.message_parts import (
     COLLECTIONS,
     UntypedPart,
     ValuePart,
