@@ -20,10 +20,10 @@ from typing import Any, NamedTuple
 from benchmarks.planted import RECORDS, load_half
 from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.settings import parse_settings
+from playground.checking.findings.failing_run import FailingRun
 from playground.checking.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.checking.fuzz.planning import Scope
 from playground.checking.model_checker.errors import Stopped
-from playground.checking.search.failing_run import FailingRun
 from playground.session.session import Session
 from playground.text.errors import BadInput
 

@@ -36,14 +36,14 @@ from benchmarks.divergence import (
 )
 from benchmarks.planted import RECORDS, Planted, save_half
 from playground.catalog import catalog
+from playground.checking.findings.counterexample import replay_actions
+from playground.checking.findings.failing_run import FailingRun
 from playground.checking.fuzz.batches import fuzzer_for
 from playground.checking.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.checking.fuzz.finding import ProtocolReduction
 from playground.checking.fuzz.planning import Scope
 from playground.checking.model_checker.errors import SearchError, Stopped
 from playground.checking.model_checker.random_runs.tally import Failure
-from playground.checking.search.counterexample import replay_actions
-from playground.checking.search.failing_run import FailingRun
 from playground.core import CannotStep, step
 from playground.session.playback.save import script_lines
 from playground.session.session import Session

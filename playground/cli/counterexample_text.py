@@ -8,8 +8,8 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import redirect_stdout
 
-from playground.checking.search.folding import HURRIED, Counterexample, ScriptLine
-from playground.checking.search.straighten import MIN_FOLDED_STEPS
+from playground.checking.findings.folding import HURRIED, Counterexample, ScriptLine
+from playground.checking.findings.straighten import MIN_FOLDED_STEPS
 from playground.cli.out import print_text
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.why_text import print_rows

@@ -129,11 +129,11 @@ def command(
     if one is, with 2 on bad input or if a handler raises an exception, and with 3 if a check of a
     program always gave up.
     """
+    from playground.checking.findings.failing_run import FailingRun
     from playground.checking.fuzz.campaign import Budget, keep_time
     from playground.checking.fuzz.check import check_by_fuzzing
     from playground.checking.fuzz.planning import Scope
     from playground.checking.model_checker.result import Bounds
-    from playground.checking.search.failing_run import FailingRun
 
     given = maelstrom.MaelstromOptions(
         bin_, time_limit, rate, concurrency, latency, availability, topology, nemesis,
@@ -276,9 +276,9 @@ def _write_next_command(ctx: typer.Context, result: FuzzResult) -> str:
 
 
 def _print_result(ctx: typer.Context, result: FuzzResult, save: Path | None) -> None:
+    from playground.checking.findings.sentences import Sentence
+    from playground.checking.findings.syntax import SHELL
     from playground.checking.fuzz.report import describe_verdict
-    from playground.checking.search.sentences import Sentence
-    from playground.checking.search.syntax import SHELL
     from playground.cli.counterexample_text import print_counterexample
 
     verdict = describe_verdict(result, SHELL)

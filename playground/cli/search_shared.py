@@ -35,9 +35,9 @@ from playground.shell import join, quote
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
+    from playground.checking.findings.failing_run import FailingRun
+    from playground.checking.findings.sentences import Sentence
     from playground.checking.model_checker.result import Bound, Bounds, Progress
-    from playground.checking.search.failing_run import FailingRun
-    from playground.checking.search.sentences import Sentence
     from playground.core import Ask
     from playground.protocol import Model
     from playground.protocol.remarks import Remark
@@ -60,7 +60,7 @@ def check_options(save: Path | None, force: bool, is_default: bool = False) -> D
 
     `is_default` says that the user has not chosen the name, so that another one will do.
     """
-    from playground.checking.search.save_run import SIGNATURE
+    from playground.checking.findings.save_run import SIGNATURE
 
     if save is None:
         return None
@@ -111,7 +111,7 @@ def _start_protocol(
 ) -> StartingPoint:
     from playground.catalog import catalog
     from playground.catalog.program_names import is_program
-    from playground.checking.search.inputs import parse_inputs
+    from playground.checking.inputs import parse_inputs
     from playground.checking.search.outcome import is_large
     from playground.session.session import Session
 
@@ -129,7 +129,7 @@ def _start_protocol(
 
 def _start_scenario(name: str, lines: list[str], until: Until | None) -> StartingPoint:
     from playground.catalog import scenario
-    from playground.checking.search.inputs import parse_inputs, remaining_inputs
+    from playground.checking.inputs import parse_inputs, remaining_inputs
     from playground.session.playback.playback import Playback
 
     playback = Playback(scenario.load(scenarios.find(name)))
@@ -311,7 +311,7 @@ def print_exception(
     failing: FailingRun, save: Destination | None, verbose: bool, as_json: bool
 ) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
-    from playground.checking.search.save_run import format_failing_run
+    from playground.checking.findings.save_run import format_failing_run
     from playground.cli.counterexample_text import print_trace
     from playground.session.given import MAYBE_UNREACHABLE
 
@@ -335,7 +335,7 @@ def try_saving(format_file: Callable[[Path], str], save: Destination | None) -> 
 
     A failure is only printed, so that the result of a long search is still reported.
     """
-    from playground.checking.search.save_run import SIGNATURE
+    from playground.checking.findings.save_run import SIGNATURE
 
     if save is None:
         return None

@@ -124,9 +124,10 @@ def _add_fault(way: Possibility) -> dict[str, int]:
 
 
 def _print_answer(ctx: typer.Context, way: Possibility) -> None:
+    from playground.checking.findings.sentences import mark_details
+    from playground.checking.findings.syntax import SHELL
     from playground.checking.model_checker.result import HEADINGS
-    from playground.checking.search.sentences import describe_effort, mark_details
-    from playground.checking.search.syntax import SHELL
+    from playground.checking.search.sentences import describe_effort
     from playground.cli.counterexample_text import print_trace
 
     search = way.found

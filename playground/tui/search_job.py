@@ -11,11 +11,12 @@ from playground import consent
 from playground.catalog import catalog, program_names, scenario
 from playground.catalog.catalog import ProtocolFile
 from playground.checking.audit.audit import Audit
+from playground.checking.findings.failing_run import FailingRun
+from playground.checking.findings.report import exception_report
 from playground.checking.model_checker.result import Progress
 from playground.checking.portfolio.report import answer_request
-from playground.checking.search.failing_run import FailingRun
 from playground.checking.search.find import compute_valence as find_valence
-from playground.checking.search.report import exception_report, valence
+from playground.checking.search.report import valence
 from playground.checking.search.request import read
 from playground.checking.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.children import connect_to_parent

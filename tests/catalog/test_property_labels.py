@@ -9,8 +9,8 @@ import pytest
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load, names
+from playground.checking.findings.verdicts import format_failure
 from playground.checking.search.request import read
-from playground.checking.search.verdicts import format_failure
 from playground.notation.property_names import (
     CODE_PATTERN,
     distinct_label,

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from playground.checking.fuzz.finding import Finding
+from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio.report import answer_request
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.request import SearchRequest
 from playground.session.blame import Blame
 from playground.session.session import Session

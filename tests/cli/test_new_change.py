@@ -11,7 +11,7 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.settings import parse_settings
-from playground.checking.search.exercise import ChangeCoverage
+from playground.checking.findings.exercise import ChangeCoverage
 from playground.cli.new_change import ChangeDraft, Method, list_methods
 from playground.session.playback.save import script_lines
 from playground.session.session import Session

@@ -15,16 +15,16 @@ from typing import Any
 import pytest
 
 from playground.catalog import catalog, scenario
+from playground.checking.findings.lemmas import list_promises
+from playground.checking.findings.syntax import SHELL
 from playground.checking.fuzz.campaign import Budget, fuzz
 from playground.checking.fuzz.planning import Scope
+from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio import auto
 from playground.checking.portfolio.check import check_protocol
 from playground.checking.portfolio.outcome import PortfolioOutcome
 from playground.checking.portfolio.report import describe_verdict
-from playground.checking.search.inputs import parse_inputs
-from playground.checking.search.lemmas import list_promises
 from playground.checking.search.options import SearchOptions
-from playground.checking.search.syntax import SHELL
 from playground.notation.grammar import parse
 from playground.protocol.consensus import decisions
 from playground.session.playback.playback import Playback

@@ -3,12 +3,12 @@
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.engine import run
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.liveness.livelock import find_livelock
 from playground.checking.model_checker.result import Bounds
 from playground.checking.search.find import compute_valence, find_path
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.report import valence
 from playground.core import (

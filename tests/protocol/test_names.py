@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.scenario import load
-from playground.checking.search.saved_scenario import expect_status, expect_values
+from playground.checking.findings.saved_scenario import expect_status, expect_values
 from playground.formats.export.mermaid import as_mermaid
 from playground.formats.export.states import as_itf, as_tla
 from playground.notation.node_names import name_text

@@ -3,11 +3,11 @@
 import pytest
 
 from playground.catalog.catalog import load
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.engine import run
 from playground.checking.model_checker.errors import SearchError
 from playground.checking.model_checker.faults import Faults
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.core import Ask, World, begin, step
 from playground.core.client_programs import start_client

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.result import Bounds
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.protocol import Role, upon
 from playground.protocol.election import Elected

@@ -2,8 +2,8 @@
 
 import pytest
 
+from playground.checking.inputs import parse_inputs
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.protocol import Timer, upon
 from playground.protocol.exclusion import Enter, Entered, Leave, Left

@@ -6,8 +6,8 @@ from hypothesis import strategies as st
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import load as load_scenario
+from playground.checking.inputs import parse_inputs
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost

@@ -5,8 +5,8 @@ from itertools import combinations
 
 import pytest
 
+from playground.checking.inputs import parse_inputs
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.session.state import cost
 from protocols.coordination import lamport_mutex

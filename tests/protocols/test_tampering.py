@@ -3,8 +3,8 @@
 import pytest
 
 from playground.catalog.catalog import load, names
+from playground.checking.inputs import parse_inputs
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.core.monitor import Monitor
 from playground.formats.export.playback_json import event_json

@@ -7,8 +7,8 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.catalog.scenario import parse
+from playground.checking.inputs import parse_inputs
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.report import report_path
 from playground.checking.search.request import read, run_request

@@ -6,8 +6,8 @@ import pytest
 
 from playground.catalog.scenario import load
 from playground.catalog.scenarios import find
+from playground.checking.inputs import parse_inputs
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.protocol import Model
 from playground.protocol.model import TRUST, Assumption

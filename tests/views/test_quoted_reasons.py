@@ -3,7 +3,7 @@
 import pytest
 
 from playground.catalog.catalog import load
-from playground.checking.search.counterexample import narrate_steps
+from playground.checking.findings.counterexample import narrate_steps
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
 from playground.views.effect import describe_effect, describe_tick, describe_trial, try_delivery

@@ -17,7 +17,7 @@ from playground.checking.fuzz import campaign
 from playground.checking.fuzz.check import check_by_fuzzing
 from playground.checking.fuzz.planning import Scope
 from playground.checking.fuzz.result import FuzzResult
-from playground.checking.search.inputs import parse_inputs
+from playground.checking.inputs import parse_inputs
 from playground.protocol import Map
 from playground.session.session import Session
 from playground.text.errors import BadInput

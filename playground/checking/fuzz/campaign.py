@@ -9,6 +9,8 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog.program_names import is_program
+from playground.checking.findings.counterexample import list_actions
+from playground.checking.findings.failing_run import FailingRun
 from playground.checking.fuzz.batches import ProtocolSampler
 from playground.checking.fuzz.coverage import summarize_reach
 from playground.checking.fuzz.finding import Finding
@@ -28,8 +30,6 @@ from playground.checking.model_checker.alarm import Alarm
 from playground.checking.model_checker.random_runs.campaign import Budget, Campaign, Status
 from playground.checking.model_checker.random_runs.tally import Effort
 from playground.checking.model_checker.timekeeping import count_seconds_left, keep_deadline
-from playground.checking.search.counterexample import list_actions
-from playground.checking.search.failing_run import FailingRun
 from playground.checking.search.find import convert_errors
 from playground.checking.search.outcome import is_large
 from playground.core import Action, Heal

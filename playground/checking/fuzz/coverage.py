@@ -6,11 +6,11 @@ from itertools import groupby
 from operator import attrgetter
 from typing import Any
 
+from playground.checking.findings.sentences import Sentence, describe_unrun_lines
 from playground.checking.fuzz.runs.fuzzer import Fuzzer
 from playground.checking.model_checker.exhaustive.coverage import CodeLine
 from playground.checking.model_checker.random_runs.reach import Range, Reach
 from playground.checking.search.outcome import is_large
-from playground.checking.search.sentences import Sentence, describe_unrun_lines
 from playground.protocol.role import kinds
 from playground.session.session import Session
 from playground.text.english import join_words

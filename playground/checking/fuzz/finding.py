@@ -12,6 +12,9 @@ from functools import cached_property
 from typing import Literal
 
 from playground.catalog.program_names import is_program
+from playground.checking.findings import advice, verdicts
+from playground.checking.findings.counterexample import narrate_steps, replay_actions
+from playground.checking.findings.folding import Counterexample, ScriptLine, fold_run
 from playground.checking.fuzz.runs.enough_inputs import has_further_inputs
 from playground.checking.fuzz.runs.fuzzer import Fuzzer
 from playground.checking.fuzz.runs.honest_run import find_honest_run
@@ -20,9 +23,6 @@ from playground.checking.model_checker.errors import SearchError, Stopped
 from playground.checking.model_checker.random_runs.runner import Runner
 from playground.checking.model_checker.random_runs.tally import Failure
 from playground.checking.model_checker.traces.causality import reorder
-from playground.checking.search import advice, verdicts
-from playground.checking.search.counterexample import narrate_steps, replay_actions
-from playground.checking.search.folding import Counterexample, ScriptLine, fold_run
 from playground.core import Action, CannotStep
 from playground.notation.property_names import full_titles
 from playground.protocol import Property

@@ -12,6 +12,10 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, NamedTuple
 
+from playground.checking.findings.counterexample import replay_actions
+from playground.checking.findings.ending import Ending
+from playground.checking.findings.folding import Counterexample, ScriptLine, fold_run
+from playground.checking.findings.sentences import Sentence
 from playground.checking.fuzz.finding import Finding
 from playground.checking.fuzz.hang_reduction import HangReduction, shrink_hang
 from playground.checking.fuzz.runs.convergence import Hang, converge
@@ -24,10 +28,6 @@ from playground.checking.model_checker.random_runs.runner import Run
 from playground.checking.model_checker.random_runs.safety import Checker
 from playground.checking.model_checker.random_runs.tally import Failure, Suspect
 from playground.checking.model_checker.timekeeping import run_until_deadline, stop_if_overdue
-from playground.checking.search.counterexample import replay_actions
-from playground.checking.search.ending import Ending
-from playground.checking.search.folding import Counterexample, ScriptLine, fold_run
-from playground.checking.search.sentences import Sentence
 from playground.core import Action, Ask, CannotStep
 from playground.notation.property_names import name_in_sentence
 from playground.protocol import Clash, Property

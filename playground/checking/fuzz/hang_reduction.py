@@ -17,6 +17,10 @@ from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from playground import values
+from playground.checking.findings.counterexample import list_actions, replay_actions
+from playground.checking.findings.ending import MAX_LIVE_STEPS, Ending, repair_in_vain
+from playground.checking.findings.folding import ScriptLine
+from playground.checking.findings.missing_inputs import blame_missing_input
 from playground.checking.fuzz.finding import Finding, limit_shrinking
 from playground.checking.fuzz.runs.convergence import Hang, MissedGoal, converge
 from playground.checking.fuzz.runs.enough_inputs import has_further_inputs
@@ -29,10 +33,6 @@ from playground.checking.model_checker.liveness.judge import judge_run
 from playground.checking.model_checker.random_runs.runner import Run
 from playground.checking.model_checker.random_runs.tally import Failure
 from playground.checking.model_checker.timekeeping import stop_if_overdue
-from playground.checking.search.counterexample import list_actions, replay_actions
-from playground.checking.search.ending import MAX_LIVE_STEPS, Ending, repair_in_vain
-from playground.checking.search.folding import ScriptLine
-from playground.checking.search.missing_inputs import blame_missing_input
 from playground.core import Action
 from playground.protocol import Clash, Property
 from playground.session.session import Session

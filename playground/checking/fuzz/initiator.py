@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from playground.catalog.modules import is_users_module
 from playground.checking.fuzz.runs.inputs import AskTemplate, Inputs
-from playground.checking.search.inputs import parse_inputs
+from playground.checking.inputs import parse_inputs
 from playground.core import Action, Ask
 from playground.protocol import Input, Pid
 from playground.protocol.role import is_client

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable
 
-from playground.checking.search.inputs import parse_inputs
+from playground.checking.inputs import parse_inputs
 from playground.core import Ask
 from playground.session.session import Session
 

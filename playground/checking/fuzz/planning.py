@@ -19,10 +19,10 @@ from playground.checking.fuzz.runs.limits import Limits
 from playground.checking.fuzz.runs.plan import FuzzPlan
 from playground.checking.fuzz.runs.workload_goals import with_workload_goals
 from playground.checking.fuzz.workload import add_offered, vary_workload
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.start import narrow_observations
 from playground.checking.model_checker.unvaried import UnvariedField
 from playground.checking.search.find import add_observations
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.outcome import is_large
 from playground.core import Action, Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from random import Random
 
+from playground.checking.findings.exercise import ChangeCoverage, Target
 from playground.checking.fuzz.planning import Scope, make_plan
 from playground.checking.fuzz.runs import phases
 from playground.checking.fuzz.runs.adversary import Adversary
@@ -22,7 +23,6 @@ from playground.checking.model_checker.random_runs.safety import Checker
 from playground.checking.model_checker.random_runs.transitions import Transitions
 from playground.checking.model_checker.traces.minimise import shrink_run
 from playground.checking.model_checker.traces.replay import Actions, AttemptEnded
-from playground.checking.search.exercise import ChangeCoverage, Target
 from playground.core import Action, Ask, Crash, Deliver, Envelope, Fire, Recover, Tick
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle

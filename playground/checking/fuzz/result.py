@@ -11,6 +11,16 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from warnings import warn
 
 from playground.catalog.program_names import is_program
+from playground.checking.findings.change_verdict import ChangeCheck
+from playground.checking.findings.first_line import Doubts, decide_first_line
+from playground.checking.findings.folding import Counterexample
+from playground.checking.findings.lemmas import is_only_lemma
+from playground.checking.findings.save_run import check_destination, regression_test, write_run
+from playground.checking.findings.saved_scenario import build_scenario
+from playground.checking.findings.saved_tests.nearby import Claim
+from playground.checking.findings.sentences import Sentence
+from playground.checking.findings.syntax import SHELL, Syntax
+from playground.checking.findings.verdicts import name_ending
 from playground.checking.fuzz.coverage import Reached
 from playground.checking.fuzz.finding import Finding
 from playground.checking.fuzz.goal_notes import GoalNote, describe_notes
@@ -20,16 +30,6 @@ from playground.checking.model_checker.random_runs.campaign import Reason
 from playground.checking.model_checker.random_runs.tally import Effort
 from playground.checking.model_checker.result import NO_PROPERTIES_WARNING
 from playground.checking.model_checker.unvaried import UnvariedField, describe_unvaried
-from playground.checking.search.change_verdict import ChangeCheck
-from playground.checking.search.first_line import Doubts, decide_first_line
-from playground.checking.search.folding import Counterexample
-from playground.checking.search.lemmas import is_only_lemma
-from playground.checking.search.save_run import check_destination, regression_test, write_run
-from playground.checking.search.saved_scenario import build_scenario
-from playground.checking.search.saved_tests.nearby import Claim
-from playground.checking.search.sentences import Sentence
-from playground.checking.search.syntax import SHELL, Syntax
-from playground.checking.search.verdicts import name_ending
 from playground.core import Action
 from playground.notation.property_names import full_titles, title_counterexample
 from playground.protocol.remarks import Remark

@@ -19,7 +19,7 @@ from string import ascii_uppercase
 from typing import Any
 
 from playground.checking.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
-from playground.checking.search.inputs import is_request
+from playground.checking.inputs import is_request
 from playground.core import Ask
 from playground.notation.value_types import types_in
 from playground.protocol import Input, Pid, Role

@@ -7,12 +7,13 @@ protocol guarantees, and a *lemma* one that only its proof needs.
 from collections.abc import Iterator, Sequence
 
 from playground.catalog.settings import format_settings
+from playground.checking.findings.change_verdict import describe_open_safety
+from playground.checking.findings.sentences import Sentence
+from playground.checking.findings.syntax import Syntax
 from playground.checking.portfolio.known_bounds import list_related_bugs
 from playground.checking.portfolio.lessons import LessonStart
 from playground.checking.portfolio.outcome import PortfolioOutcome
-from playground.checking.search.change_verdict import describe_open_safety
-from playground.checking.search.sentences import Sentence, describe_series
-from playground.checking.search.syntax import Syntax
+from playground.checking.search.sentences import describe_series
 from playground.session.session import Session
 
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from playground.checking.audit.audit import Audit, is_audited
+from playground.checking.findings.exercise import measure_search
 from playground.checking.forgeries.traitors import select_forgeries
 from playground.checking.model_checker.result import (
     Progress,
@@ -20,7 +21,6 @@ from playground.checking.portfolio.changed_rules import check_change, choose_opt
 from playground.checking.portfolio.lying_traitors import search_with_lies
 from playground.checking.portfolio.outcome import PortfolioOutcome
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.search.exercise import measure_search
 from playground.checking.search.find import find_violation
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import is_large

@@ -15,11 +15,11 @@ import msgspec
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import Bug
+from playground.checking.inputs import remaining_inputs
 from playground.checking.model_checker.result import Progress
 from playground.checking.portfolio.known_bounds import list_related_bugs, read_hint
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import remaining_inputs
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.session.playback.playback import Playback

@@ -5,6 +5,11 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from playground.checking.findings.change_verdict import ChangeCheck
+from playground.checking.findings.exercise import ChangeCoverage
+from playground.checking.findings.first_line import Doubts, decide_first_line, describe_idle_bug
+from playground.checking.findings.syntax import SHELL, Syntax
+from playground.checking.findings.verdicts import name_ending
 from playground.checking.fuzz.finding import Finding
 from playground.checking.fuzz.result import format_finding
 from playground.checking.model_checker.packed.dispatches import Dispatch
@@ -13,15 +18,9 @@ from playground.checking.model_checker.severity import Severity, list_rivals, ra
 from playground.checking.portfolio.lacked import list_lacked
 from playground.checking.portfolio.lessons import LessonStart
 from playground.checking.portfolio.random_runs import RandomRuns
-from playground.checking.search.change_verdict import ChangeCheck
-from playground.checking.search.exercise import ChangeCoverage
-from playground.checking.search.first_line import Doubts, decide_first_line, describe_idle_bug
 from playground.checking.search.options import SearchOptions
-from playground.checking.search.outcome import SearchOutcome
-from playground.checking.search.save_run import format_counterexample
+from playground.checking.search.outcome import SearchOutcome, format_counterexample
 from playground.checking.search.sentences import judge_clean_outcome
-from playground.checking.search.syntax import SHELL, Syntax
-from playground.checking.search.verdicts import name_ending
 from playground.core import Action
 from playground.protocol import Clash
 from playground.text.verdict import Verdict

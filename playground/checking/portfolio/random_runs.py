@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from math import inf
 from typing import NamedTuple
 
+from playground.checking.findings.lemmas import list_promises
 from playground.checking.fuzz.campaign import Budget, OutOfTime, fuzz
 from playground.checking.fuzz.finding import Finding
 from playground.checking.fuzz.planning import Scope
@@ -13,7 +14,6 @@ from playground.checking.fuzz.result import FuzzResult
 from playground.checking.model_checker.result import Bound, Progress, Violation
 from playground.checking.model_checker.timekeeping import limit_fixed_work
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.search.lemmas import list_promises
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.protocol import Property
 from playground.protocol.containment import is_accident

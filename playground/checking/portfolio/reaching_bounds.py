@@ -12,6 +12,7 @@ from dataclasses import replace
 from math import ceil
 from typing import Any
 
+from playground.checking.findings.exercise import ChangeCoverage, Target
 from playground.checking.fuzz.probe import Probe
 from playground.checking.model_checker.result import Progress
 from playground.checking.portfolio.known_bounds import Hint, HintedSearches, select_safety
@@ -20,7 +21,6 @@ from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import Turn
 from playground.checking.portfolio.used_bounds import count_by_role, count_used, list_crashed
 from playground.checking.search.auto_report import AutoAttempt
-from playground.checking.search.exercise import ChangeCoverage, Target
 from playground.checking.search.find import convert_errors
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import is_large

@@ -1,3 +1,3 @@
 """One search from a session: `request` reads its options, `find` runs the model checker, and
-`report` words the outcome. The command line, the screen and `search()` share them.
+`sentences` words the outcome. The command line, the screen and `search()` share them.
 """

@@ -10,6 +10,18 @@ from itertools import starmap
 from typing import Any, NamedTuple
 
 from playground.catalog.scenario import Scenario
+from playground.checking.findings.counterexample import spell_input
+from playground.checking.findings.folding import Counterexample, fold_run
+from playground.checking.findings.saved_scenario import build_scenario
+from playground.checking.findings.sentences import (
+    Sentence,
+    Tone,
+    describe_stop,
+    join_clauses,
+    mark_details,
+)
+from playground.checking.findings.syntax import Syntax
+from playground.checking.findings.verdicts import Answer, answer_path, judge_path, settle_blame
 from playground.checking.model_checker.result import Bound
 from playground.checking.model_checker.scope import (
     limit_inputs,
@@ -19,13 +31,7 @@ from playground.checking.model_checker.scope import (
 )
 from playground.checking.search import sentences
 from playground.checking.search.auto_report import AutoAttempt
-from playground.checking.search.counterexample import spell_input
-from playground.checking.search.folding import Counterexample, fold_run
 from playground.checking.search.outcome import SearchOutcome
-from playground.checking.search.saved_scenario import build_scenario
-from playground.checking.search.sentences import Sentence, Tone
-from playground.checking.search.syntax import Syntax
-from playground.checking.search.verdicts import Answer, answer_path, judge_path, settle_blame
 from playground.core import Ask
 from playground.core.crash_bounds import total_crashes
 from playground.notation.property_names import name_in_sentence
@@ -180,10 +186,10 @@ class Possibility:
         if self.answer == "possible":
             return [*head, *self._describe_needs(syntax), *self._describe_run()]
         head += self._describe_doubt(syntax)
-        tried = sentences.join_clauses("Tried", self._list_tried())
+        tried = join_clauses("Tried", self._list_tried())
         details = self._describe_beyond(self.beyond, syntax) if self.beyond else ()
         assumed = sentences.describe_assumed(self._widen(), syntax)
-        return [*head, tried, assumed, *sentences.mark_details(details)]
+        return [*head, tried, assumed, *mark_details(details)]
 
     def _name_assumption(self) -> str:
         if self.dependence:
@@ -296,7 +302,7 @@ class Possibility:
             yield Sentence(f"{capitalise(self.beyond.doubt)}.")
         elif self.stopped not in (None, "walks"):
             work = self.found.result.cut or "it"
-            stop = sentences.describe_stop(self.stopped, self.plain.options.bounds, syntax, work)
+            stop = describe_stop(self.stopped, self.plain.options.bounds, syntax, work)
             yield Sentence(f"The work was cut short: {stop}.")
         elif self._is_idle and not self.beyond:
             yield Sentence("Nothing can happen within these bounds without an input or a timeout.")

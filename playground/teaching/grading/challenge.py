@@ -19,8 +19,8 @@ from itertools import islice
 from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
+from playground.checking.findings.counterexample import replay_actions
 from playground.checking.model_checker.result import Result
-from playground.checking.search.counterexample import replay_actions
 from playground.checking.search.option_table import BUDGETS
 from playground.checking.search.request import (
     Limits,

@@ -1,7 +1,7 @@
 """Computes the par of a challenge whose file leaves it out."""
 
+from playground.checking.findings.failing_run import FailingRun
 from playground.checking.model_checker.result import Result
-from playground.checking.search.failing_run import FailingRun
 from playground.teaching.grading.challenge import Task
 from playground.teaching.grading.decidable import BOUND_OF_STOP
 from playground.text.errors import BadInput

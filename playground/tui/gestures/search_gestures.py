@@ -23,11 +23,11 @@ from playground.tui.widgets.bars import WIDE_COLUMNS
 from playground.tui.worker import WorkerLost
 
 if TYPE_CHECKING:
+    from playground.checking import inputs as search_inputs
+    from playground.checking.findings import report as search_report
+    from playground.checking.findings.report import SearchReport
     from playground.checking.model_checker.result import Progress
-    from playground.checking.search import inputs as search_inputs
-    from playground.checking.search import report as search_report
     from playground.checking.search import request as search_request
-    from playground.checking.search.report import SearchReport
     from playground.checking.search.request import SearchRequest
     from playground.protocol.showpieces import Showpiece
     from playground.tui import search_job
@@ -35,8 +35,8 @@ if TYPE_CHECKING:
     from playground.tui.forms import search_form
 else:
     search_request = lazy_import("playground.checking.search.request")
-    search_report = lazy_import("playground.checking.search.report")
-    search_inputs = lazy_import("playground.checking.search.inputs")
+    search_report = lazy_import("playground.checking.findings.report")
+    search_inputs = lazy_import("playground.checking.inputs")
     search_job = lazy_import("playground.tui.search_job")
     search_form = lazy_import("playground.tui.forms.search_form")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from playground.catalog.catalog import ProtocolFile
     from playground.catalog.comparison import Comparison
     from playground.catalog.course import CoursePlace
-    from playground.checking.search.report import SearchReport
+    from playground.checking.findings.report import SearchReport
     from playground.views.explain import page_text
 else:
     page_text = lazy_import("playground.views.explain.page_text")

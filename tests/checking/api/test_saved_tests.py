@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.checking.search.saved_tests import nearby
+from playground.checking.findings.saved_tests import nearby
 from playground.protocol import Message, Role
 from playground.testing import BadInput, Faults, check_run, fuzz, load, replay, search
 from tests.checking.search.known_bugs import ROWS

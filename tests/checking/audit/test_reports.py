@@ -10,9 +10,9 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.checking.audit import metering
+from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio import random_runs
 from playground.checking.portfolio.report import answer_request
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.request import SearchRequest
 from playground.cli.run import run
 from playground.protocol import always

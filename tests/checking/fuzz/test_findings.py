@@ -2,11 +2,11 @@
 
 import pytest
 
+from playground.checking.findings.failing_run import FailingRun
+from playground.checking.findings.report import walk
 from playground.checking.fuzz import campaign
 from playground.checking.fuzz.planning import Scope
 from playground.checking.model_checker.liveness import dead_ends
-from playground.checking.search.failing_run import FailingRun
-from playground.checking.search.report import walk
 from playground.checking.search.snapshot import SessionSnapshot
 from playground.cli.new import SCAFFOLD
 from playground.testing import fuzz, load, replay

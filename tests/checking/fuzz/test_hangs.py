@@ -4,6 +4,7 @@ from math import inf
 
 import pytest
 
+from playground.checking.findings.syntax import SHELL
 from playground.checking.fuzz.batches import fuzzer_for
 from playground.checking.fuzz.campaign import Budget
 from playground.checking.fuzz.campaign import fuzz as fuzz_session
@@ -18,7 +19,6 @@ from playground.checking.search.find import find_violation
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.request import read
 from playground.checking.search.snapshot import SessionSnapshot
-from playground.checking.search.syntax import SHELL
 from playground.core import Ask, Crash, Recover
 from playground.protocol import commit
 from playground.protocol.registers import Get

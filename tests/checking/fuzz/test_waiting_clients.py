@@ -2,10 +2,10 @@
 
 import pytest
 
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.liveness.goals import find_dead_end
 from playground.checking.model_checker.liveness.initial_states import initial_states
 from playground.checking.model_checker.liveness.livelock import find_livelock
-from playground.checking.search.inputs import parse_inputs
 from playground.search import Bounds, Faults
 from playground.session.session import Session
 from playground.testing import fuzz, load

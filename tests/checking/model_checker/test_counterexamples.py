@@ -8,6 +8,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.engine import run
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.random_runs.walk import walk
@@ -15,7 +16,6 @@ from playground.checking.model_checker.result import Result, Violation
 from playground.checking.model_checker.traces.causality import find_causes, reorder
 from playground.checking.model_checker.traces.minimise import replay_to_violation, shrink_trace
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.core import (
     Action,

@@ -4,6 +4,7 @@ from typing import Any
 
 import pytest
 
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.liveness.dead_ends import is_dead_end
 from playground.checking.model_checker.liveness.goals import find_dead_end, find_liveness_violation
@@ -11,7 +12,6 @@ from playground.checking.model_checker.liveness.livelock import find_livelock
 from playground.checking.model_checker.result import Bounds
 from playground.checking.model_checker.valency import find_valence
 from playground.checking.search.find import compute_valence, find_path, find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.report import valence
 from playground.core import World, begin, step

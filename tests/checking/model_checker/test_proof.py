@@ -7,6 +7,7 @@ import pytest
 
 from docs.generate import bugs
 from playground.catalog.searched import load_searches
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker import driver
 from playground.checking.model_checker.exhaustive import breadth_first
 from playground.checking.model_checker.packed.behaviour import Behaviour
@@ -15,7 +16,6 @@ from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.proof import effort, prover
 from playground.checking.model_checker.proof.prover import Prover
 from playground.checking.search import find
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.protocol import Instant, Property, Role
 from playground.search import Bounds, Faults, search

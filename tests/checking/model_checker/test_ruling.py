@@ -2,13 +2,13 @@
 
 import pytest
 
+from playground.checking.findings.counterexample import list_actions
+from playground.checking.findings.ruling_text import describe_ruling
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.liveness import judge as module
 from playground.checking.model_checker.liveness.judge import judge_run
-from playground.checking.search.counterexample import list_actions
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
-from playground.checking.search.ruling_text import describe_ruling
 from playground.core import Crash, Recover
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session

@@ -7,13 +7,13 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.catalog import names
+from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio import auto, known_bounds, rising_bounds, stopwatch
 from playground.checking.portfolio.check import check_protocol
 from playground.checking.portfolio.known_bounds import list_hints
 from playground.checking.portfolio.report import answer_request
 from playground.checking.portfolio.turns import Turn
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.request import read
 from playground.checking.search.snapshot import SessionSnapshot

@@ -10,8 +10,11 @@ from typing import Any
 import pytest
 
 from playground.catalog import catalog
+from playground.checking.findings.exercise import DIFFERENCE, ChangeCoverage
+from playground.checking.findings.syntax import SCREEN
 from playground.checking.fuzz.campaign import Budget, fuzz
 from playground.checking.fuzz.planning import Scope
+from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio.check import check_protocol
 from playground.checking.portfolio.outcome import PortfolioOutcome
 from playground.checking.portfolio.random_runs import RandomRuns, follow_leads
@@ -19,10 +22,7 @@ from playground.checking.portfolio.reaching_bounds import ReachingBounds
 from playground.checking.portfolio.report import describe_verdict
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import Turn
-from playground.checking.search.exercise import DIFFERENCE, ChangeCoverage
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
-from playground.checking.search.syntax import SCREEN
 from playground.protocol import Map
 from playground.search import Faults, search
 from playground.session.session import Session

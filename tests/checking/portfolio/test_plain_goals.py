@@ -6,12 +6,12 @@ import pytest
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import names
+from playground.checking.findings.report import walk
+from playground.checking.inputs import parse_inputs, remaining_inputs
 from playground.checking.portfolio import random_runs
 from playground.checking.portfolio.report import answer_request
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.search.inputs import parse_inputs, remaining_inputs
 from playground.checking.search.options import SearchOptions
-from playground.checking.search.report import walk
 from playground.checking.search.request import read
 from playground.search import search
 from playground.session.playback.playback import Playback

@@ -6,14 +6,14 @@ import shlex
 import pytest
 
 from playground.catalog.catalog import names
+from playground.checking.findings.report import walk
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.errors import Stopped
 from playground.checking.portfolio import random_runs
 from playground.checking.portfolio.check import check_protocol
 from playground.checking.portfolio.lacked import list_exceeded
 from playground.checking.portfolio.report import answer_request
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
-from playground.checking.search.report import walk
 from playground.checking.search.request import read, run_request
 from playground.core import Fire
 from playground.protocol import Choice, Timer

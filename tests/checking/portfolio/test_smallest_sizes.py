@@ -5,8 +5,8 @@ import inspect
 import pytest
 
 from playground.catalog import catalog
+from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio.check import check_protocol
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.search import Bounds
 from playground.session.session import Session

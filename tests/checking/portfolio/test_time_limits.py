@@ -7,6 +7,8 @@ from itertools import count
 import pytest
 
 from playground.checking.api.fuzz import fuzz
+from playground.checking.findings.folding import HURRIED
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker import driver, timekeeping
 from playground.checking.model_checker.exhaustive.breadth_first import Search
 from playground.checking.model_checker.liveness import goals
@@ -14,8 +16,6 @@ from playground.checking.model_checker.random_runs.campaign import Campaign
 from playground.checking.portfolio import random_runs
 from playground.checking.portfolio.report import answer_request
 from playground.checking.search import find, second_pass
-from playground.checking.search.folding import HURRIED
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.request import read
 from playground.cli.run import run

@@ -5,16 +5,16 @@ from dataclasses import replace
 import pytest
 
 from playground.catalog import catalog
+from playground.checking.findings.syntax import SHELL
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.result import Bounds
 from playground.checking.portfolio import stopwatch
 from playground.checking.portfolio.report import answer_request
 from playground.checking.portfolio.way import answer, series
 from playground.checking.portfolio.way.answer import find_way
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.request import list_replayed_commands, read
 from playground.checking.search.snapshot import SessionSnapshot
-from playground.checking.search.syntax import SHELL
 from playground.core.crash_bounds import crashable_nodes
 from playground.session.session import Session
 from playground.text.errors import BadInput

@@ -6,10 +6,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from playground.checking.findings.report import walk
 from playground.checking.fuzz.report import fuzz_report
 from playground.checking.portfolio.report import answer_request
 from playground.checking.search.option_table import SCREEN_OPTIONS
-from playground.checking.search.report import walk
 from playground.checking.search.request import (
     SearchRequest,
     default_limits,

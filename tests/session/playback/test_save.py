@@ -8,7 +8,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.catalog import load as load_protocol
 from playground.catalog.scenario import Assumptions, dump, load, parse
-from playground.checking.search.saved_scenario import expect_values
+from playground.checking.findings.saved_scenario import expect_values
 from playground.cli.scaffold import echo
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario, write

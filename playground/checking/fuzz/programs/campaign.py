@@ -16,6 +16,8 @@ from dataclasses import replace
 from itertools import count
 from math import inf
 
+from playground.checking.findings.counterexample import replay_actions
+from playground.checking.findings.folding import fold_run
 from playground.checking.fuzz.finding import Finding
 from playground.checking.fuzz.programs.checks import CheckCounts, Complaint
 from playground.checking.fuzz.programs.failed_requests import repeat_failure
@@ -27,8 +29,6 @@ from playground.checking.fuzz.programs.timed_sampler import TimedSampler
 from playground.checking.fuzz.result import FailedRun, FuzzResult
 from playground.checking.model_checker.random_runs.campaign import Budget, Campaign, Status
 from playground.checking.model_checker.random_runs.tally import Effort
-from playground.checking.search.counterexample import replay_actions
-from playground.checking.search.folding import fold_run
 from playground.core import CannotStep, World
 from playground.maelstrom.clients import history
 from playground.maelstrom.node import Node

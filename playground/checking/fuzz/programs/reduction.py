@@ -3,6 +3,8 @@
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 
+from playground.checking.findings.counterexample import replay_actions
+from playground.checking.findings.folding import ScriptLine
 from playground.checking.fuzz.finding import Finding
 from playground.checking.fuzz.programs.fuzzer import ProgramFailure, describe_failure
 from playground.checking.fuzz.programs.step_shrinker import (
@@ -14,8 +16,6 @@ from playground.checking.fuzz.programs.subject import Subject
 from playground.checking.model_checker.errors import Stopped
 from playground.checking.model_checker.random_runs.campaign import Poll
 from playground.checking.model_checker.traces.replay import Actions
-from playground.checking.search.counterexample import replay_actions
-from playground.checking.search.folding import ScriptLine
 from playground.core import Ask, Deliver, Drop, Duplicate, Fire
 from playground.core.choices import pending_options
 from playground.maelstrom.errors import CannotRun

@@ -23,6 +23,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
+from playground.checking.findings.counterexample import spell_input
 from playground.checking.model_checker.result import Progress, is_final
 from playground.checking.portfolio.ladders import HORIZONS, TIMEOUTS
 from playground.checking.portfolio.lying_traitors import are_lies_due, search_with_lies
@@ -35,7 +36,6 @@ from playground.checking.portfolio.way.needs import find_needs
 from playground.checking.portfolio.way.question import WayQuestion
 from playground.checking.portfolio.way.series import SEARCH_STATES, PathSeries
 from playground.checking.search.auto_report import AutoAttempt
-from playground.checking.search.counterexample import spell_input
 from playground.checking.search.find import find_path
 from playground.checking.search.options import RUN_BOUNDS, SearchOptions
 from playground.checking.search.outcome import SearchOutcome

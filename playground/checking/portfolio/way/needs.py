@@ -9,11 +9,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
+from playground.checking.findings.counterexample import spell_input
 from playground.checking.portfolio.lacked import OTHER_INPUT, list_exceeded
 from playground.checking.portfolio.used_bounds import count_by_role, count_used, list_crashed
 from playground.checking.portfolio.way.question import WayQuestion
 from playground.checking.search.auto_report import AutoAttempt
-from playground.checking.search.counterexample import spell_input
 from playground.checking.search.outcome import SearchOutcome
 from playground.checking.search.possibility import RaisedPath
 from playground.core import (

@@ -11,6 +11,7 @@ from playground.checking.fuzz.planning import Scope, make_path_plan
 from playground.checking.fuzz.report import relay_progress
 from playground.checking.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
 from playground.checking.fuzz.workload import vary_workload
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.driver import DriverResult
 from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.random_runs.campaign import Budget
@@ -18,7 +19,6 @@ from playground.checking.model_checker.result import Progress
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.turns import Turn
 from playground.checking.search.find import build_outcome, convert_errors, deny_goal, find_path
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.core import Ask

@@ -9,13 +9,13 @@ from dataclasses import dataclass
 from typing import Any
 
 from playground.catalog.given_settings import split_setup
+from playground.checking.findings.exercise import DIFFERENCE, ChangeCoverage
+from playground.checking.findings.lemmas import list_promises
+from playground.checking.findings.sentences import Sentence, describe_unrun_lines, mark_details
+from playground.checking.findings.syntax import Syntax
+from playground.checking.findings.verdicts import doubt_change, name_changes
 from playground.checking.model_checker.exhaustive.coverage import CodeLine
 from playground.checking.model_checker.result import Result
-from playground.checking.search.exercise import DIFFERENCE, ChangeCoverage
-from playground.checking.search.lemmas import list_promises
-from playground.checking.search.sentences import Sentence, describe_unrun_lines, mark_details
-from playground.checking.search.syntax import Syntax
-from playground.checking.search.verdicts import doubt_change, name_changes
 from playground.protocol import Property
 from playground.session.session import Session
 from playground.text.english import format_count

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from playground.catalog.modules import is_users_module
+from playground.checking.inputs import is_request, parse_inputs
 from playground.checking.model_checker.liveness.judge import is_reached_with
-from playground.checking.search.inputs import is_request, parse_inputs
 from playground.core import Ask, World
 from playground.protocol import Input, Property
 from playground.protocol.role import variables

@@ -16,11 +16,11 @@ from random import Random
 from typing import NamedTuple
 
 from playground.catalog.program_names import is_program
+from playground.checking.findings.saved_tests.follow import Follower, Variation
+from playground.checking.findings.saved_tests.script import Script
 from playground.checking.model_checker.errors import SearchError
 from playground.checking.model_checker.liveness.judge import judge_run
 from playground.checking.model_checker.liveness.ruling import Ruling
-from playground.checking.search.saved_tests.follow import Follower, Variation
-from playground.checking.search.saved_tests.script import Script
 from playground.core import CannotStep
 from playground.protocol import Message, Property, Timer
 from playground.session.session import Session

@@ -2,9 +2,14 @@
 
 from contextlib import suppress
 
-from playground.checking.search.saved_tests.follow import Follower, Miss
-from playground.checking.search.saved_tests.lines import list_lines
-from playground.checking.search.verdicts import add_clash, format_failure, name_cause, settle_blame
+from playground.checking.findings.saved_tests.follow import Follower, Miss
+from playground.checking.findings.saved_tests.lines import list_lines
+from playground.checking.findings.verdicts import (
+    add_clash,
+    format_failure,
+    name_cause,
+    settle_blame,
+)
 from playground.core import CannotStep
 from playground.protocol import Property
 from playground.session.session import Session

@@ -3,10 +3,10 @@
 from collections.abc import Iterable
 
 from playground.catalog.scenario import Scenario
+from playground.checking.findings.counterexample import replay_actions, spell_action
+from playground.checking.findings.folding import fold_run
+from playground.checking.findings.saved_scenario import build_scenario
 from playground.checking.model_checker.errors import Raised
-from playground.checking.search.counterexample import replay_actions, spell_action
-from playground.checking.search.folding import fold_run
-from playground.checking.search.saved_scenario import build_scenario
 from playground.core import Action
 from playground.session.session import Session
 from playground.text.errors import BadInput

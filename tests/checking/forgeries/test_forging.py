@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from playground.checking.forgeries.forging import derive_forgeries
+from playground.checking.inputs import parse_inputs
 from playground.checking.search.find import find_violation
-from playground.checking.search.inputs import parse_inputs
 from playground.checking.search.options import SearchOptions
 from playground.core import Envelope
 from playground.protocol import Signed

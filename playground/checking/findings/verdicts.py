@@ -6,11 +6,11 @@ A *change* is a user's variant of a protocol, which overrides some of its method
 from contextlib import suppress
 from typing import Literal
 
+from playground.checking.findings.missing_inputs import name_missing_input
 from playground.checking.model_checker.errors import Stopped
 from playground.checking.model_checker.result import LOST_GOAL_VERDICT, Ending, Result, Violation
 from playground.checking.model_checker.scope import list_scope
 from playground.checking.model_checker.timekeeping import run_until_deadline
-from playground.checking.search.missing_inputs import name_missing_input
 from playground.core import Ask
 from playground.core.repairs import Release
 from playground.notation.property_names import distinct_label, name_in_sentence

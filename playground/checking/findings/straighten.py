@@ -13,10 +13,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import groupby
 
+from playground.checking.findings.counterexample import MESSAGE_VERBS
 from playground.checking.model_checker.timekeeping import stop_if_overdue
 from playground.checking.model_checker.traces.minimise import replay_to_violation
 from playground.checking.model_checker.traces.replay import Actions
-from playground.checking.search.counterexample import MESSAGE_VERBS
 from playground.core import (
     Action,
     CannotStep,

@@ -6,7 +6,7 @@ fold such as `run fifo 7`. These lines mean the same events after such an edit.
 
 from collections.abc import Iterable, Iterator
 
-from playground.checking.search.folding import ScriptLine
+from playground.checking.findings.folding import ScriptLine
 from playground.core import Envelope
 from playground.notation.commands import MessageCommand
 from playground.notation.grammar import parse

@@ -7,18 +7,18 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenario
+from playground.checking.findings.counterexample import replay_actions
+from playground.checking.findings.folding import Counterexample, fold_run
+from playground.checking.findings.report import walk
 from playground.checking.fuzz import campaign
 from playground.checking.fuzz.planning import Scope, make_plan
 from playground.checking.fuzz.runs.honest_run import find_honest_run
+from playground.checking.inputs import parse_inputs
 from playground.checking.model_checker.errors import Stopped
 from playground.checking.model_checker.random_runs.campaign import Status
 from playground.checking.model_checker.traces import minimise
 from playground.checking.model_checker.traces.minimise import shrink_trace
 from playground.checking.portfolio.report import answer_request
-from playground.checking.search.counterexample import replay_actions
-from playground.checking.search.folding import Counterexample, fold_run
-from playground.checking.search.inputs import parse_inputs
-from playground.checking.search.report import walk
 from playground.checking.search.request import read, run_request
 from playground.core import Corrupt, Crash, Deliver, Forge
 from playground.session.playback.playback import Playback

@@ -4,7 +4,7 @@ A *promise* is a safety property that users rely on, such as agreement. A *lemma
 that only serves its proof, so a variant of the protocol may violate it and still be correct.
 """
 
-from playground.checking.search.syntax import Syntax
+from playground.checking.findings.syntax import Syntax
 from playground.notation.property_names import name_in_sentence
 from playground.protocol import Property
 from playground.session.blame import is_guaranteed

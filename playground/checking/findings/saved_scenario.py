@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Any
 
 from playground.catalog.scenario import Scenario, ScenarioStep
-from playground.checking.search.folding import Counterexample
+from playground.checking.findings.folding import Counterexample
 from playground.protocol import Output
 from playground.protocol.role import variables
 from playground.session.playback.comparisons import parse_comparison

@@ -2,8 +2,8 @@
 
 import pytest
 
-from playground.checking.search.counterexample import spell_input
-from playground.checking.search.inputs import parse_inputs
+from playground.checking.findings.counterexample import spell_input
+from playground.checking.inputs import parse_inputs
 from tests.helpers import session
 
 

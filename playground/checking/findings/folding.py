@@ -27,6 +27,8 @@ from itertools import groupby, pairwise
 from typing import Any, NamedTuple
 
 from playground.catalog.program_names import is_program
+from playground.checking.findings.counterexample import list_actions, replay_actions
+from playground.checking.findings.straighten import MIN_FOLDED_STEPS, pad, straighten
 from playground.checking.model_checker.errors import Stopped
 from playground.checking.model_checker.timekeeping import (
     is_overdue,
@@ -35,8 +37,6 @@ from playground.checking.model_checker.timekeeping import (
 )
 from playground.checking.model_checker.traces.replay import Actions
 from playground.checking.model_checker.traces.simplify import make_crashes_plain
-from playground.checking.search.counterexample import list_actions, replay_actions
-from playground.checking.search.straighten import MIN_FOLDED_STEPS, pad, straighten
 from playground.core import CannotStep, Elapse, Fire, Tick
 from playground.protocol import Property
 from playground.session.playback.save import script_lines

@@ -9,11 +9,11 @@ command of its own. Between them runs the *live schedule*, as on `run live`.
 from collections.abc import Iterable
 from contextlib import suppress
 
+from playground.checking.findings.counterexample import spell_action
+from playground.checking.findings.folding import ScriptLine
 from playground.checking.model_checker.errors import SearchError
 from playground.checking.model_checker.liveness.dead_ends import is_dead_end
 from playground.checking.model_checker.timekeeping import stop_if_overdue
-from playground.checking.search.counterexample import spell_action
-from playground.checking.search.folding import ScriptLine
 from playground.core import Ask, CannotStep, Heal, Recover
 from playground.core.client_programs import required_inputs
 from playground.core.repairs import Release, Repeat, list_fault_ends, list_repeats

@@ -8,9 +8,9 @@ Each method makes a *claim*, the most that its own runs allow: "Complete" for a 
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from playground.checking.findings.change_verdict import ChangeCheck
+from playground.checking.findings.exercise import measure_search
 from playground.checking.model_checker.result import Result
-from playground.checking.search.change_verdict import ChangeCheck
-from playground.checking.search.exercise import measure_search
 from playground.protocol.accidents.sources import name_place
 from playground.protocol.remarks import Remark
 from playground.session.session import Session

@@ -7,13 +7,12 @@ from pathlib import Path
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.program_names import is_program
-from playground.checking.search.failing_run import FailingRun
-from playground.checking.search.folding import Counterexample
-from playground.checking.search.outcome import SearchOutcome
-from playground.checking.search.saved_tests.follow import Follower
-from playground.checking.search.saved_tests.lines import list_lines
-from playground.checking.search.saved_tests.nearby import Claim, NearbySearch, is_owed
-from playground.checking.search.saved_tests.script import Script
+from playground.checking.findings.failing_run import FailingRun
+from playground.checking.findings.folding import Counterexample
+from playground.checking.findings.saved_tests.follow import Follower
+from playground.checking.findings.saved_tests.lines import list_lines
+from playground.checking.findings.saved_tests.nearby import Claim, NearbySearch, is_owed
+from playground.checking.findings.saved_tests.script import Script
 from playground.files.signing import Signature, check_replaceable
 from playground.files.writing import write_text
 from playground.notation.commands import Command, MessageCommand
@@ -39,16 +38,6 @@ def test_{name}_survives_this_run() -> None:
 
 MAX_UNFOLDED_PROGRAM_STEPS = 300
 """The length above which the run of a real program keeps its folds, to remain readable."""
-
-
-def as_test(found: SearchOutcome, path: Path) -> str:
-    """Return the source of a test that fails while this run violates the property. Raises BadInput
-    if there is no run, or if its scenario overrides the model.
-    """
-    run = found.counterexample
-    broken = found.result.violation
-    assert broken is not None
-    return regression_test(run, Claim(broken.property, found.bug), broken.why(), path, "search")
 
 
 def regression_test(run: Counterexample, claim: Claim, why: str, path: Path, command: str) -> str:
@@ -136,13 +125,6 @@ def check_destination(given: object, run: Counterexample) -> Path:
             problem = f"a saved run can't refer to {each.name}, which is not in {protocol.name}"
             raise BadInput(f"{problem}; define or import it there")
     return path
-
-
-def format_counterexample(found: SearchOutcome, path: Path) -> str:
-    """Return the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
-    if path.suffix.lower() == ".py":
-        return as_test(found, path)
-    return format_scenario(found.scenario(), path)
 
 
 def format_failing_run(failing: FailingRun, path: Path) -> str:

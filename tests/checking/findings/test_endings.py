@@ -9,8 +9,8 @@ import pytest
 
 from playground.catalog import scenario
 from playground.catalog.bugs import search_arguments
-from playground.checking.search.saved_tests.follow import Follower
-from playground.checking.search.saved_tests.script import Script
+from playground.checking.findings.saved_tests.follow import Follower
+from playground.checking.findings.saved_tests.script import Script
 from playground.session.budget import WorkBudget
 from playground.session.playback.playback import Playback
 from playground.session.verdicts import look_ahead_with_owed_inputs, run_to_end

@@ -14,8 +14,8 @@ from random import Random
 from typing import NamedTuple
 
 from playground.catalog.program_names import is_program
-from playground.checking.search.folding import ScriptLine
-from playground.checking.search.saved_tests.script import SavedLine, Script, Subject, refuse_line
+from playground.checking.findings.folding import ScriptLine
+from playground.checking.findings.saved_tests.script import SavedLine, Script, Subject, refuse_line
 from playground.core import CannotStep, Elapse, Fire, NotEnabled
 from playground.core.enabled import time_until_due
 from playground.notation import commands as c
