@@ -23,7 +23,6 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.step_record import StepRecord
 from playground.session.verdicts import quick_verdicts, run_to_end
-from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.slides.diagram.events import RunStep
 from playground.teaching.slides.diagram.pages import Diagram, order_lanes
 from playground.teaching.slides.diagram.record import record_run
@@ -34,6 +33,7 @@ from playground.views.hues import Hues
 from playground.views.node_view import node_view
 from playground.views.progress import judge_rows
 from playground.views.property_rows import PropertyRow, property_rows
+from playground.views.track import Track, find_shared_step, list_checked
 from playground.why.analysis import settle_blames
 
 ScriptStep = ScenarioStep | ComparisonStep

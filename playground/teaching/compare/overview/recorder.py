@@ -23,11 +23,11 @@ from playground.teaching.compare.overview.standing import (
     LaneStanding,
     Standing,
 )
-from playground.teaching.compare.overview.track import Track, find_shared_step, list_checked
 from playground.teaching.compare.summaries import ComparisonRow, LaneSummary, summarize
 from playground.text.styled_text import line, make_visible
 from playground.text.verdict import STUCK, mentions_stuck
 from playground.views.hues import Hues
+from playground.views.track import Track, find_shared_step, list_checked
 
 MAX_NEW_STEPS = 1000
 """The most steps of one turn that a track takes. After a longer run, it begins anew with these."""

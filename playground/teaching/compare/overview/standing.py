@@ -23,7 +23,6 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, advance
 from playground.teaching.compare.overview.store import Store
-from playground.teaching.compare.overview.track import Track
 from playground.teaching.compare.partition_status import (
     build_history,
     find_stale_reads,
@@ -34,6 +33,7 @@ from playground.text.verdict import STUCK
 from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import partition_of
 from playground.views.property_rows import PropertyRow
+from playground.views.track import Track
 
 MAX_ARRIVALS = 200
 """The most events that are tried to see whether an answer is on its way."""

@@ -44,7 +44,6 @@ from playground.session.transitions import (
     Transition,
 )
 from playground.session.verbs import StepVerb, inflect
-from playground.teaching.compare.overview.track import Move
 from playground.teaching.slides.diagram.events import NodeEvent, RunStep, Transfer, find_mode
 from playground.teaching.slides.diagram.step_looks import Fate, find_look
 from playground.values import format_time, text
@@ -52,6 +51,7 @@ from playground.views.event_text import event_text
 from playground.views.grouping import group_by
 from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import node_list
+from playground.views.track import Move
 
 MID_STEP_CRASH = "crash in mid-event"
 
