@@ -9,12 +9,12 @@ from benchmarks.measure import Figure, start_session
 from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import script_lines
-from playground.teaching.slides.compose import compose
-from playground.teaching.slides.deck import Deck
-from playground.teaching.slides.slide import Slide, Text
-from playground.teaching.slides.svg import render
+from playground.slides.compose import compose
+from playground.slides.deck import Deck
+from playground.slides.slide import Slide, Text
+from playground.slides.svg import render
 from playground.text.styled_text import plain_text
-from tests.teaching.slides.checks import is_legible, list_shapes, make_deck
+from tests.slides.checks import is_legible, list_shapes, make_deck
 
 
 def _time_raft(steps: int) -> float:

@@ -6,9 +6,9 @@ from docs.generate.pictures import IMAGES
 from playground.catalog import scenario, scenarios
 from playground.cli.export import ExportSubject, as_svg
 from playground.session.playback.playback import Playback
-from playground.teaching.slides.compose import compose
-from playground.teaching.slides.deck import Deck
-from playground.teaching.slides.svg import render
+from playground.slides.compose import compose
+from playground.slides.deck import Deck
+from playground.slides.svg import render
 
 
 def draw_figures() -> dict[Path, str]:

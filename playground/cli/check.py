@@ -124,7 +124,7 @@ class _Checker:
 
     def _check_once(self, name: str, script: Path) -> _Checked:
         """Check a script and its narration, or return the earlier result for the same file."""
-        from playground.teaching.undrawn import check_narration
+        from playground.slides.undrawn import check_narration
 
         path = script.resolve()
         if path not in self._scripts:
@@ -136,7 +136,7 @@ class _Checker:
 
     def _check_course(self, name: str) -> _Checked:
         """Check a course and its lessons. Raises BadInput if its file can't be read."""
-        from playground.teaching.undrawn import check_course
+        from playground.slides.undrawn import check_course
 
         # `course.load` stops at the first error, so the lessons are checked one by one before it.
         file = course.parse(courses.find(name))
@@ -269,7 +269,7 @@ def _validate(name: str) -> Mask:
 
     Return the setting, if any, that keeps a scenario's known bug from showing.
     """
-    from playground.teaching.slides.scripts import check_figures
+    from playground.slides.scripts import check_figures
 
     if comparisons.exists(name):
         check_figures(open_comparison(name))

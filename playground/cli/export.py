@@ -39,9 +39,9 @@ from playground.text.errors import BadInput, suggest_choice
 
 if TYPE_CHECKING:
     from playground.session.playback.playback import Playback
+    from playground.slides.deck import Deck
+    from playground.slides.page import Page
     from playground.teaching.compare.lanes import SideBySide
-    from playground.teaching.slides.deck import Deck
-    from playground.teaching.slides.page import Page
 
 _DECK_CHOICE = "slides, markdown or pptx"
 
@@ -103,7 +103,7 @@ def as_text(wanted: ExportSubject) -> str:
 
 def as_svg(wanted: ExportSubject) -> str:
     """Return the space-time diagram as SVG."""
-    from playground.teaching.slides.whole_run import draw_whole_run
+    from playground.slides.whole_run import draw_whole_run
 
     return draw_whole_run(wanted.lanes if wanted.compared else wanted.playback)
 
@@ -198,7 +198,7 @@ def export_deck(wanted: ExportSubject, to: str, force: bool, notes: bool) -> int
     if output is None:
         raise BadInput("slides are several files; name their folder with -o, such as -o slides")
     if to == "pptx":
-        from playground.teaching.slides.powerpoint import check_installed
+        from playground.slides.powerpoint import check_installed
 
         check_installed()  # before a course is played, which takes a while
     write = {"slides": _write_slides, "markdown": _write_markdown, "pptx": _write_pptx}[to]
@@ -219,14 +219,14 @@ def export_deck(wanted: ExportSubject, to: str, force: bool, notes: bool) -> int
 
 
 def _remove_earlier_notes(folder: Path) -> None:
-    from playground.teaching.slides.earlier_notes import remove_unedited_notes
+    from playground.slides.earlier_notes import remove_unedited_notes
 
     for path in remove_unedited_notes(folder):
         print_warning(f"{path} is your own work and holds notes; move it before you publish")
 
 
 def _write_slides(pages: Sequence[Page], folder: Path, force: bool) -> None:
-    from playground.teaching.slides.folder import INDEX_NAME, NOTES_NAME, write_slides
+    from playground.slides.folder import INDEX_NAME, NOTES_NAME, write_slides
 
     write_slides(pages, folder, force)
     print_text(f"Wrote {format_total(len(pages), 'slide')}; open {folder / INDEX_NAME}")
@@ -235,14 +235,14 @@ def _write_slides(pages: Sequence[Page], folder: Path, force: bool) -> None:
 
 
 def _write_markdown(pages: Sequence[Page], folder: Path, force: bool) -> None:
-    from playground.teaching.slides.markdown import HANDOUT_NAME, SLIDES_NAME, write_markdown
+    from playground.slides.markdown import HANDOUT_NAME, SLIDES_NAME, write_markdown
 
     write_markdown(pages, folder, force)
     print_text(f"Wrote {folder / SLIDES_NAME} and {folder / HANDOUT_NAME}")
 
 
 def _write_pptx(pages: Sequence[Page], path: Path, force: bool) -> None:
-    from playground.teaching.slides.powerpoint import write_presentation
+    from playground.slides.powerpoint import write_presentation
 
     write_presentation(pages, path, force)
     print_text(f"Wrote {format_total(len(pages), 'slide')} to {path}")
@@ -250,7 +250,7 @@ def _write_pptx(pages: Sequence[Page], path: Path, force: bool) -> None:
 
 def _make_deck(wanted: ExportSubject, bar: ProgressBar) -> Deck:
     from playground.catalog.course import load
-    from playground.teaching.slides.deck import Deck
+    from playground.slides.deck import Deck
 
     name = wanted.name
     deck = Deck()

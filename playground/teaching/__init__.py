@@ -1,1 +1,1 @@
-"""What a class needs: comparisons of protocols, speaker notes, challenges and grading."""
+"""What a class needs: comparisons of protocols, lectures, challenges and grading."""

@@ -6,9 +6,9 @@ import pytest
 
 from playground.catalog import scenario, scenarios
 from playground.session.playback.playback import Playback
+from playground.slides.frames import record_scenario
 from playground.teaching.grading import par
 from playground.teaching.grading.challenge import Task
-from playground.teaching.slides.frames import record_scenario
 from playground.text.errors import BadInput
 from tests.cli.challenges import GOOD, IMPOSSIBLE, TASK, remove_par, write
 

@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 import pytest
 
 from tests.cli.running import Cli, Ran
-from tests.teaching.slides.checks import write_file
+from tests.slides.checks import write_file
 
 HOSTILE = "</script><b>&amp;]]>--> $title \x1b[2J\x00\ufffe 漢"
 

@@ -7,8 +7,8 @@ import pytest
 from playground.catalog import scenarios
 from playground.text.styled_text import plain_text
 from tests.helpers import find_foreign_steps
+from tests.slides.checks import make_deck, read_figure, read_prose
 from tests.sweeps import slow_unless
-from tests.teaching.slides.checks import make_deck, read_figure, read_prose
 
 # Between them: a known bug, many faults, lost state, a livelock, a block that ends, an event
 # that is cut short, and rounds.

@@ -6,7 +6,7 @@ import pytest
 
 from playground.catalog import comparisons, course, courses, scenarios
 from playground.files.toml_reader import check_escapes
-from playground.teaching.undrawn import check_course, check_narration
+from playground.slides.undrawn import check_course, check_narration
 
 COURSE = """title = "Atomic commit"
 [[part]]

@@ -5,7 +5,7 @@ from typing import get_args
 import pytest
 
 from playground.session.transitions import SessionAction
-from playground.teaching.slides.diagram.record import record_run
+from playground.slides.diagram.record import record_run
 from playground.views.overview import RunOverview
 from tests.helpers import played
 

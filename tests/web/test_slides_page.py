@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from playground.catalog import comparisons
-from playground.teaching.slides.folder import write_slides
+from playground.slides.folder import write_slides
+from tests.slides.checks import make_deck
 from tests.systems import needs
-from tests.teaching.slides.checks import make_deck
 
 pytestmark = pytest.mark.slow
 

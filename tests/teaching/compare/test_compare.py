@@ -12,7 +12,7 @@ from playground.teaching.compare.verdict_table import format_verdicts
 from playground.text.errors import BadInput
 from tests import lessons
 from tests.session.samples import FAILING
-from tests.teaching.slides.checks import write_file
+from tests.slides.checks import write_file
 
 SCRIPT = """\
 title = "Who survives"
