@@ -17,10 +17,10 @@ from textual.filter import LineFilter
 from textual.screen import Screen
 
 from playground.config import Config
+from playground.lazy import load
 from playground.text.styled_text import make_visible
 from playground.tui.keys.actions import REMAPPED_KEYS
 from playground.tui.keys.keymap import keymap
-from playground.tui.lazy import load
 from playground.tui.recovery import RecoveringApp
 from playground.tui.signals import on_termination
 from playground.tui.textual_internals import apply_ansi_theme

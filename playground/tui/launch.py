@@ -12,12 +12,12 @@ from playground.catalog import comparisons, courses
 from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Until
 from playground.config import Config
+from playground.lazy import lazy_import
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
 from playground.tui.app import Playground, open_comparison
 from playground.tui.keys.keymap import keymap
 from playground.tui.keys.keynames import needs_kitty_protocol
-from playground.tui.lazy import lazy_import
 from playground.tui.session.first_lessons import find_start
 from playground.tui.textual_internals import configure_terminal_input
 from playground.tui.themes import themes

@@ -8,10 +8,10 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from playground.config import Config
+from playground.lazy import lazy_import
 from playground.text.english import format_count
 from playground.text.styled_text import make_visible
 from playground.tui.base_app import BaseApp
-from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.session.journal import last_session

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from playground.catalog import scenarios
 from playground.catalog.experiments import find_lesson, quote_rules
+from playground.lazy import lazy_import
 from playground.text.errors import BadInput
 from playground.text.markdown import style_prose
 from playground.text.styled_text import line, make_visible
@@ -18,7 +19,6 @@ from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.session import simulate

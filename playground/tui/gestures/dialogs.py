@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
+from playground.lazy import lazy_import
 from playground.protocol import Pid
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.actions import PLAY_ACTIONS, KeyScope
-from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.core import Envelope

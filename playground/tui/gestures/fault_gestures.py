@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 from playground.catalog.program_names import is_program
 from playground.core import Ask, Fire
+from playground.lazy import lazy_import
 from playground.protocol import Pid
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.lazy import lazy_import
 from playground.views.node_view import node_view
 
 if TYPE_CHECKING:

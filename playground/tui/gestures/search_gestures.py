@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING
 
+from playground.lazy import lazy_import
 from playground.notation import commands as c
 from playground.session.branch import Branch
 from playground.text.errors import BadInput
@@ -17,7 +18,6 @@ from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
 from playground.tui.widgets.bars import WIDE_COLUMNS
 from playground.tui.worker import WorkerLost

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from playground.lazy import lazy_import
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import pages, pick_screen

@@ -5,13 +5,13 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING
 
+from playground.lazy import lazy_import
 from playground.protocol.observations import decisions
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui import host
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.gestures.search_gestures import SearchGestures
-from playground.tui.lazy import lazy_import
 from playground.tui.timers import TimerSlot
 from playground.values import text
 

@@ -9,9 +9,9 @@ from textual import on
 from textual.screen import Screen
 from textual.widget import Widget
 
+from playground.lazy import lazy_import
 from playground.text.styled_text import Line, make_visible
 from playground.tui.keys.actions import RULES_ACTION, UserAction
-from playground.tui.lazy import lazy_import
 from playground.tui.widgets.bars import Buttons
 from playground.tui.widgets.prose import measure_hanging_indent
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from textual import events
 from textual.widget import Widget
 
-from playground.tui.lazy import lazy_import
+from playground.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 
 if TYPE_CHECKING:

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from playground.core import World
+from playground.lazy import lazy_import
 from playground.protocol import Pid
 from playground.session.node_faults import list_node_faults
 from playground.teaching.compare.lanes import SideBySide
@@ -14,7 +15,6 @@ from playground.text.styled_text import line
 from playground.tui.action_ids import ActionId
 from playground.tui.keys.actions import REQUEST_ACTIONS, UserAction
 from playground.tui.keys.offers import FAULT_ACTIONS, NODE_PRIORITIES, offer_node_faults
-from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.widgets.board import Board
 from playground.values import replace

@@ -15,11 +15,11 @@ from textual.widgets import Input
 
 from playground.catalog import not_included
 from playground.catalog.entries import LOCAL_FAMILY, Entry
+from playground.lazy import lazy_import
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible
 from playground.text.terms import TERMS, explain_term, term_of
 from playground.tui.keys.actions import MENU_ACTIONS, make_bindings
-from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.menu_entries import START_FAMILY, all_entries, list_older_runs, preview
 from playground.tui.screens.menu_list import EntryList, is_head

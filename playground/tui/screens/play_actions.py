@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
+from playground.lazy import lazy_import
 from playground.protocol import Pid
 from playground.tui import host
-from playground.tui.lazy import lazy_import
 from playground.views.event_text import spell_envelope
 from playground.views.node_view import node_view
 from playground.views.preview import preview, preview_lines

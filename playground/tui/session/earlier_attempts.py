@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.parts import Until
+from playground.lazy import lazy_import
 from playground.notation.commands import GoToCommand
 from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import begin_resume, list_journals
 from playground.text.errors import BadInput
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:

@@ -11,9 +11,9 @@ from playground.catalog import course, courses, plugins
 from playground.catalog.part_names import PartName, find_place
 from playground.catalog.stored_names import name_script, recognize_script
 from playground.folders import data_folder
+from playground.lazy import lazy_import
 from playground.session.journal.line_file import append_line, read_lines
 from playground.text.styled_text import Cell
-from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.teaching.lecture import place as lecture_place

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 from textual.screen import Screen
 
 from playground.catalog.scenario import ScenarioFile
+from playground.lazy import lazy_import
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
 from playground.tui import host
-from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from textual.worker import WorkType

@@ -16,10 +16,10 @@ from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 
+from playground import lazy
 from playground.config import Config
 from playground.text.errors import BadInput
 from playground.tui import host as hosts
-from playground.tui import lazy
 from playground.web import shared
 from playground.web.visitor.app import VisitorApp
 from playground.web.visitor.page import Arrival, WebPage
