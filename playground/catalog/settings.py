@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
@@ -98,3 +99,11 @@ def _check_size(protocol: ProtocolFile, setup: Mapping[str, Any], nodes: Nodes) 
             f"{', '.join(format_settings(setup))} needs more than {MAX_NODES} nodes; "
             "choose a smaller size, or use playground simulate"
         )
+
+
+def read_setup(command: str) -> dict[str, Any]:
+    """Parse the settings in `setup NAME=VALUE ...`. Raises BadInput."""
+    try:
+        return parse_settings(shlex.split(command)[1:], "setup")
+    except ValueError:
+        raise BadInput("a quotation mark is not closed") from None

@@ -12,6 +12,7 @@ from playground.catalog import catalog, protocol_index, scenarios
 from playground.catalog.given_settings import split_setup
 from playground.catalog.scenario import ScenarioStep
 from playground.catalog.scenario import load as load_scenario
+from playground.catalog.settings import read_setup
 from playground.protocol.consensus import Decided
 from playground.protocol.election import Elected
 from playground.protocol.labels import describe
@@ -22,7 +23,7 @@ from playground.session.playback.save import as_scenario, write
 from playground.session.session import Session
 from playground.testing import fuzz, load, search
 from playground.text.errors import BadInput
-from playground.tui.forms.setup_form import read_setup, setup_form
+from playground.tui.forms.setup_form import setup_form
 from tests.sweeps import slow_unless, sweep
 
 KEPT = {

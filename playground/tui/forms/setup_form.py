@@ -13,7 +13,7 @@ from playground.catalog.changes import Change
 from playground.catalog.given_settings import has_names, spell_given, split_setup
 from playground.catalog.idle_members import list_members
 from playground.catalog.modules import report_errors
-from playground.catalog.settings import create_nodes, parse_settings
+from playground.catalog.settings import create_nodes, read_setup
 from playground.notation.property_names import short_titles
 from playground.protocol import Layers
 from playground.protocol.typed_values import parameters_of
@@ -82,14 +82,6 @@ def _make_field(name: str, kind: Any, value: str, default: str) -> FormField:
     if kind is Layers:
         return text_field(name, name, value, "a protocol", check)
     return replace(typed_field(name, name, kind, value, ()), check=check)
-
-
-def read_setup(command: str) -> dict[str, Any]:
-    """Parse the settings in `setup NAME=VALUE ...`. Raises BadInput."""
-    try:
-        return parse_settings(shlex.split(command)[1:], "setup")
-    except ValueError:
-        raise BadInput("a quotation mark is not closed") from None
 
 
 def _describe_change(change: Change) -> str:

@@ -5,11 +5,11 @@ import re
 import pytest
 
 from playground.catalog import catalog
+from playground.catalog.settings import read_setup
 from playground.core.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
 from playground.tui.forms.message_forms import ask_form
-from playground.tui.forms.setup_form import read_setup
 from playground.tui.session.rivals import advise_on_rival
 from tests.helpers import played
 from tests.sweeps import sweep
