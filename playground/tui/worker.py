@@ -94,3 +94,7 @@ def _describe_loss(exit_code: int) -> str:
     if exit_code < 0:
         return f"{LOST} by signal {-exit_code}"
     return f"{LOST} with status {exit_code}" if exit_code else LOST
+
+
+make_worker: Callable[[], SearchWorker] = ChildWorker
+"""A browser has no processes, so the static site replaces this."""

@@ -12,7 +12,7 @@ from playground.session.branch import Branch
 from playground.text.errors import BadInput
 from playground.text.layer_names import name_field
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui import host
+from playground.tui import worker
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
@@ -64,7 +64,7 @@ class SearchGestures(GesturePart):
         self._commands = commands
         self._auto = auto
         self._dialogs = dialogs
-        self._worker = host.current.search_worker()
+        self._worker = worker.make_worker()
         self._search: BackgroundSearch | None = None  # running
         self._offer: tuple[BackgroundSearch, SearchReport] | None = None  # not yet shown
 

@@ -9,7 +9,7 @@ from playground.lazy import lazy_import
 from playground.protocol.observations import decisions
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.tui import host
+from playground.tui import worker
 from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.gestures.search_gestures import SearchGestures
 from playground.tui.timers import TimerSlot
@@ -49,7 +49,7 @@ class ValenceBadge(GesturePart):
     def __init__(self, play: PlayView, searching: SearchGestures) -> None:
         super().__init__(play)
         self._searching = searching
-        self._worker = host.current.search_worker()
+        self._worker = worker.make_worker()
         self._known: dict[tuple[int, int], str] = {}
         self.words = ""
         """The valence as it is shown, such as "bivalent A|B"; "" where it does not apply."""

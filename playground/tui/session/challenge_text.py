@@ -4,7 +4,6 @@ from playground.text.styled_text import Line, line, make_visible
 from playground.tui import host
 from playground.tui.keys.actions import key_of
 from playground.tui.session.narration_text import conclusion_lines
-from playground.tui.session.par_search import ParSearch
 
 
 def goal_line(goal: str, missing: str = "") -> Line:
@@ -13,12 +12,12 @@ def goal_line(goal: str, missing: str = "") -> Line:
     return line(*stated, (" · so far ", "dim"), make_visible(missing)) if missing else stated
 
 
-def par_line(par: ParSearch) -> Line:
+def par_line(moves: int | None, is_pending: bool) -> Line:
     """Return the par, as it follows the allowed moves."""
     label = (" · par ", "dim")
-    if par.moves is None:
-        return line(label, "…" if par.is_pending else "unknown")
-    return line(label, str(par.moves), (" (fewest known)", "dim"))
+    if moves is None:
+        return line(label, "…" if is_pending else "unknown")
+    return line(label, str(moves), (" (fewest known)", "dim"))
 
 
 def compare_to_par(moves: int, par: int) -> str:

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 
 from textual.screen import Screen
 
-from playground.catalog.scenario import ScenarioFile
 from playground.lazy import lazy_import
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
-from playground.tui import host
+from playground.tui import worker
+from playground.tui.session.challenge_status import Par
 
 if TYPE_CHECKING:
     from textual.worker import WorkType
@@ -22,34 +22,26 @@ else:
     search_job = lazy_import("playground.tui.search_job")
 
 
-class ParSearch:
-    """The par of an open script. `moves` is None while it `is_pending`, or if there is none."""
+def search_par(par: Par, screen: Screen[None], show: Callable[[], None]) -> None:
+    """Search if the par is missing, and call `show` afterwards. It ends with the screen."""
+    if par.is_pending:
+        work: WorkType[None] = partial(_search, par, screen, show)
+        screen.run_worker(work, description="par")
 
-    def __init__(self, file: ScenarioFile | None) -> None:
-        challenge = file.scenario.challenge if file else None
-        self._file = file
-        self.moves = challenge.par if challenge else None
-        self.is_pending = challenge is not None and challenge.lacks_par
 
-    def begin(self, screen: Screen[None], show: Callable[[], None]) -> None:
-        """Search if the par is missing, and call `show` afterwards. It ends with the screen."""
-        if self.is_pending:
-            work: WorkType[None] = partial(self._search, screen, show)
-            screen.run_worker(work, description="par")
-
-    async def _search(self, screen: Screen[None], show: Callable[[], None]) -> None:
-        assert self._file is not None
-        worker = host.current.search_worker()
-        try:
-            update = await worker.ask(search_job.ParTask(self._file.path, self._file.source))
-        except BadInput as error:
-            update = search_job.SearchUpdate("wrong", f"the par is unknown: {error.sentence}")
-        finally:
-            await worker.close()
-        self.is_pending = False
-        if update.kind == "par":
-            self.moves = update.what
-        else:
-            screen.notify(make_visible(update.what), severity="warning", markup=False)
-        if screen.display and screen.is_attached:
-            show()
+async def _search(par: Par, screen: Screen[None], show: Callable[[], None]) -> None:
+    assert par.file is not None
+    searcher = worker.make_worker()
+    try:
+        update = await searcher.ask(search_job.ParTask(par.file.path, par.file.source))
+    except BadInput as error:
+        update = search_job.SearchUpdate("wrong", f"the par is unknown: {error.sentence}")
+    finally:
+        await searcher.close()
+    par.is_pending = False
+    if update.kind == "par":
+        par.moves = update.what
+    else:
+        screen.notify(make_visible(update.what), severity="warning", markup=False)
+    if screen.display and screen.is_attached:
+        show()

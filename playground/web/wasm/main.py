@@ -3,12 +3,13 @@
 import json
 import os
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from playground.config import Config
 from playground.folders import DATA_VARIABLE
-from playground.tui.worker import SearchWorker
+from playground.tui import worker
 from playground.web.visitor.app import visit
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.page import Arrival, WebPage
@@ -34,15 +35,11 @@ class StoringPage(WebPage):
 class BrowserHost(VisitorHost):
     def __init__(self, page: WebPage, manifest: dict[str, list[str]]) -> None:
         super().__init__(page, manifest["listed"], manifest["files"])
-        self.searches = Searches(page.send)
 
     def announce_report(self, path: Path) -> str:
         """Download the report, since its file is lost with the page."""
         self._page.download(path.name, path.read_text(encoding="utf-8"))
         return f"downloaded {path.name}"
-
-    def search_worker(self) -> SearchWorker:
-        return PageWorker(self.searches)
 
 
 async def main(start: str, post: Callable[[str], None], listen: Callable[[Any], None]) -> None:
@@ -54,16 +51,17 @@ async def main(start: str, post: Callable[[str], None], listen: Callable[[Any], 
     storage = Storage(Path(HOME), [Path(DATA_FOLDER), Path(FILES_FOLDER)], given["stored"])
     arrival = Arrival(**given["arrival"])
     page = StoringPage(lambda *message: post(json.dumps(message)), arrival, storage)
-    host = BrowserHost(page, manifest)
+    searches = Searches(page.send)
+    worker.make_worker = partial(PageWorker, searches)
 
     def receive(message: str) -> None:
         kind, value = json.loads(message)
         if kind == "searched":
-            host.searches.receive(value)
+            searches.receive(value)
         elif kind == "stored":
             storage.adopt(value)
         else:
             page.inbox.put_nowait((kind, value))
 
     listen(receive)
-    await visit(page, host, Config())
+    await visit(page, BrowserHost(page, manifest), Config())
