@@ -16,9 +16,9 @@ import psutil
 
 from benchmarks.measure import HEADING, Figure
 from playground.folders import DATA_VARIABLE
-from playground.tui.session.leading import publish_run
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
+from playground.player.leading import publish_run
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 from playground.web.server.followers import NARROW_SIZE, WIDE_SIZE
 
 TARGET = 3.0

@@ -175,9 +175,9 @@ def bare() -> None:
 def play_raft(flights: int, events: int) -> None:
     """Run the play screen on Raft with `flights` messages in flight, after `events` steps."""
     from benchmarks.measure import flood, start_session
+    from playground.player.open_session import OpenSession
     from playground.session.journal.journal import Journal
     from playground.tui.app import Playground
-    from playground.tui.session.open_session import OpenSession
 
     session = start_session("raft", n=NODES)
     session.execute(f"run live {events}")

@@ -16,6 +16,8 @@ from typing import NamedTuple
 from textual.geometry import Region
 
 from playground.catalog import catalog, scenario, scenarios
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import Journal
 from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not_deliverable
@@ -25,8 +27,6 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, plain_text, wrap
 from playground.tui.screens.play_layout import BAR_ROWS
 from playground.tui.screens.play_story import reserve_story_rows, split_story
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.picture import TITLE_ROW
 from playground.tui.widgets.stage import CAPTION_ROWS

@@ -133,7 +133,7 @@ PORTABLE = {
     "checking/portfolio/lessons.py",  # read again at once
     "shell.py",
     "tui/forms/setup_form.py",  # the screen's command line
-    "tui/session/rivals.py",  # the screen's command line
+    "tui/forms/conflict_advice.py",  # the screen's command line
 }
 """The files that may quote with `shlex`, because no shell reads the result."""
 

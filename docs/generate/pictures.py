@@ -17,13 +17,13 @@ from unittest.mock import patch
 
 from playground.catalog import catalog, comparisons, scenario, scenarios
 from playground.folders import DATA_VARIABLE
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import Journal
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.screens.play import Play
-from playground.tui.session.open_session import OpenSession
 
 IMAGES = Path(__file__).parents[1] / "images"
 LIMIT = 250_000

@@ -18,8 +18,8 @@ from textual.screen import Screen
 
 from playground.config import Config
 from playground.lazy import load
+from playground.player.actions import REMAPPED_KEYS
 from playground.text.styled_text import make_visible
-from playground.tui.keys.actions import REMAPPED_KEYS
 from playground.tui.keys.keymap import keymap
 from playground.tui.recovery import RecoveringApp
 from playground.tui.signals import on_termination

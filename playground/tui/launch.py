@@ -13,23 +13,23 @@ from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Until
 from playground.config import Config
 from playground.lazy import lazy_import
+from playground.player.first_lessons import find_start
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
 from playground.tui.app import Playground, open_comparison
 from playground.tui.keys.keymap import keymap
 from playground.tui.keys.keynames import needs_kitty_protocol
-from playground.tui.session.first_lessons import find_start
 from playground.tui.textual_internals import configure_terminal_input
 from playground.tui.themes import themes
 
 if TYPE_CHECKING:
+    from playground.player import earlier_attempts, open_session
     from playground.session.journal import journal
     from playground.session.journal.journal import ResumedSession
     from playground.session.long_run import LongTask
     from playground.teaching.lecture import place as lecture_place
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, menu, notes
-    from playground.tui.session import earlier_attempts, open_session
 else:
     journal = lazy_import("playground.session.journal.journal")
     lecture_place = lazy_import("playground.teaching.lecture.place")
@@ -37,8 +37,8 @@ else:
     menu = lazy_import("playground.tui.screens.menu")
     notes = lazy_import("playground.tui.screens.notes")
     audience = lazy_import("playground.tui.screens.audience")
-    open_session = lazy_import("playground.tui.session.open_session")
-    earlier_attempts = lazy_import("playground.tui.session.earlier_attempts")
+    open_session = lazy_import("playground.player.open_session")
+    earlier_attempts = lazy_import("playground.player.earlier_attempts")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 Follower = Literal["notes", "audience"]

@@ -6,8 +6,8 @@ from textual import events
 from textual.dom import DOMNode
 from textual.screen import Screen
 
+from playground.player import host
 from playground.text.styled_text import make_visible
-from playground.tui import host
 from playground.tui.crash_report import CrashReport
 from playground.tui.notices import Notices
 from playground.tui.textual_internals import unhandled_exception

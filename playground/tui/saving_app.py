@@ -14,10 +14,10 @@ from playground.text.styled_text import make_visible
 from playground.tui.base_app import BaseApp
 
 if TYPE_CHECKING:
+    from playground.player.open_session import OpenSession
     from playground.session.journal import last_session
     from playground.session.journal.journal import Journal
     from playground.tui.dialogs import unsaved_run
-    from playground.tui.session.open_session import OpenSession
 else:
     last_session = lazy_import("playground.session.journal.last_session")
     unsaved_run = lazy_import("playground.tui.dialogs.unsaved_run")

@@ -10,6 +10,7 @@ import pytest
 
 from playground.catalog import catalog
 from playground.catalog.scenario import Challenge, Scenario, ScenarioStep, dump, parse
+from playground.player.open_session import OpenSession
 from playground.protocol.role import variables
 from playground.session.given import NO_OLD_MESSAGES
 from playground.session.playback.playback import Playback
@@ -19,7 +20,6 @@ from playground.session.simulate import workload
 from playground.teaching.grading.challenge import Task
 from playground.text.errors import BadInput
 from playground.tui.forms.suggest import possible_commands
-from playground.tui.session.open_session import OpenSession
 from playground.values import text
 from playground.web.shared import collect
 from tests.cli.challenges import ELECTION, write_challenge

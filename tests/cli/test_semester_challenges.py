@@ -7,10 +7,10 @@ import pytest
 
 from playground.catalog import course, courses, scenarios
 from playground.catalog.scenario import Scenario, load, parse
+from playground.player.first_lessons import read_semester
 from playground.teaching.grading.challenge import Grade, Task
 from playground.teaching.grading.jobs import check_answer
 from playground.text.errors import BadInput
-from playground.tui.session.first_lessons import read_semester
 from tests.cli.challenges import grade
 
 SOLUTIONS = {

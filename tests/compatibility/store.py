@@ -16,9 +16,9 @@ import playground
 from playground.catalog import comparisons, course, courses, scenarios
 from playground.cli.run import run
 from playground.folders import DATA_VARIABLE, data_folder
-from playground.tui.session import answers
-from playground.tui.session.first_lessons import CLAIMED_FILE, record_completed
-from playground.tui.session.open_session import OpenSession
+from playground.player import answers
+from playground.player.first_lessons import CLAIMED_FILE, record_completed
+from playground.player.open_session import OpenSession
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run, link_to_start
 from tests.compatibility.stored import (

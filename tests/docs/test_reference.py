@@ -17,11 +17,11 @@ from playground.catalog import comparisons, courses, scenarios
 from playground.checking.search import request as search_request
 from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.notation.grammar import parse
+from playground.player.actions import COMPARE_ACTIONS, LECTURE_ACTIONS, MENU_ACTIONS, PLAY_ACTIONS
+from playground.player.key_labels import format_key
 from playground.session.playback import conditions
 from playground.tui.dialogs.help_pages import SYMBOL_HELP
-from playground.tui.keys.actions import COMPARE_ACTIONS, LECTURE_ACTIONS, MENU_ACTIONS, PLAY_ACTIONS
 from playground.tui.keys.keymap import NAVIGATION_KEYS
-from playground.tui.keys.keynames import format_key
 from tests.advice import describe_stale_list
 from tests.helpers import ROOT, session
 

@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
+from playground.player.actions import PLAY_ACTIONS
 from playground.slides.instructions import KEY_VERBS
 from playground.slides.narration import parse_narration, reword_question
 from playground.slides.page import Page
 from playground.text.markdown import style_prose
 from playground.text.styled_text import plain_text
-from playground.tui.keys.actions import PLAY_ACTIONS
 from tests.slides.checks import make_deck, write_file
 
 PROPOSE = "ask p1 Propose value=A"

@@ -14,11 +14,11 @@ from textual.pilot import Pilot
 from textual.widgets import Input
 
 from playground.catalog.course import CoursePlace, load
+from playground.player.open_session import OpenSession
 from playground.session.session import Session
 from playground.tui.app import Playground
 from playground.tui.screens.course import ContentsScreen
 from playground.tui.screens.play import Play
-from playground.tui.session.open_session import OpenSession
 from tests.tui.clock import clock, run_ready_tasks
 
 DUEL = "consensus/px_duel"

@@ -1,6 +1,6 @@
 """Saves an open session without the screen."""
 
-from playground.tui.session.open_session import OpenSession
+from playground.player.open_session import OpenSession
 
 
 def save(opened: OpenSession, name: str) -> str:

@@ -4,11 +4,12 @@ from typing import get_args, get_type_hints
 
 import pytest
 
-from playground.tui.action_ids import ActionId, PaneActionId
+from playground.player import tutorial
+from playground.player.action_ids import ActionId, PaneActionId
+from playground.player.actions import COURSE_ACTIONS, LECTURE_ACTIONS, PLAY_ACTIONS
+from playground.tui.background import waves
 from playground.tui.keys import footer, keymap, offers
-from playground.tui.keys.actions import COURSE_ACTIONS, LECTURE_ACTIONS, PLAY_ACTIONS
 from playground.tui.screens import recap
-from playground.tui.session import tutorial, waves
 
 TABLES = [
     (offers, "WAVE_LABELS", PLAY_ACTIONS),

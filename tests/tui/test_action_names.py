@@ -4,11 +4,13 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from textual.keys import KEY_NAME_REPLACEMENTS
 
 from playground.catalog.catalog import load
 from playground.config import Config
+from playground.player import actions
+from playground.player.key_labels import SHORT_NAMES
 from playground.session.session import Session
-from playground.tui.keys import actions
 from playground.tui.keys.keymap import FALLBACKS, REMOVED_NAMES, keymap
 from playground.tui.keys.offers import Situation, offer_actions
 from playground.views.selection import Selection
@@ -65,3 +67,7 @@ def test_a_config_may_use_any_key_that_was_free_at_the_release():
             ]
             for key in added - set(",".join(shared).split(",")):
                 assert keymap(Config(keys={name: key}))[name] == key
+
+
+def test_keys_have_the_names_that_textual_gives_them():
+    assert SHORT_NAMES == KEY_NAME_REPLACEMENTS

@@ -6,21 +6,21 @@ import pytest
 
 from playground.catalog import comparisons, course, scenarios
 from playground.folders import data_folder
-from playground.session.journal import last_session
-from playground.tui.app import Playground, open_comparison
-from playground.tui.screens.menu_entries import all_entries, preview
-from playground.tui.session.answers import (
+from playground.player.answers import (
     AnswerRecord,
     LessonQuestion,
     list_questions,
     record_answer,
 )
-from playground.tui.session.comparison_narrator import ComparisonNarrator
-from playground.tui.session.first_lessons import read_semester
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.review import Review
-from playground.tui.session.scores import list_score_pages
-from playground.tui.session.tutorial import narrator_for
+from playground.player.comparison_narrator import ComparisonNarrator
+from playground.player.first_lessons import read_semester
+from playground.player.open_session import OpenSession
+from playground.player.review import Review
+from playground.player.scores import list_score_pages
+from playground.player.tutorial import narrator_for
+from playground.session.journal import last_session
+from playground.tui.app import Playground, open_comparison
+from playground.tui.screens.menu_entries import all_entries, preview
 from tests.tui.driver import contents, on_screen, playing, starting
 
 LESSON = """\

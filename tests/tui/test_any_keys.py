@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from playground.catalog.protocol_index import names
-from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS
+from playground.player.actions import LECTURE_ACTIONS, PLAY_ACTIONS
 from tests.sweeps import is_core, pick_core
 from tests.tui.driver import DUEL, Driver, on_screen, playing
 

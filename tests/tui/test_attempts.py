@@ -6,9 +6,9 @@ import pytest
 
 from playground.catalog import scenario, scenarios
 from playground.notation.property_names import CODE_PATTERN
+from playground.player.open_session import OpenSession
 from playground.teaching.grading.challenge import Task
 from playground.tui.forms.console import build_console
-from playground.tui.session.open_session import OpenSession
 from tests.cli.challenges import grade
 from tests.tui.driver import on_screen, playing
 from tests.tui.inspection import read_text

@@ -5,13 +5,13 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import entries, scenario, scenarios
+from playground.player.first_lessons import read_completed, read_marks, record_completed
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume
 from playground.teaching.grading.challenge import Task
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.tui.screens.menu_entries import _describe_scenario, all_entries
-from playground.tui.session.first_lessons import read_completed, read_marks, record_completed
-from playground.tui.session.open_session import OpenSession
 from playground.web.shared import collect
 from tests.cli.challenges import ELECTION, write_challenge
 from tests.tui.driver import on_screen, playing

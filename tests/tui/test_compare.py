@@ -8,11 +8,11 @@ from hypothesis import strategies as st
 from textual.events import Paste
 
 from playground.catalog import comparisons
+from playground.player.actions import COMPARE_ACTIONS
 from playground.session.journal import journal
 from playground.session.journal.last_session import folder
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground, open_comparison
-from playground.tui.keys.actions import COMPARE_ACTIONS
 from playground.tui.screens.compare import Compare
 from playground.tui.widgets.prose import Prose
 from tests.cli.samples import COMPARISON

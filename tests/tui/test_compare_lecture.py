@@ -6,13 +6,13 @@ import pytest
 
 from playground.catalog import courses, scenarios
 from playground.catalog.comparisons import find
+from playground.player.first_lessons import read_completed, record_name
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.place import LecturePlace, publish
 from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs import long_run_screen
 from playground.tui.screens.audience import Audience
 from playground.tui.screens.notes import Notes
-from playground.tui.session.first_lessons import read_completed, record_name
 from tests.parted import COMPARISON, write
 from tests.tui.driver import contents, on_screen, starting
 

@@ -6,9 +6,7 @@ import pytest
 from textual.binding import Binding
 
 from playground.config import Config, config_path, load
-from playground.text.errors import BadInput
-from playground.tui.app import Playground
-from playground.tui.keys.actions import (
+from playground.player.actions import (
     COMPARE_ACTIONS,
     COURSE_ACTIONS,
     LECTURE_ACTIONS,
@@ -16,9 +14,12 @@ from playground.tui.keys.actions import (
     PLAY_ACTIONS,
     REMAPPED_KEYS,
 )
+from playground.player.key_labels import format_key
+from playground.player.open_session import OpenSession
+from playground.text.errors import BadInput
+from playground.tui.app import Playground
 from playground.tui.keys.keymap import NAVIGATION_KEYS, keymap
-from playground.tui.keys.keynames import format_key, needs_kitty_protocol, parse_key
-from playground.tui.session.open_session import OpenSession
+from playground.tui.keys.keynames import needs_kitty_protocol, parse_key
 from playground.tui.widgets.scrolling import InstantScrollView
 from tests.tui.driver import DUEL, on_screen, starting
 

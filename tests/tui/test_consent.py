@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from playground import consent
+from playground.player.open_session import OpenSession
 from playground.tui.app import Playground
 from playground.tui.search_job import SearchTask, SessionSnapshot
-from playground.tui.session.open_session import OpenSession
 from playground.tui.worker import ChildWorker
 from tests.received import LAYERED, MARK, PROTOCOL, SCENARIO, STEP, write
 from tests.tui.driver import contents, on_screen, playing, starting

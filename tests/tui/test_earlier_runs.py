@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
+from playground.player.open_session import OpenSession
 from playground.session.journal import journal, last_session
 from playground.session.journal.last_session import find_all, folder
 from playground.teaching.lecture import place as lecture_place
 from playground.tui.app import Playground
 from playground.tui.screens.menu_entries import LATEST_RUNS, all_entries
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
 
 

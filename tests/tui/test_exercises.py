@@ -6,10 +6,10 @@ import re
 import pytest
 
 from playground.catalog import scenarios
+from playground.player.open_session import OpenSession
+from playground.player.tutorial import narrator_for
 from playground.session.journal.journal import begin_resume_latest
 from playground.text.errors import BadInput
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.tutorial import narrator_for
 from tests.tui.driver import on_screen, playing
 
 SMALL = (80, 24)

@@ -17,7 +17,7 @@ from playground.notation.grammar import parse
 from playground.session.demo import demo_of, start_free_play
 from playground.session.simulate import workload
 from playground.tui.forms.message_forms import ask_form
-from playground.tui.session.experiment import spell_experiment
+from playground.tui.gestures.experiment import spell_experiment
 from playground.views.explain.page import build_page
 from playground.views.explain.page_text import render_markdown
 from tests.tui.driver import on_screen, playing

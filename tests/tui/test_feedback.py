@@ -3,13 +3,13 @@
 import pytest
 
 from playground.catalog.scenario import Question
+from playground.player.comparison_narrator import ComparisonNarrator
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.notes import notes_at
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.markdown import style_prose
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
-from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.views.feedback import give_feedback
 from tests.lessons import files, script_of
 from tests.tui.driver import DUEL, on_screen, playing, starting

@@ -11,14 +11,14 @@ from playground.catalog.scenario import Exercise
 from playground.checking.search.request import VERBS
 from playground.cli import listing
 from playground.notation.grammar import COMMAND_WORDS
+from playground.player.actions import PLAY_ACTIONS, key_of
+from playground.player.first_lessons import read_completed
+from playground.player.open_session import OpenSession
+from playground.player.tutorial import INSTRUCTIONS, narrator_for
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs.help_pages import help_page
-from playground.tui.keys.actions import PLAY_ACTIONS, key_of
 from playground.tui.screens.menu_entries import all_entries, preview
-from playground.tui.session.first_lessons import read_completed
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.tutorial import INSTRUCTIONS, narrator_for
 from playground.views.requests import request_outcome
 from tests.tui.driver import on_screen, playing, starting
 

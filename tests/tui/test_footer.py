@@ -5,14 +5,14 @@ from itertools import product
 import pytest
 
 from playground.catalog import catalog
+from playground.player.actions import PLAY_ACTIONS
+from playground.player.open_session import OpenSession
 from playground.session.session import Session
 from playground.text.styled_text import plain_text, width
 from playground.tui.dialogs.help_pages import help_page
 from playground.tui.keys import keymap
-from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.keys.footer import select_dozen, select_footer_actions
 from playground.tui.keys.offers import Situation, offer_actions, offer_lane_actions
-from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.bars import MIN_COLUMNS
 from playground.views.selection import Selection
 from tests.helpers import played

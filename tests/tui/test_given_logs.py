@@ -7,9 +7,9 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.settings import read_setup
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume
 from playground.tui.forms.setup_form import setup_form
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import Driver, on_screen, playing
 from tests.tui.saving import save
 

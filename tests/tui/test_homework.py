@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.scenario import load
+from playground.player.earlier_attempts import NOT_REPLAYED, open_or_resume
+from playground.player.open_session import OpenSession
 from playground.session.journal import journal
 from playground.tui import launch
 from playground.tui.app import Playground
-from playground.tui.session.earlier_attempts import NOT_REPLAYED, open_or_resume
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import contents, on_screen, playing, starting
 from tests.tui.saving import save
 

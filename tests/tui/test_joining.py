@@ -6,6 +6,7 @@ import pytest
 
 from playground.catalog import scenario
 from playground.catalog.joining import Joining
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.notes import notes_at
@@ -13,7 +14,6 @@ from playground.teaching.lecture.place import LecturePlace
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground
 from playground.tui.screens.compare import Compare
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
 
 COMMANDS = [

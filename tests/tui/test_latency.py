@@ -13,7 +13,7 @@ from playground.session.session import Session
 from playground.session.verdicts import Computation
 from playground.tui import base_app
 from playground.tui.app import Playground
-from playground.tui.session import idle_verdicts
+from playground.tui.background import idle_verdicts
 from playground.tui.widgets import picture
 from tests.tui.clock import clock
 from tests.tui.driver import on_screen, playing

@@ -5,14 +5,14 @@ import re
 import pytest
 
 from playground.catalog import comparisons, scenario, scenarios
+from playground.player.actions import LECTURE_ACTIONS
+from playground.player.first_lessons import read_semester
+from playground.player.rehearsal import rehearse
 from playground.session.playback.playback import Playback
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs.help_pages import help_page
-from playground.tui.keys.actions import LECTURE_ACTIONS
 from playground.tui.screens.lecture import Lecture
-from playground.tui.session.first_lessons import read_semester
-from playground.tui.session.rehearsal import rehearse
 from playground.tui.widgets.narration import Narration
 from playground.views.stage.card_row import arrange_cards
 from tests.sweeps import sweep

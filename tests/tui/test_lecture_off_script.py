@@ -5,9 +5,9 @@ from textual import events
 
 from playground.catalog import courses
 from playground.config import Config
+from playground.player.open_session import OpenSession
 from playground.tui.app import Playground, open_comparison
 from playground.tui.screens.audience import Audience
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import DUEL, contents, on_screen, playing, starting
 
 SIZE = (80, 24)

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from playground.player.first_lessons import find_start
 from playground.session.journal import last_session
 from playground.teaching.lecture import place as lecture_place
 from playground.tui.app import Playground
 from playground.tui.dialogs import long_run_screen
 from playground.tui.screens.course import ContentsScreen
-from playground.tui.session.first_lessons import find_start
 from tests.tui.driver import contents, on_screen, playing, starting
 
 SIZE = (100, 30)

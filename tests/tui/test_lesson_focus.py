@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import catalog, comparisons, scenario, scenarios
+from playground.player.first_lessons import read_semester
 from playground.session.demo import start_free_play
 from playground.session.playback.playback import Playback
 from playground.session.playback.waivers import list_expected_violations
@@ -12,7 +13,6 @@ from playground.teaching.compare.lane_table import fit_title
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.screens.compare import Compare
-from playground.tui.session.first_lessons import read_semester
 from playground.views.pictures import draw_state, drawings, stack_pictures
 from tests.sweeps import slow_unless
 from tests.tui.driver import on_screen, playing, starting

@@ -8,6 +8,7 @@ import pytest
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
 from playground.notation.commands import MAX_INSTANT_STEPS
+from playground.player.open_session import OpenSession
 from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
 from playground.session.playback.playback import Playback
@@ -16,7 +17,6 @@ from playground.text.styled_text import line
 from playground.tui.app import Playground
 from playground.tui.dialogs.long_run_screen import LongRunScreen
 from playground.tui.dialogs.pick_screen import Item, PickScreen
-from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.prose import Log
 from tests.helpers import ROOT
 from tests.tui.driver import on_screen, playing, starting

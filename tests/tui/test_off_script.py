@@ -3,11 +3,11 @@
 import pytest
 
 from playground.catalog import scenarios
+from playground.player.answers import list_questions
+from playground.player.open_session import OpenSession
+from playground.player.review import Review
 from playground.tui.app import Playground, open_comparison
 from playground.tui.dialogs import long_run_screen
-from playground.tui.session.answers import list_questions
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.review import Review
 from tests.tui.driver import DUEL, on_screen, playing, starting
 
 SMALL = (80, 24)

@@ -6,6 +6,8 @@ import pytest
 
 from playground.catalog import scenario
 from playground.catalog.comparison import Comparison
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 from playground.protocol.pictures import Bar, Cell, Table, Timeline
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lane_table import draw_lane_table
@@ -13,8 +15,6 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.place import Wave
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
 from playground.views.event_text import event_text
 from playground.views.open_question import hide_conclusions, hide_goals
 from playground.views.pictures import draw_state, stack_pictures

@@ -1,8 +1,8 @@
 """The screen computes a missing par in the background."""
 
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 from playground.text.styled_text import plain_text
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
 from tests.cli.challenges import IMPOSSIBLE, TASK, remove_par
 from tests.tui.driver import on_screen, playing
 

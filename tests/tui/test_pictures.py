@@ -18,12 +18,12 @@ from textual.widgets import Input
 from playground.catalog import comparisons
 from playground.children import frame_message
 from playground.config import Config
+from playground.player.open_session import OpenSession
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
+from playground.tui.background import idle_verdicts
 from playground.tui.screens import menu
 from playground.tui.search_job import SearchTask, SearchUpdate
-from playground.tui.session import idle_verdicts
-from playground.tui.session.open_session import OpenSession
 from playground.tui.worker import ChildWorker
 from tests.tui.driver import DUEL, Driver
 

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenario
+from playground.player.actions import PLAY_ACTIONS
+from playground.player.open_session import OpenSession
 from playground.session.playback.playback import Playback
 from playground.session.verdicts import Status
-from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.screens.play import Play
-from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.prose import Log
 from playground.tui.widgets.queue import Queue
 from tests.tui.driver import DUEL, on_screen, playing

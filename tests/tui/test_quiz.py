@@ -5,10 +5,10 @@ import re
 import pytest
 
 from playground.catalog import comparisons, scenarios
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import DUEL, on_screen, playing, starting
 
 DIVERGED = "This run has diverged from the script. B returns to it."

@@ -5,12 +5,12 @@ import re
 import pytest
 
 from playground.catalog import scenarios
+from playground.player.narration_text import format_sources
 from playground.protocol.pictures import Table
 from playground.text.styled_text import line_width, plain_text
 from playground.text.terms import TERMS
 from playground.tui.app import Playground
 from playground.tui.dialogs.pages import node_page
-from playground.tui.session.narration_text import format_sources
 from playground.tui.widgets.large_pictures import draw_large_pictures
 from playground.views.hues import Hues
 from tests.helpers import played

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from textual.widgets import Static
 
+from playground.player.open_session import OpenSession
 from playground.session import long_run
 from playground.session.journal import journal
 from playground.session.session import Session
@@ -24,7 +25,6 @@ from playground.tui.recovery import NOTICE_SECONDS
 from playground.tui.screens.compare import Compare
 from playground.tui.screens.lecture import Lecture
 from playground.tui.screens.play import Play
-from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.bars import Title
 from playground.tui.widgets.board import Board
 from playground.tui.widgets.lines import Lines

@@ -9,10 +9,10 @@ import pytest
 
 from playground.catalog.modules import reload_edited
 from playground.cli import scaffold
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume_latest
 from playground.session.journal.reload import moves_of, reload
 from playground.tui.app import Playground, open_comparison
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
 
 REPLY = "self.send(Reply(text), to=src)"

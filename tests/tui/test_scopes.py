@@ -3,8 +3,9 @@
 import pytest
 
 from playground.notation.grammar import COMMAND_WORDS
+from playground.player.actions import PLAY_ACTIONS, KeyScope, PlayAction, action_for
+from playground.player.open_session import OpenSession
 from playground.tui.app import Playground, open_comparison
-from playground.tui.keys.actions import PLAY_ACTIONS, KeyScope, PlayAction, action_for
 from playground.tui.screens.compare import Compare
 from playground.tui.screens.compare_lecture import CompareLecture
 from playground.tui.screens.course import ContentsScreen, PageScreen
@@ -12,7 +13,6 @@ from playground.tui.screens.lecture import Lecture
 from playground.tui.screens.menu import Menu
 from playground.tui.screens.recap import Recap
 from playground.tui.screens.score import Score
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import DUEL, on_screen, starting
 
 BORROWERS = [

@@ -10,17 +10,17 @@ from playground.catalog import courses, scenarios
 from playground.catalog.course import find_next_part, load_script
 from playground.cli.run import run
 from playground.folders import data_folder
-from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import plain_text
-from playground.tui.app import Playground
-from playground.tui.screens.menu_entries import all_entries, preview
-from playground.tui.session.first_lessons import (
+from playground.player.first_lessons import (
     find_start,
     find_unfinished,
     read_completed,
     read_semester,
     record_completed,
 )
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import plain_text
+from playground.tui.app import Playground
+from playground.tui.screens.menu_entries import all_entries, preview
 from tests.advice import describe_stale_list
 from tests.tui.driver import Driver, on_screen, playing, starting
 

@@ -7,11 +7,11 @@ from playground.catalog.given_settings import flatten_setup
 from playground.catalog.settings import read_setup
 from playground.cli.opening import open_screen
 from playground.folders import data_folder
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume_latest
 from playground.text.errors import BadInput
 from playground.tui.app import Playground
 from playground.tui.forms.setup_form import setup_form
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
 
 

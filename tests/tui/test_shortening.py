@@ -6,7 +6,7 @@ import pytest
 
 from playground.text.elision import fit_change, strip_ballot
 from playground.text.styled_text import plain_text
-from playground.tui.session import idle_verdicts
+from playground.tui.background import idle_verdicts
 from playground.views.hues import Hues
 from playground.views.picture_export import picture_lines
 from tests.helpers import played

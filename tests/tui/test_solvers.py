@@ -6,8 +6,8 @@ import pytest
 
 from playground.catalog import scenario, scenarios
 from playground.checking.search.request import VERBS
+from playground.player.open_session import SOLVERS_OFF, OpenSession
 from playground.session.journal.journal import begin_resume
-from playground.tui.session.open_session import SOLVERS_OFF, OpenSession
 from tests.tui.driver import on_screen, playing
 from tests.tui.saving import save
 

@@ -9,8 +9,8 @@ import pytest
 from textual import events
 
 from playground.config import Config
+from playground.player.open_session import OpenSession
 from playground.tui.app import Playground
-from playground.tui.session.open_session import OpenSession
 from tests.tui.clock import clock, run_ready_tasks
 from tests.tui.driver import DUEL, Driver, on_screen, playing, starting
 

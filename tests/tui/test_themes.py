@@ -8,10 +8,10 @@ from rich.color import Color, ColorSystem
 
 from docs.generate.reference import CONFIG
 from playground.config import Config, config_path, load, themes_path
+from playground.player.open_session import OpenSession
 from playground.text.errors import BadInput
 from playground.tui.app import Playground
 from playground.tui.keys.keymap import keymap
-from playground.tui.session.open_session import OpenSession
 from playground.tui.textual_internals import render_rows
 from playground.tui.themes import remember_theme, themes, wanted
 from playground.tui.widgets import contrast

@@ -3,8 +3,8 @@
 import warnings
 from pathlib import Path
 
+from playground.player.open_session import OpenSession
 from playground.tui.app import Playground
-from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, starting
 
 CHANCE = """

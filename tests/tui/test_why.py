@@ -1,6 +1,6 @@
 """The explanation of a failure on the screen."""
 
-from playground.tui.session.open_session import SOLVERS_OFF
+from playground.player.open_session import SOLVERS_OFF
 from tests.tui.driver import on_screen, playing
 
 WHY = "exclamation_mark"

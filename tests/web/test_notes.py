@@ -7,10 +7,10 @@ import tomli
 
 from playground.catalog import scenarios
 from playground.config import Config
+from playground.player import host
+from playground.player.open_session import OpenSession
 from playground.session.journal.corrections import adopt_correction
 from playground.text.errors import BadInput
-from playground.tui import host
-from playground.tui.session.open_session import OpenSession
 from playground.web import shared
 from playground.web.site import build, runtime
 from playground.web.visitor.app import VisitorApp

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import modules, scenario
+from playground.player import host as hosts
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume
 from playground.session.journal.last_session import find_all
-from playground.tui import host as hosts
-from playground.tui.session.open_session import OpenSession
 from playground.web import links
 from playground.web.shared import collect
 from playground.web.visitor.host import VisitorHost

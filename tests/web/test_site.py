@@ -10,9 +10,9 @@ import pytest
 from playground.catalog import scenario, scenarios
 from playground.catalog.parts import Numbering
 from playground.cli.run import run
-from playground.tui.session.answers import list_questions
-from playground.tui.session.first_lessons import read_semester
-from playground.tui.session.review import Review
+from playground.player.answers import list_questions
+from playground.player.first_lessons import read_semester
+from playground.player.review import Review
 from playground.web.site import runtime
 from tests.web.browser import Tab, hosting
 from tests.web.material import write_class

@@ -15,12 +15,12 @@ from playground.catalog import course, courses, modules, scenarios
 from playground.catalog.part_names import RECORD
 from playground.cli.run import run
 from playground.config import Config
+from playground.player import host as hosts
 from playground.protocol.role import variables
 from playground.session.journal.last_session import find_latest
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.tui import host as hosts
 from playground.values import text
 from playground.web import links
 from playground.web.shared import collect

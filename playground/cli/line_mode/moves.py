@@ -12,6 +12,10 @@ from playground.cli.line_mode.voice import print_command, recite, say, say_notic
 from playground.files.encodings import try_read_text
 from playground.notation import commands as c
 from playground.notation.grammar import parse
+from playground.player.continuation import choose_continuation
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import SOLVERS_OFF, OpenSession
+from playground.player.saved_files import needs_consent, propose_name, warn_if_unsolved
 from playground.protocol.demos import Demo
 from playground.session.demo import choose_command, demo_of, find_next_action
 from playground.session.playback.save import file_of
@@ -22,10 +26,6 @@ from playground.session.waiting import NothingToDo
 from playground.text.english import capitalise, join_words
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
-from playground.tui.session.continuation import choose_continuation
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import SOLVERS_OFF, OpenSession
-from playground.tui.session.saved_files import needs_consent, propose_name, warn_if_unsolved
 
 
 class Moves:

@@ -8,6 +8,10 @@ from playground.cli.line_mode.voice import recite, say, say_notice
 from playground.cli.play_text import describe_verdicts
 from playground.notation import commands as c
 from playground.notation.grammar import parse
+from playground.player.actions import PLAY_ACTIONS
+from playground.player.narration_text import question_lines
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import SOLVERS_OFF, OpenSession
 from playground.session.state import InFlightMessage
 from playground.session.verdicts import run_to_end
 from playground.text.english import add_full_stop, join_words
@@ -15,10 +19,6 @@ from playground.text.errors import BadInput
 from playground.text.markdown import style_prose
 from playground.text.styled_text import Line, line
 from playground.text.verdict import STUCK
-from playground.tui.keys.actions import PLAY_ACTIONS
-from playground.tui.session.narration_text import question_lines
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import SOLVERS_OFF, OpenSession
 from playground.values import replace
 from playground.views.effect import describe_effect
 from playground.views.event_text import event_text

@@ -11,14 +11,14 @@ from playground.cli.line_mode.reports import Reporter
 from playground.cli.line_mode.voice import recite, say
 from playground.cli.line_mode.words import Quit, Words
 from playground.cli.out import EXIT_OK
+from playground.player import host
+from playground.player.action_ids import ActionId
+from playground.player.earlier_attempts import open_or_resume
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume_latest
 from playground.shell import quote
 from playground.text.errors import BadInput
-from playground.tui import host
-from playground.tui.action_ids import ActionId
-from playground.tui.session.earlier_attempts import open_or_resume
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
 
 PROMPT = "> "
 

@@ -8,9 +8,9 @@ from playground.cli.line_mode.reports import Reporter
 from playground.cli.line_mode.voice import print_command, recite, say
 from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.notation.grammar import COMMAND_WORDS, parse
+from playground.player.open_session import OpenSession
 from playground.text.errors import BadInput, nearest_name
 from playground.tui.forms.suggest import completions
-from playground.tui.session.open_session import OpenSession
 from playground.views.grouping import group_by
 
 MAX_EXAMPLES = 8

@@ -20,6 +20,7 @@ from playground.attacks.rows import Draft
 from playground.attacks.trials import Attack, describe_draft, try_attack
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
+from playground.player.actions import key_of
 from playground.protocol import Message
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
@@ -27,7 +28,6 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip_line, line, make_visible, wrap
 from playground.tui.dialogs.modal import Modal
 from playground.tui.forms.objections import FindObjection, objection_lines
-from playground.tui.keys.actions import key_of
 from playground.tui.widgets.bars import Hint, KeyHints, SplitBar
 from playground.tui.widgets.forge_lists import AttackList, DraftRows
 from playground.tui.widgets.lines import Lines

@@ -9,13 +9,13 @@ from textual.widget import Widget
 
 from playground.catalog import scenarios
 from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
+from playground.player.action_ids import ActionId
+from playground.player.actions import GROUPS, UserAction, available_actions
+from playground.player.key_labels import format_key
 from playground.text.styled_text import line
 from playground.text.terms import TERMS, explain_term
-from playground.tui.action_ids import ActionId
 from playground.tui.dialogs.pick_screen import Item
-from playground.tui.keys.actions import GROUPS, UserAction, available_actions
 from playground.tui.keys.footer import select_dozen
-from playground.tui.keys.keynames import format_key
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import NarrationPane
 

@@ -11,10 +11,10 @@ from textual.binding import Binding, BindingType
 from textual.containers import Vertical
 from textual.content import Content
 
+from playground.player.actions import key_of
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.dialogs.modal import Modal
-from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
 
 if TYPE_CHECKING:

@@ -12,10 +12,10 @@ from textual.binding import Binding, BindingType
 from textual.containers import Vertical
 from textual.content import Content
 
+from playground.player import host
 from playground.text.english import format_count
 from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, wrap
 from playground.text.terms import term_of
-from playground.tui import host
 from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Hint, KeyHints
 from playground.tui.widgets.lines import FRAME_COLUMNS, CursorLines, Lines

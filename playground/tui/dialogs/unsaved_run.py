@@ -2,13 +2,13 @@
 
 from collections.abc import Callable, Sequence
 
+from playground.player.actions import key_of
 from playground.session.journal.last_session import LastSession
 from playground.text.english import format_count
 from playground.text.styled_text import line, make_visible
 from playground.tui.dialogs.form_screen import FormScreen
 from playground.tui.dialogs.pick_screen import Item, PickScreen
 from playground.tui.forms.form import Form, text_field
-from playground.tui.keys.actions import key_of
 
 
 class UnsavedRun(PickScreen):

@@ -12,22 +12,22 @@ from typing import TYPE_CHECKING
 from playground.catalog import scenarios
 from playground.catalog.experiments import find_lesson, quote_rules
 from playground.lazy import lazy_import
+from playground.player.actions import key_of
 from playground.text.errors import BadInput
 from playground.text.markdown import style_prose
 from playground.text.styled_text import line, make_visible
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.keys.actions import key_of
 
 if TYPE_CHECKING:
     from playground.session import simulate
     from playground.tui.dialogs import pick_screen
-    from playground.tui.session import experiment
+    from playground.tui.gestures import experiment
 else:
     simulate = lazy_import("playground.session.simulate")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
-    experiment = lazy_import("playground.tui.session.experiment")
+    experiment = lazy_import("playground.tui.gestures.experiment")
 
 PLAY = "play"
 

@@ -7,11 +7,11 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from playground.lazy import lazy_import
+from playground.player.actions import PLAY_ACTIONS, KeyScope
 from playground.protocol import Pid
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.keys.actions import PLAY_ACTIONS, KeyScope
 
 if TYPE_CHECKING:
     from playground.core import Envelope

@@ -15,15 +15,15 @@ from playground.tui.gestures.part import GesturePart, PlayView
 from playground.views.node_view import node_view
 
 if TYPE_CHECKING:
+    from playground.tui.forms import conflict_advice as rivals
     from playground.tui.forms import console
     from playground.tui.forms import fault_forms as faults
     from playground.tui.forms import message_forms as messages
-    from playground.tui.session import rivals
 else:
     console = lazy_import("playground.tui.forms.console")
     faults = lazy_import("playground.tui.forms.fault_forms")
     messages = lazy_import("playground.tui.forms.message_forms")
-    rivals = lazy_import("playground.tui.session.rivals")
+    rivals = lazy_import("playground.tui.forms.conflict_advice")
 
 
 class FaultGestures(GesturePart):

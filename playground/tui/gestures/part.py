@@ -6,9 +6,9 @@ from typing import Any, Protocol
 from textual.screen import Screen
 from textual.worker import WorkType
 
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 from playground.text.styled_text import Line
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
 from playground.views.selection import Selection
 
 

@@ -13,13 +13,13 @@ from textual.message import Message
 from playground.catalog.modules import list_sources, require_siblings
 from playground.files.encodings import try_read_text
 from playground.lazy import lazy_import
+from playground.player import host
+from playground.player.actions import key_of
+from playground.player.open_session import OpenSession
 from playground.text.errors import BadInput
-from playground.tui import host
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.keys.actions import key_of
-from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
     from playground.session import simulate

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING
 
 from playground.lazy import lazy_import
 from playground.notation import commands as c
+from playground.player.actions import key_of
+from playground.player.open_session import SOLVERS_OFF
 from playground.session.branch import Branch
 from playground.text.errors import BadInput
 from playground.text.layer_names import name_field
@@ -17,8 +19,6 @@ from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
-from playground.tui.keys.actions import key_of
-from playground.tui.session.open_session import SOLVERS_OFF
 from playground.tui.widgets.bars import WIDE_COLUMNS
 from playground.tui.worker import WorkerLost
 

@@ -1,1 +1,1 @@
-"""The screen's actions and their key bindings."""
+"""The screen's keys: the user's remappings, and those that the footer offers."""

@@ -2,12 +2,12 @@
 
 from playground.core import Ask, Elapse, Fire, Tick, World, why_undeliverable
 from playground.core.enabled import why_link_full
+from playground.player.action_ids import ActionId
+from playground.player.actions import key_of
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import is_choice
 from playground.text.styled_text import make_visible
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import key_of
 from playground.values import format_time
 from playground.views.selection import Selection
 

@@ -8,9 +8,9 @@ the details needs no place: the footer adds it if there is room.
 
 from collections.abc import Sequence
 
+from playground.player.action_ids import ActionId
+from playground.player.actions import UserAction, available_actions
 from playground.text.styled_text import width
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import UserAction, available_actions
 from playground.values import replace
 
 MAX_KEYS = 12

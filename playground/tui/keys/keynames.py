@@ -1,46 +1,17 @@
-"""Converts between Textual's key names, printed key labels and the spellings in config files."""
+"""Reads the keys that a config file names, and tells which of them a terminal can send."""
 
 import re
-import unicodedata
 
-from textual.keys import KEY_NAME_REPLACEMENTS, Keys
+from textual.keys import Keys
 
-KEY_LABELS = {
-    "escape": "esc",
-    "left": "←",
-    "right": "→",
-    "up": "↑",
-    "down": "↓",
-    "pageup": "pgup",
-    "pagedown": "pgdn",
-}
-"""The printed labels of keys that are not characters."""
+from playground.player.key_labels import CHARACTERS, KEY_LABELS, key_name
 
 KEY_NAMES = frozenset(key.value for key in Keys if re.fullmatch(r"[a-z0-9]+", key.value))
 """The names of keys that are not characters."""
 
 MODIFIERS = frozenset({"ctrl", "shift", "alt"})
 
-
-def key_name(character: str) -> str:
-    """Return Textual's key name for a character."""
-    if character.isalnum():
-        return character
-    name = re.sub("[- ]", "_", unicodedata.name(character, "").lower())
-    return KEY_NAME_REPLACEMENTS.get(name, name)
-
-
-CHARACTERS = {key_name(chr(n)): chr(n) for n in range(33, 256) if chr(n).isprintable()}
-"""The printable Latin-1 characters, by key name."""
-
 _KEY_OF_LABEL = {written: name for name, written in KEY_LABELS.items()}
-
-
-def format_key(key: str) -> str:
-    """Return a key's printed label: "^r" for "ctrl+r", "?" for "question_mark"."""
-    if key.startswith("ctrl+"):
-        return f"^{format_key(key.removeprefix('ctrl+'))}"
-    return KEY_LABELS.get(key) or CHARACTERS.get(key, key)
 
 
 def needs_kitty_protocol(key: str) -> bool:

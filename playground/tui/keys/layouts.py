@@ -3,7 +3,7 @@
 from textual import events
 from textual.dom import DOMNode
 
-from playground.tui.keys.keynames import key_name
+from playground.player.key_labels import key_name
 
 KEYBOARD_LAYOUTS = (
     ("qwertyuiop[]asdfghjkl;'zxcvbnm,.", "йцукенгшщзхъфывапролджэячсмитьбю"),

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import on
+from textual.binding import Binding
 from textual.screen import Screen
 from textual.widget import Widget
 
 from playground.lazy import lazy_import
+from playground.player.actions import RULES_ACTION, UserAction
 from playground.text.styled_text import Line, make_visible
-from playground.tui.keys.actions import RULES_ACTION, UserAction
 from playground.tui.widgets.bars import Buttons
 from playground.tui.widgets.prose import measure_hanging_indent
 
@@ -70,3 +71,10 @@ class ActionScreen(Screen[None]):
 
     def action_quit(self) -> None:
         self.app.call_later(self.app.run_action, "quit")
+
+
+def make_bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Binding]:
+    """Return Textual bindings for the actions. Each has an id, so that it can be remapped."""
+    return [
+        Binding(a.keys, a.id, a.label, show=False, id=a.name, priority=priority) for a in actions
+    ]

@@ -10,7 +10,7 @@ from typing import ClassVar
 
 from textual import events, on
 
-from playground.tui.keys.actions import (
+from playground.player.actions import (
     PLAY_ACTIONS,
     PlayAction,
     UserAction,

@@ -1,8 +1,8 @@
 """Feeds the log pane with every command, whatever its source."""
 
 from playground.notation.commands import NavigationCommand
+from playground.player.open_session import OpenSession
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Log
 from playground.views.step_log import StepLog

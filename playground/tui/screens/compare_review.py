@@ -1,11 +1,11 @@
 """A comparison that a review has opened at a missed question."""
 
+from playground.player.actions import COMPARE_ACTIONS, key_of
+from playground.player.narrator import StoryPage
+from playground.player.review import Review
 from playground.teaching.compare.lanes import SideBySide
 from playground.text.styled_text import line, make_visible
-from playground.tui.keys.actions import COMPARE_ACTIONS, key_of
 from playground.tui.screens.compare import Compare
-from playground.tui.session.narrator import StoryPage
-from playground.tui.session.review import Review
 from playground.tui.widgets.bars import Title
 
 

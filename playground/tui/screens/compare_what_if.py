@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING
 
 from playground.core import World
 from playground.lazy import lazy_import
+from playground.player.action_ids import ActionId
+from playground.player.actions import REQUEST_ACTIONS, UserAction
 from playground.protocol import Pid
 from playground.session.node_faults import list_node_faults
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.what_if import WhatIf, WhatIfVerb, takes_requests
 from playground.text.styled_text import line
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import REQUEST_ACTIONS, UserAction
 from playground.tui.keys.offers import FAULT_ACTIONS, NODE_PRIORITIES, offer_node_faults
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.widgets.board import Board

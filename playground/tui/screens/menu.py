@@ -16,11 +16,11 @@ from textual.widgets import Input
 from playground.catalog import not_included
 from playground.catalog.entries import LOCAL_FAMILY, Entry
 from playground.lazy import lazy_import
+from playground.player.actions import MENU_ACTIONS
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible
 from playground.text.terms import TERMS, explain_term, term_of
-from playground.tui.keys.actions import MENU_ACTIONS, make_bindings
-from playground.tui.screens.action_screen import ActionScreen
+from playground.tui.screens.action_screen import ActionScreen, make_bindings
 from playground.tui.screens.menu_entries import START_FAMILY, all_entries, list_older_runs, preview
 from playground.tui.screens.menu_list import EntryList, is_head
 from playground.tui.timers import TimerSlot
@@ -31,12 +31,12 @@ from playground.tui.widgets.prose import Prose
 if TYPE_CHECKING:
     from playground.catalog import entry_search
     from playground.catalog.slides import IndexedSlide
+    from playground.player import open_session
+    from playground.player.open_session import OpenSession
     from playground.tui.dialogs import consent_screen, setup_screen
     from playground.tui.screens import menu_preview
-    from playground.tui.session import open_session
-    from playground.tui.session.open_session import OpenSession
 else:
-    open_session = lazy_import("playground.tui.session.open_session")
+    open_session = lazy_import("playground.player.open_session")
     consent_screen = lazy_import("playground.tui.dialogs.consent_screen")
     setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
     menu_preview = lazy_import("playground.tui.screens.menu_preview")

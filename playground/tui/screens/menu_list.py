@@ -5,10 +5,10 @@ below it. Matches are never grouped.
 """
 
 from playground.catalog.entries import LOCAL_FAMILY, Entry, group_lessons
+from playground.player.first_lessons import CLAIMED_MARK, DONE_MARK
 from playground.text.english import format_count
 from playground.text.styled_text import Line, clip_line, line, make_visible
 from playground.tui.screens.menu_entries import START_FAMILY
-from playground.tui.session.first_lessons import CLAIMED_MARK, DONE_MARK
 from playground.tui.widgets.lines import CursorLines
 
 TITLE_COLUMNS = 24

@@ -8,12 +8,12 @@ from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.screen import Screen
 
+from playground.player.actions import LECTURE_ACTIONS, action_for, is_remote_start
 from playground.teaching.lecture import place as lecture_place
 from playground.teaching.lecture.notes import LectureNotes, notes_at
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, make_visible
-from playground.tui.keys.actions import LECTURE_ACTIONS, action_for, is_remote_start
 from playground.tui.widgets.bars import SplitBar
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.prose import Prose

@@ -11,9 +11,9 @@ from textual.content import Content
 from textual.fuzzy import Matcher
 
 from playground.lazy import lazy_import
+from playground.player.actions import available_actions
 from playground.text.styled_text import make_visible
 from playground.text.terms import TERMS
-from playground.tui.keys.actions import available_actions
 from playground.tui.screens.action_screen import ActionScreen
 
 if TYPE_CHECKING:

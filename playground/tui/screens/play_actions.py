@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, cast
 
 from playground.lazy import lazy_import
+from playground.player import host
 from playground.protocol import Pid
-from playground.tui import host
 from playground.views.event_text import spell_envelope
 from playground.views.node_view import node_view
 from playground.views.preview import preview, preview_lines

@@ -6,9 +6,9 @@ and whatever else does not fit go below, where they take rows from the picture.
 
 from collections.abc import Callable, Sequence
 
+from playground.player.narrator import ScriptNarrator
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, dim, line, make_visible
-from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.widgets.lines import FRAME_COLUMNS
 
 MIN_STORY_ROWS = 2

@@ -1,9 +1,9 @@
 """Fills the pane with the code that the current message would run, or that a past step ran."""
 
+from playground.player.actions import key_of
+from playground.player.open_session import OpenSession
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui.keys.actions import key_of
 from playground.tui.screens.play_layout import PlayLayout
-from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.stage_plan import Plan

@@ -5,8 +5,8 @@ from abc import abstractmethod
 from textual import events
 from textual.screen import Screen
 
-from playground.tui.keys.actions import REMAPPED_KEYS
-from playground.tui.session.questions import Questions
+from playground.player.actions import REMAPPED_KEYS
+from playground.player.questions import Questions
 from playground.tui.widgets.prose import NarrationPane
 
 

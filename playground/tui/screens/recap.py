@@ -10,11 +10,11 @@ from textual.binding import BindingType
 from textual.message import Message
 
 from playground.catalog.scenarios import read_title
+from playground.player.action_ids import ActionId
+from playground.player.actions import COURSE_ACTIONS, PLAY_ACTIONS
+from playground.player.review import Review
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, make_bindings
-from playground.tui.screens.action_screen import ActionScreen
-from playground.tui.session.review import Review
+from playground.tui.screens.action_screen import ActionScreen, make_bindings
 from playground.tui.widgets.bars import KeyBar, SplitBar
 from playground.tui.widgets.prose import Prose
 from playground.values import replace

@@ -7,13 +7,13 @@ from textual.app import ComposeResult
 from textual.message import Message
 
 from playground.catalog.course import CoursePlace
+from playground.player.actions import COURSE_ACTIONS
+from playground.player.answers import LessonQuestion
+from playground.player.review import Review
+from playground.player.scores import ScorePage
 from playground.text.english import format_count
 from playground.text.styled_text import Cell, Line, line, make_visible
-from playground.tui.keys.actions import COURSE_ACTIONS
 from playground.tui.screens.course import ListScreen, PartList
-from playground.tui.session.answers import LessonQuestion
-from playground.tui.session.review import Review
-from playground.tui.session.scores import ScorePage
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import KeyBar, SplitBar
 from playground.tui.widgets.prose import Prose

@@ -9,6 +9,7 @@ from textual.geometry import Size
 from textual.message import Message
 from textual.screen import Screen
 
+from playground.player.actions import UserAction
 from playground.text.elision import elide_line
 from playground.text.styled_text import (
     Cell,
@@ -19,7 +20,6 @@ from playground.text.styled_text import (
     width,
 )
 from playground.text.terms import term_of
-from playground.tui.keys.actions import UserAction
 from playground.tui.keys.footer import select_footer_actions
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose

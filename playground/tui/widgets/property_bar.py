@@ -15,6 +15,7 @@ from itertools import accumulate, chain, repeat
 
 from textual import events
 
+from playground.player.actions import key_of
 from playground.text.elision import elide, elide_line
 from playground.text.english import capitalise, format_count
 from playground.text.styled_text import (
@@ -31,7 +32,6 @@ from playground.text.styled_text import (
     wrap,
 )
 from playground.text.verdict import STUCK, Verdict
-from playground.tui.keys.actions import key_of
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Buttons, ScreenBar
 from playground.tui.widgets.stage_panes import HISTORY_SCREEN_ROWS

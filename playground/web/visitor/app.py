@@ -15,9 +15,9 @@ from textual.screen import Screen
 from playground.catalog.modules import confine_to
 from playground.config import Config
 from playground.lazy import lazy_import
+from playground.player import host as hosts
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
-from playground.tui import host as hosts
 from playground.tui.app import Playground
 from playground.tui.textual_internals import unhandled_exception
 from playground.tui.widgets.bars import Hint

@@ -9,8 +9,8 @@ from playground.catalog import comparisons, course, courses, scenario
 from playground.catalog.comparison import load as load_comparison
 from playground.files.encodings import read_text
 from playground.files.writing import write_folder
+from playground.player.host import Host
 from playground.text.errors import BadInput
-from playground.tui.host import Host
 from playground.web.visitor.page import WebPage
 from playground.web.visitor.stored_work import relocate_source
 

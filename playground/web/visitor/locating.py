@@ -24,9 +24,9 @@ from playground.catalog.part_names import name_place
 from playground.catalog.scenario import find_overrides
 from playground.catalog.settings import format_settings
 from playground.lazy import lazy_import
+from playground.player.open_session import OpenSession
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.tui.session.open_session import OpenSession
 from playground.web.links import MAX_COMMANDS, Link
 from playground.web.visitor.opening import NEXT_COMMAND, NEXT_PART_COMMAND
 

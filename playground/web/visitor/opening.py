@@ -40,6 +40,9 @@ from playground.catalog.scenario import Assumptions
 from playground.catalog.settings import create_nodes, parse_settings
 from playground.notation import commands as c
 from playground.notation.grammar import parse
+from playground.player.earlier_attempts import open_or_resume
+from playground.player.first_lessons import find_start
+from playground.player.open_session import OpenSession
 from playground.session.demo import start_free_play
 from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import Journal, begin_resume
@@ -48,9 +51,6 @@ from playground.session.long_run import LongTask, estimate_steps, execute_all
 from playground.session.session import Session
 from playground.text.errors import BadInput, nearest_name
 from playground.tui.app import open_comparison
-from playground.tui.session.earlier_attempts import open_or_resume
-from playground.tui.session.first_lessons import find_start
-from playground.tui.session.open_session import OpenSession
 from playground.web.links import Link
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.stored_work import find_moved, relocate_all

@@ -4,9 +4,9 @@ from typing import Any
 
 from textual.screen import Screen
 
+from playground.player.actions import LECTURE_ACTIONS
 from playground.tui.app import Playground
-from playground.tui.keys.actions import LECTURE_ACTIONS
-from playground.tui.session.waves import WAVE_ACTIONS
+from playground.tui.background.waves import WAVE_ACTIONS
 from playground.tui.widgets.bars import Buttons, Hint
 
 KEY_PREFIX = "key "

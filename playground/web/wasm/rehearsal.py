@@ -18,8 +18,8 @@ from types import ModuleType
 
 from playground import lazy
 from playground.config import Config
+from playground.player import host as hosts
 from playground.text.errors import BadInput
-from playground.tui import host as hosts
 from playground.web import shared
 from playground.web.visitor.app import VisitorApp
 from playground.web.visitor.page import Arrival, WebPage

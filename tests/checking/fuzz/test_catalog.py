@@ -14,8 +14,8 @@ from playground.catalog.catalog import names
 from playground.checking.fuzz import campaign
 from playground.checking.fuzz.planning import Scope
 from playground.checking.search.snapshot import SessionSnapshot
+from playground.player.open_session import OpenSession
 from playground.testing import fuzz, load
-from playground.tui.session.open_session import OpenSession
 
 STEPS = int(os.environ.get("FUZZ_STEPS", "5000"))
 

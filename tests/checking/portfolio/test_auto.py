@@ -17,11 +17,11 @@ from playground.checking.search.find import find_violation
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.request import read
 from playground.checking.search.snapshot import SessionSnapshot
+from playground.player.open_session import OpenSession
 from playground.search import Bounds, Faults, SearchError, search
 from playground.session.session import Session
 from playground.testing import load
 from playground.tui.forms.search_form import RISING, search_form
-from playground.tui.session.open_session import OpenSession
 from tests.advice import describe_violation
 from tests.checking.portfolio.subjects import OWN_VALUE, counter
 from tests.cli.fault_models import CLUSTER, write

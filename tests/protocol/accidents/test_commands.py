@@ -2,9 +2,9 @@
 
 import pytest
 
+from playground.player.open_session import OpenSession
 from playground.testing import fuzz, load, search
 from playground.tui.app import Playground
-from playground.tui.session.open_session import OpenSession
 from tests.protocol.accidents.relay import locate, write_relay
 from tests.tui.conftest import home, no_valence, quick_apps  # noqa: F401
 from tests.tui.driver import on_screen, starting

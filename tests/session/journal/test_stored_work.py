@@ -10,13 +10,13 @@ import pytest
 from playground.catalog import catalog, courses, plugins, protocol_index, scenarios
 from playground.catalog.stored_names import locate_script, name_script
 from playground.folders import DATA_VARIABLE, data_folder
+from playground.player.first_lessons import read_completed, record_completed
+from playground.player.open_session import OpenSession
 from playground.session.journal import command_history, journal, last_session
 from playground.session.journal.journal import Journal
 from playground.session.playback import save
 from playground.session.session import Session
 from playground.teaching.lecture import place as lecture
-from playground.tui.session.first_lessons import read_completed, record_completed
-from playground.tui.session.open_session import OpenSession
 
 DONE = ["commit/tutorial", "substrate/remote_call"]
 FENCING = "leases/gc_pause_no_fencing"

@@ -9,8 +9,8 @@ from playground.catalog.settings import read_setup
 from playground.core.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
+from playground.tui.forms.conflict_advice import advise_on_rival
 from playground.tui.forms.message_forms import ask_form
-from playground.tui.session.rivals import advise_on_rival
 from tests.helpers import played
 from tests.sweeps import sweep
 from tests.tui.driver import on_screen, playing

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 from textual.screen import Screen
 
 from playground.lazy import lazy_import
+from playground.player.challenge_status import Par
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
 from playground.tui import worker
-from playground.tui.session.challenge_status import Par
 
 if TYPE_CHECKING:
     from textual.worker import WorkType

@@ -2,7 +2,7 @@
 
 An id is an action in Textual's notation: "zoom(1)" calls `action_zoom(1)` of the screen or a part
 of it. The prefixes "app." and "focused." address the app and the focused pane instead.
-`keys/actions.py` gives each id its keys, and the name by which config files refer to it.
+`actions.py` gives each id its keys, and the name by which config files refer to it.
 """
 
 from typing import Literal

@@ -34,6 +34,9 @@ from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.settings import create_nodes, format_settings, read_setup
 from playground.lazy import lazy_import
 from playground.notation import commands as c
+from playground.player import host
+from playground.player.actions import key_of
+from playground.player.scores import find_following
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector
 from playground.session.branch import Branch
@@ -46,9 +49,6 @@ from playground.session.playback.waivers import list_expected_failures
 from playground.session.session import Session
 from playground.session.waiting import Remedy, why_idle
 from playground.text.errors import BadInput
-from playground.tui import host
-from playground.tui.keys.actions import key_of
-from playground.tui.session.scores import find_following
 from playground.values import replace
 from playground.views.hues import Hues
 from playground.views.open_question import hide_goals
@@ -56,11 +56,11 @@ from playground.views.progress import defer_to_script
 from playground.views.property_rows import PropertyRow
 
 if TYPE_CHECKING:
+    from playground.player.review import Review
     from playground.session.journal.reload import PastMove, ReloadedSession
     from playground.session.playback import save
     from playground.teaching.grading import attempt as attempts
     from playground.teaching.grading import challenge as grading
-    from playground.tui.session.review import Review
 else:
     save = lazy_import("playground.session.playback.save")
     attempts = lazy_import("playground.teaching.grading.attempt")

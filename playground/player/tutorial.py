@@ -16,24 +16,24 @@ from playground.catalog.scenario import Exercise
 from playground.core import World
 from playground.notation import commands as c
 from playground.notation.grammar import parse
+from playground.player.action_ids import ActionId
+from playground.player.actions import PLAY_ACTIONS, key_of
+from playground.player.first_lessons import (
+    FIRST_LESSONS,
+    find_unfinished,
+    lesson_name,
+    record_completed,
+)
+from playground.player.narration_text import brighten
+from playground.player.narrator import ScriptNarrator, StoryPage
+from playground.player.open_session import OpenSession
+from playground.player.review_narrator import ReviewNarrator
 from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs, style_prose
 from playground.text.styled_text import Line, line, make_visible, wrap
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import PLAY_ACTIONS, key_of
-from playground.tui.session.first_lessons import (
-    FIRST_LESSONS,
-    find_unfinished,
-    lesson_name,
-    record_completed,
-)
-from playground.tui.session.narration_text import brighten
-from playground.tui.session.narrator import ScriptNarrator, StoryPage
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.review_narrator import ReviewNarrator
 
 MESSAGE_EXERCISES: tuple[ActionId, ...] = ("deliver", "drop", "duplicate")
 

@@ -7,10 +7,7 @@ from typing import TYPE_CHECKING
 
 from playground.catalog.scenario import ScenarioFile
 from playground.lazy import lazy_import
-from playground.protocol.typed_values import fields_of
-from playground.text.english import format_count
-from playground.text.styled_text import Line, line, make_visible
-from playground.tui.session.challenge_text import (
+from playground.player.challenge_text import (
     claim_line,
     compare_to_par,
     goal_line,
@@ -19,8 +16,11 @@ from playground.tui.session.challenge_text import (
     success_line,
     verdict_lines,
 )
-from playground.tui.session.narration_text import conclusion_lines
-from playground.tui.session.open_session import OpenSession
+from playground.player.narration_text import conclusion_lines
+from playground.player.open_session import OpenSession
+from playground.protocol.typed_values import fields_of
+from playground.text.english import format_count
+from playground.text.styled_text import Line, line, make_visible
 from playground.values import text
 
 if TYPE_CHECKING:

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from playground.catalog.course import CourseFile, CoursePlace, find_default_course, find_next_part
+from playground.player.answers import AnswerRecord, LessonQuestion
 from playground.text.errors import BadInput
-from playground.tui.session.answers import AnswerRecord, LessonQuestion
 
 
 @dataclass(frozen=True)

@@ -31,19 +31,13 @@ from typing import TYPE_CHECKING, NamedTuple
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.joining import NarratedStep
 from playground.catalog.scenario import Question
-from playground.session.playback.expectations import Expectation
-from playground.session.playback.playback import Playback, PlayedStep
-from playground.session.verbs import StepVerb
-from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import Line, line, make_visible, plain_text
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import key_of
-from playground.tui.keys.offers import Upcoming
-from playground.tui.session.challenge_status import ChallengeStatus
-from playground.tui.session.divergence import Divergence
-from playground.tui.session.first_lessons import CLAIMED_FILE, record_completed
-from playground.tui.session.hints import Hints
-from playground.tui.session.narration_text import (
+from playground.player.action_ids import ActionId
+from playground.player.actions import Upcoming, key_of
+from playground.player.challenge_status import ChallengeStatus
+from playground.player.divergence import Divergence
+from playground.player.first_lessons import CLAIMED_FILE, record_completed
+from playground.player.hints import Hints
+from playground.player.narration_text import (
     answer_hint,
     conclusion_lines,
     docstring_lines,
@@ -56,8 +50,13 @@ from playground.tui.session.narration_text import (
     recap,
     trace_lines,
 )
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.rule_pages import RulesNarrator, find_opening
+from playground.player.open_session import OpenSession
+from playground.player.rule_pages import RulesNarrator, find_opening
+from playground.session.playback.expectations import Expectation
+from playground.session.playback.playback import Playback, PlayedStep
+from playground.session.verbs import StepVerb
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet, collect_sheets
 

@@ -2,8 +2,8 @@
 
 from typing import Literal
 
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
 
 Continuation = Literal["trace", "event", "exercise", "more", "no hint", "step", "course", "end"]
 """

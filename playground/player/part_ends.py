@@ -8,7 +8,7 @@ from playground.catalog.course import CoursePlace, load_script
 from playground.catalog.parts import Numbering, Until
 
 if TYPE_CHECKING:
-    from playground.tui.session.questions import Polls
+    from playground.player.questions import Polls
 
 
 class PartEnd(NamedTuple):

@@ -1,10 +1,10 @@
 """The narration of a scenario that a review has opened at a missed question."""
 
+from playground.player.actions import key_of
+from playground.player.narrator import ScriptNarrator
+from playground.player.open_session import OpenSession
+from playground.player.review import Review
 from playground.session.playback.playback import Playback
-from playground.tui.keys.actions import key_of
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.review import Review
 
 
 class ReviewNarrator(ScriptNarrator):

@@ -1,9 +1,9 @@
 """The lines that tell a student how an attempt at a challenge stands."""
 
+from playground.player import host
+from playground.player.actions import key_of
+from playground.player.narration_text import conclusion_lines
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui import host
-from playground.tui.keys.actions import key_of
-from playground.tui.session.narration_text import conclusion_lines
 
 
 def goal_line(goal: str, missing: str = "") -> Line:

@@ -6,12 +6,12 @@ their own, may still arrive in that state. The narration is then shown again.
 """
 
 from playground.core import World
+from playground.player.actions import key_of
 from playground.session.branch import Branch
 from playground.session.playback.expectations import Expectation, compare, flatten
 from playground.session.playback.playback import Playback, PlayedStep
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line
-from playground.tui.keys.actions import key_of
 from playground.values import replace
 
 MAX_COMPARED_STEPS = 500

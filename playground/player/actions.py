@@ -6,13 +6,11 @@ may also have arguments or the prefix `app.`. See "Adding a key" in docs/archite
 
 from collections.abc import Iterable, Sequence
 from enum import IntEnum
-from typing import get_args
+from typing import Literal, get_args
 
-from textual.binding import Binding
-
-from playground.tui import host
-from playground.tui.action_ids import ActionId, LaneId, VoteId
-from playground.tui.keys.keynames import format_key
+from playground.player import host
+from playground.player.action_ids import ActionId, LaneId, VoteId
+from playground.player.key_labels import format_key
 from playground.values import Record
 
 GROUPS: dict[str, str] = {
@@ -27,6 +25,9 @@ GROUPS: dict[str, str] = {
     "view": "Screen",
     "menu": "Menu",
 }
+
+Upcoming = Literal["", "hint", "conclusion"]
+"""What a script shows next, which is also the label of its key; "" for a step or an answer."""
 
 
 class UserAction(Record):
@@ -456,13 +457,6 @@ def list_borrowed(scope: KeyScope, own: Sequence[UserAction]) -> list[PlayAction
     """Return the actions that a screen of this scope, with its `own` table, borrows."""
     names = {action.name for action in own}
     return [each for each in PLAY_ACTIONS if each.scope >= scope and each.name not in names]
-
-
-def make_bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Binding]:
-    """Return Textual bindings for the actions. Each has an id, so that it can be remapped."""
-    return [
-        Binding(a.keys, a.id, a.label, show=False, id=a.name, priority=priority) for a in actions
-    ]
 
 
 def key_of(id: ActionId, among: Iterable[UserAction] = PLAY_ACTIONS) -> str:

@@ -11,13 +11,13 @@ from playground.catalog.parts import Numbering
 from playground.catalog.protocol_index import ALIASES_LABEL
 from playground.catalog.scenario import Question, Scenario
 from playground.lazy import lazy_import
+from playground.player.actions import key_of
+from playground.player.questions import Questions
 from playground.session.given import GivenState
 from playground.session.playback.expectations import Expectation
 from playground.text.elision import elide
 from playground.text.markdown import parse_paragraphs, style_prose
 from playground.text.styled_text import Line, line, line_width, make_visible
-from playground.tui.keys.actions import key_of
-from playground.tui.session.questions import Questions
 
 if TYPE_CHECKING:
     from playground.catalog.catalog import ProtocolFile

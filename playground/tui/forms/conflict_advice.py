@@ -10,12 +10,12 @@ from typing import Any
 
 from playground.catalog.program_names import is_program
 from playground.catalog.settings import create_nodes, format_settings
+from playground.player.actions import key_of
 from playground.protocol import Input, Nodes, Pid
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.markdown import style_prose
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui.keys.actions import key_of
 from playground.views.hues import PAYLOAD_FIELDS
 
 

@@ -9,9 +9,9 @@ from pathlib import Path
 from playground.catalog import scenario
 from playground.files.encodings import try_read_text
 from playground.files.writing import has_content
+from playground.player import host
+from playground.player.open_session import OpenSession
 from playground.text.errors import BadInput
-from playground.tui import host
-from playground.tui.session.open_session import OpenSession
 
 MAX_STEM_LENGTH = 60
 """The maximum length of a proposed file name; file systems allow 255 bytes."""

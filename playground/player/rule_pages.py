@@ -9,15 +9,14 @@ from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Numbering, Until
 from playground.catalog.protocol_index import name_module
 from playground.catalog.scenario import Question
+from playground.player.actions import Upcoming, key_of
+from playground.player.narration_text import docstring_lines
+from playground.player.questions import Questions
 from playground.session.session import Session
 from playground.shell import quote
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.english import join_words
 from playground.text.styled_text import Line, join_pages, line, make_visible
-from playground.tui.keys.actions import key_of
-from playground.tui.keys.offers import Upcoming
-from playground.tui.session.narration_text import docstring_lines
-from playground.tui.session.questions import Questions
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet, collect_sheets
 

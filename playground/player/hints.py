@@ -1,9 +1,9 @@
 """The hints of a challenge: the steps without commands that follow its task."""
 
+from playground.player import host
+from playground.player.actions import key_of
+from playground.player.open_session import OpenSession
 from playground.text.english import format_count
-from playground.tui import host
-from playground.tui.keys.actions import key_of
-from playground.tui.session.open_session import OpenSession
 
 
 class Hints:

@@ -5,15 +5,15 @@ from itertools import takewhile
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Question
+from playground.player.divergence import CONTRADICTION_LINE, divergence_line
+from playground.player.narration_text import conclusion_lines
+from playground.player.rule_pages import RulesNarrator, find_opening
 from playground.teaching.compare.joined_turns import JoinedTurns
 from playground.teaching.compare.lane_command import LaneTurn
 from playground.teaching.compare.lanes import PLAY_ON, SideBySide
 from playground.text.english import format_count, join_words
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui.session.divergence import CONTRADICTION_LINE, divergence_line
-from playground.tui.session.narration_text import conclusion_lines
-from playground.tui.session.rule_pages import RulesNarrator, find_opening
 from playground.views.hues import Hues
 from playground.views.lesson_rules import LessonRules
 from playground.views.rules import RuleSheet

@@ -22,9 +22,9 @@ from playground.catalog.course import load_script
 from playground.catalog.parts import Numbering
 from playground.catalog.stored_names import locate_script
 from playground.folders import data_folder
+from playground.player.first_lessons import record_name
 from playground.session.journal.line_file import append_line, read_lines
 from playground.text.errors import BadInput
-from playground.tui.session.first_lessons import record_name
 
 if TYPE_CHECKING:
     from playground.catalog.comparison import ComparisonStep

@@ -3,8 +3,8 @@
 import os
 from pathlib import Path
 
+from playground.player.action_ids import ActionId
 from playground.shell import quote
-from playground.tui.action_ids import ActionId
 
 
 class Host:

@@ -14,13 +14,13 @@ from textual.screen import Screen
 
 from playground.core import Crash
 from playground.core.requests import RequestIdentity
+from playground.player.open_session import OpenSession
 from playground.session.outlook import Outlook, foresee_from, has_pending_request
 from playground.session.playback.waivers import list_checked_properties
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
-from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
 from playground.views.progress import find_forgotten, list_notes, list_rows
 from playground.views.property_rows import PropertyRow

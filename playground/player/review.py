@@ -5,11 +5,11 @@ from dataclasses import dataclass, replace
 
 from playground.catalog.course import CoursePlace, load_script
 from playground.catalog.parts import Numbering, Until
+from playground.player.actions import key_of
+from playground.player.answers import AnswerRecord, LessonQuestion
 from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, join_pages
-from playground.tui.keys.actions import key_of
-from playground.tui.session.answers import AnswerRecord, LessonQuestion
 
 
 @dataclass(frozen=True)

@@ -10,12 +10,12 @@ from collections.abc import Callable, Sequence
 
 from textual.screen import Screen
 
+from playground.player.action_ids import ActionId
+from playground.player.actions import LECTURE_ACTIONS, PLAY_ACTIONS, UserAction, action_for
+from playground.player.questions import Questions
 from playground.session.session import Session
 from playground.session.waves import split_waves
 from playground.teaching.lecture.place import Wave
-from playground.tui.action_ids import ActionId
-from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS, UserAction, action_for
-from playground.tui.session.questions import Questions
 from playground.tui.timers import TimerSlot
 
 WAVE_SECONDS = 1.1

@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Question
+from playground.player.answers import record_answer
 from playground.teaching.lecture.place import LecturePlace, Wave
 from playground.text.styled_text import Line
-from playground.tui.session.answers import record_answer
 from playground.views.feedback import give_feedback
 
 

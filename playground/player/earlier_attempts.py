@@ -10,11 +10,11 @@ from playground.catalog import scenario, scenarios
 from playground.catalog.parts import Until
 from playground.lazy import lazy_import
 from playground.notation.commands import GoToCommand
+from playground.player.actions import key_of
+from playground.player.open_session import OpenSession
 from playground.session.journal.corrections import adopt_correction
 from playground.session.journal.journal import begin_resume, list_journals
 from playground.text.errors import BadInput
-from playground.tui.keys.actions import key_of
-from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
     from playground.teaching.grading import attempt as attempts

@@ -12,13 +12,13 @@ from playground.catalog.part_names import name_place
 from playground.files.signing import compute_checksum
 from playground.files.writing import has_content, write_text
 from playground.folders import data_folder
+from playground.player.comparison_narrator import ComparisonNarrator
+from playground.player.open_session import OpenSession
+from playground.player.rule_pages import RulesNarrator
 from playground.session.journal.journal import Journal
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture.place import DisplaySettings, LecturePlace, publish
 from playground.text.errors import BadInput
-from playground.tui.session.comparison_narrator import ComparisonNarrator
-from playground.tui.session.open_session import OpenSession
-from playground.tui.session.rule_pages import RulesNarrator
 
 DEFAULT_SETTINGS = DisplaySettings()
 
