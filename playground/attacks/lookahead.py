@@ -55,9 +55,9 @@ def find_turn(session: Session, state: State, key: int) -> State | None:
     not happen soon.
     """
     first = find_next_delivery(state, key)
-    moves = _follow(session, state, first)
+    steps = _follow(session, state, first)
     with suppress(CannotStep):
-        for before, action in islice(moves, MAX_WAIT):
+        for before, action in islice(steps, MAX_WAIT):
             if action == MessageAction("deliver", key):
                 return before
     return None

@@ -9,7 +9,7 @@ Continuation = Literal["trace", "event", "exercise", "more", "no hint", "step", 
 """
 trace     follow the trace that a search has found
 event     run one event of the live schedule
-exercise  nothing, because a tutorial waits for the user's move
+exercise  nothing, because a tutorial waits for the user to act
 more      show an answer, a page of rules or the conclusion
 no hint   nothing, because a challenge's hints are used up or not needed
 step      play the script's next step

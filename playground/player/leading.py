@@ -56,7 +56,7 @@ def publish_run(
 
 
 def _share_journal(journal: Journal) -> Path | None:
-    """Return the file for followers to replay. Before the first move, that is a copy, whose name
+    """Return the file for followers to replay. Before the first command, that is a copy, whose name
     changes with its content. Raises OSError and BadInput.
     """
     if journal.writing:

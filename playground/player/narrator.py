@@ -332,7 +332,7 @@ class ScriptNarrator(RulesNarrator):
 
     @property
     def is_guided(self) -> bool:
-        """Whether an exercise waits that accepts only its own move."""
+        """Whether an exercise waits that accepts only its own command."""
         return False
 
     def refuse_action(self, action: str) -> str:
@@ -340,7 +340,7 @@ class ScriptNarrator(RulesNarrator):
         return ""
 
     def refuse_commands(self, commands: Sequence[Command]) -> str:
-        """Say why an exercise does not accept these commands as its move, or return ""."""
+        """Say why an exercise does not accept these commands as its solution, or return ""."""
         return ""
 
     @property

@@ -128,7 +128,7 @@ class TutorialNarrator(ScriptNarrator):
 
     @property
     def _guided(self) -> Exercise | None:
-        """The waiting exercise, if it accepts only its own move."""
+        """The waiting exercise, if it accepts only its own command."""
         waiting = self._next_exercise if self._has_commands and self._active else None
         if waiting is None or waiting.action == "why":
             return waiting
@@ -159,7 +159,7 @@ class TutorialNarrator(ScriptNarrator):
         guided = self._guided if action in MOVING_ACTIONS else None
         if guided is None or action in self._list_accepted(guided):
             return ""
-        return _ask_for_move(guided)
+        return _ask_for_key(guided)
 
     def refuse_commands(self, commands: Sequence[c.Command]) -> str:
         guided = self._guided
@@ -167,7 +167,7 @@ class TutorialNarrator(ScriptNarrator):
             return ""
         action = _find_exercised_action(commands[0])
         if len(commands) > 1 or action not in self._list_accepted(guided):
-            return _ask_for_move(guided)
+            return _ask_for_key(guided)
         if action == "run" or self._try(commands[0]) in (None, self._try(parse(guided.do))):
             return ""  # a command that fails has a better error of its own
         return _ask_for_command(guided, is_selected=self.required_message is not None)
@@ -297,13 +297,13 @@ class TutorialNarrator(ScriptNarrator):
         return [done, _key_prompt("menu", "choose a lesson from the menu")]
 
 
-def _ask_for_move(exercise: Exercise) -> str:
+def _ask_for_key(exercise: Exercise) -> str:
     action = exercise.action
     return f"not yet: press {key_of(action)} to {INSTRUCTIONS[action]}"
 
 
 def _ask_for_command(exercise: Exercise, is_selected: bool) -> str:
-    """Say how to correct a move of the right kind."""
+    """Say how to correct a command of the right kind."""
     key = key_of(exercise.action)
     if is_selected:
         return f"this exercise needs another message, which is now selected: press {key}"

@@ -54,7 +54,7 @@ class DrawnTrack(Track):
 
     @cached_property
     def steps(self) -> list[RunStep]:
-        steps = record_run(self.start, self.moves)
+        steps = record_run(self.start, self.taken)
         for message in (message for step in steps for message in step.sent):
             message.late = (message.n, message.envelope) in self.late
         return steps
@@ -69,7 +69,7 @@ class DrawnTrack(Track):
 
     def list_steps(self, after: int, last: int) -> list[RunStep]:
         """Return the steps whose numbers are greater than `after`, up to `last`."""
-        # `steps[0]` stands for the start, while `moves[0]` is the step after it.
+        # `steps[0]` stands for the start, while `taken[0]` is the step after it.
         first_index = max(after - self.start.step, 0) + 1
         return self.steps[first_index : last - self.start.step + 1]
 
@@ -161,16 +161,16 @@ class Recorder:
         snapshot.
         """
         earlier = self._track
-        known_moves = len(earlier.moves)
+        known_steps = len(earlier.taken)
         # A snapshot of an empty step brings the track up to date with the session.
         track = self.take(ScenarioStep(), {}).track
         state = self.session.state
-        # The index of the first new move. If the script has gone back, the whole track is new.
-        first = known_moves if track is earlier else 0
+        # The index of the first new step. If the script has gone back, the whole track is new.
+        first = known_steps if track is earlier else 0
         views = [node_view(pid, None, state) for pid in state.world.rules.pids]
         yield from (row.name for view in views for row in view.extra_rows)
-        if moves := track.moves[first:]:
-            steps = record_run(track.get_state(track.start.step + first), moves)
+        if taken := track.taken[first:]:
+            steps = record_run(track.get_state(track.start.step + first), taken)
             views += (event.view for step in steps for event in step.events.values())
         yield from (row.name for view in views for row in view.rows)
 
@@ -225,11 +225,11 @@ class Recorder:
             old = self._track
             first = max(shared - MAX_SHARED_STEPS, 0)
             # The new track keeps the beats that end in the shared past. The one in which the paths
-            # part is cut short there. `take` then fills in the moves again.
+            # part is cut short there. `take` then fills in the steps again.
             kept = [beat for beat in old.beats if first <= beat.last < shared]
             interrupted = next(beat for beat in old.beats if beat.last >= shared)
             beats = [*kept, interrupted._replace(last=shared)]
-            self._track = replace(old, start=history.at(first), moves=[], beats=beats)
+            self._track = replace(old, start=history.at(first), taken=[], beats=beats)
         return shared
 
     def _list_verdicts(

@@ -17,7 +17,7 @@ from playground.text.english import list_words
 from playground.views.event_text import event_text
 from playground.views.hues import Hues
 
-Move = tuple[SessionAction, Transition]
+TakenStep = tuple[SessionAction, Transition]
 
 
 @dataclass
@@ -26,17 +26,17 @@ class Track:
 
     hues      the colours of the proposed values
     expected  the names of the fields that the script checks
-    moves     the action and the result of each step after `start`
+    taken     the action and the result of each step after `start`
     """
 
     start: State
     hues: Hues
     expected: Collection[str]
-    moves: list[Move] = field(default_factory=list)
+    taken: list[TakenStep] = field(default_factory=list)
 
     @property
     def last(self) -> int:
-        return self.start.step + len(self.moves)
+        return self.start.step + len(self.taken)
 
     def extend(self, session: Session, last: int, with_goals: bool = True) -> None:
         """Add the steps of the session's current branch up to `last`.
@@ -47,23 +47,23 @@ class Track:
         history = session.history
         replay = history.walk if with_goals else history.skim
         walk = replay(first, last) if first <= last else ()
-        self.moves += [(history.action(n), result) for n, result in walk]
+        self.taken += [(history.action(n), result) for n, result in walk]
 
     def get_state(self, step: int) -> State:
         index = step - self.start.step - 1
-        return self.moves[index][1].state if index >= 0 else self.start
+        return self.taken[index][1].state if index >= 0 else self.start
 
     def make_record(self, step: int) -> StepRecord:
-        return make_step_record(self.get_state(step - 1), *self.moves[step - self.start.step - 1])
+        return make_step_record(self.get_state(step - 1), *self.taken[step - self.start.step - 1])
 
-    def list_moves(self, after: int, last: int) -> list[Move]:
-        """Return the moves whose steps are later than `after`, up to `last`."""
-        return self.moves[max(after - self.start.step, 0) : max(last - self.start.step, 0)]
+    def list_taken(self, after: int, last: int) -> list[TakenStep]:
+        """Return the steps that are later than `after`, up to `last`."""
+        return self.taken[max(after - self.start.step, 0) : max(last - self.start.step, 0)]
 
     def list_outputs(self, after: int, last: int) -> list[tuple[Pid, Event]]:
-        """Return the outputs of those moves, each with its node."""
+        """Return the outputs of those steps, each with its node."""
         by_step: list[list[tuple[Pid, Event]]] = []
-        for action, result in self.list_moves(after, last):
+        for action, result in self.list_taken(after, last):
             if isinstance(action, CrashInStep):  # it repeats the step before, and cuts it short
                 del by_step[-1:]
             by_step.append([*list_outputs(result.step.node_steps)])

@@ -68,7 +68,7 @@ def test_the_diagram_of_a_run_with_faults_has_its_messages_in_causal_order(name)
         run = recorder.take(ScenarioStep(), {})
     track = run.track
     diagram, messages = track.diagram, []
-    for step, (action, result) in zip(diagram.steps, [(None, None), *track.moves], strict=True):
+    for step, (action, result) in zip(diagram.steps, [(None, None), *track.taken], strict=True):
         messages += step.sent
         flying = Counter(m.envelope for m in messages if m.end > step.n)
         assert flying == Counter(flight.envelope for flight in step.state.flights.values())

@@ -37,7 +37,7 @@ from playground.why.analysis import settle_blames
 from playground.why.rows import MARGIN
 
 MAX_TOLD_EVENTS = 8
-"""Of more events in one move, only the result is told. Each takes seconds to hear."""
+"""Of more events from one command, only the result is told. Each takes seconds to hear."""
 
 UNLIMITED_COLUMNS = 1000
 """The room for sentences that the screen shortens to fit."""

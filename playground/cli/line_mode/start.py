@@ -6,7 +6,7 @@ from typing import Any
 
 from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
-from playground.cli.line_mode.moves import Moves
+from playground.cli.line_mode.controls import Controls
 from playground.cli.line_mode.reports import Reporter
 from playground.cli.line_mode.voice import recite, say
 from playground.cli.line_mode.words import Quit, Words
@@ -65,7 +65,7 @@ def _play(name: str | None, resume: bool, until: Until | None, setup: dict[str, 
         opened.journal.disable()
         narrator.origin = None
     reporter = Reporter(opened, narrator)
-    words = Words(opened, reporter, Moves(opened, narrator, reporter, is_typed))
+    words = Words(opened, reporter, Controls(opened, narrator, reporter, is_typed))
     with closing(opened):
         reporter.introduce()
         if is_typed:

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from playground.cli.line_mode.moves import Moves
+from playground.cli.line_mode.controls import Controls
 from playground.cli.line_mode.reports import Reporter
 from playground.cli.line_mode.voice import print_command, recite, say
 from playground.notation.command_help import NOTATION_HELP, SCREEN_HELP
@@ -32,12 +32,14 @@ class Word(NamedTuple):
 
 
 class Words:
-    def __init__(self, opened: OpenSession, reporter: Reporter, moves: Moves) -> None:
+    def __init__(self, opened: OpenSession, reporter: Reporter, controls: Controls) -> None:
         self._opened = opened
-        self._moves = moves
+        self._controls = controls
         self._words = {
-            "next": Word(moves.go_on, "plays the next step or event, as an empty line does", False),
-            "answer": Word(moves.answer, "tells the answer; a number picks a choice"),
+            "next": Word(
+                controls.go_on, "plays the next step or event, as an empty line does", False
+            ),
+            "answer": Word(controls.answer, "tells the answer; a number picks a choice"),
             "messages": Word(reporter.list_messages, 'those in flight; "messages m3" previews m3'),
             "state": Word(reporter.tell_state, 'of each node; "state p1" tells all of p1'),
             "events": Word(reporter.list_events, 'of the last move; "events 5 9" tells 5 to 9'),
@@ -46,12 +48,14 @@ class Words:
             "goal": Word(reporter.tell_goal, "a challenge's goal, and all verdicts", False),
             "rules": Word(reporter.tell_rules, "the protocol's rules", False),
             "why": Word(reporter.explain, "explains a failure, or what became of the faults"),
-            "attacks": Word(moves.list_attacks, 'ready-made forgeries; "attacks m3": edits of m3'),
-            "attack": Word(moves.attack, '"attack 1" sends the first of them'),
-            "until": Word(moves.run_until, '"until p1 decided" runs until that holds'),
-            "back": Word(moves.go_back, "returns to the script, or restarts a challenge", False),
-            "impossible": Word(moves.claim, "claims that no run reaches the goal", False),
-            "save": Word(moves.save, 'saves the run or solution, as in "save mine.toml"'),
+            "attacks": Word(
+                controls.list_attacks, 'ready-made forgeries; "attacks m3": edits of m3'
+            ),
+            "attack": Word(controls.attack, '"attack 1" sends the first of them'),
+            "until": Word(controls.run_until, '"until p1 decided" runs until that holds'),
+            "back": Word(controls.go_back, "returns to the script, or restarts a challenge", False),
+            "impossible": Word(controls.claim, "claims that no run reaches the goal", False),
+            "save": Word(controls.save, 'saves the run or solution, as in "save mine.toml"'),
             "help": Word(self._help, '"help forge" explains that command, with examples'),
             "quit": Word(self._quit, "ends the line mode", False),
         }
@@ -66,7 +70,7 @@ class Words:
         word = self._words.get(name)
         if word is None:
             self._refuse_unknown(name)
-            self._moves.execute([parse(typed)])
+            self._controls.execute([parse(typed)])
         elif word.has_argument:
             word.act("".join(rest))
         elif rest:

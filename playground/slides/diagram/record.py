@@ -51,15 +51,15 @@ from playground.views.event_text import event_text
 from playground.views.grouping import group_by
 from playground.views.node_view import NodeView, node_view
 from playground.views.partitions import node_list
-from playground.views.track import Move
+from playground.views.track import TakenStep
 
 MID_STEP_CRASH = "crash in mid-event"
 
 
-def record_run(start: State, moves: Iterable[Move]) -> list[RunStep]:
+def record_run(start: State, taken: Iterable[TakenStep]) -> list[RunStep]:
     """Return the start, which sends the messages that are in flight in it, and then each step."""
     recorder = _Recorder(start)
-    return [recorder.step, *(recorder.add(*move) for move in moves)]
+    return [recorder.step, *(recorder.add(*each) for each in taken)]
 
 
 class _Recorder:

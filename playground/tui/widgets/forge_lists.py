@@ -228,9 +228,9 @@ class DraftRows(CursorLines):
         self.sync()
 
     def on_blur(self) -> None:
-        self.handle_move()
+        self.handle_highlight()
 
-    def handle_move(self) -> None:
+    def handle_highlight(self) -> None:
         """Finish typing. Text that is not valid is discarded."""
         if self.parts:
             self._show_draft(self.draft)
@@ -241,7 +241,7 @@ class DraftRows(CursorLines):
 
     def action_turn(self, by: int) -> None:
         """Change the highlighted value to the next (1) or the previous (-1) one, or add an item."""
-        self.handle_move()
+        self.handle_highlight()
         if self.row.tree is None:
             self._edit(self._forger.grow(self.draft, self.row))
         else:
@@ -249,7 +249,7 @@ class DraftRows(CursorLines):
 
     def action_remove(self) -> None:
         """Remove the list item to which the highlighted row belongs."""
-        self.handle_move()
+        self.handle_highlight()
         if item := self.row.item:
             self.place(next((at for at, r in enumerate(self.parts) if r.item == item), 0))
             self._edit(self._forger.change(self.draft, item))  # without a new value, it goes

@@ -186,7 +186,7 @@ class Lines(InstantScrollView):
         left = FRAME_COLUMNS // 2 if self.framed else 0
         return left, self._above
 
-    def handle_move(self) -> None:
+    def handle_highlight(self) -> None:
         self._known.clear()  # a line may say that it is highlighted
         self.mark_stale()
 

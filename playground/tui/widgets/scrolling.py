@@ -81,8 +81,8 @@ class InstantScrollView(HookedScrollView, can_focus=True):
         return 0, 0
 
     @abstractmethod
-    def handle_move(self) -> None:
-        """Handle a move of the highlight."""
+    def handle_highlight(self) -> None:
+        """React to a newly highlighted line."""
 
     @abstractmethod
     def handle_scroll(self) -> None:
@@ -102,7 +102,7 @@ class InstantScrollView(HookedScrollView, can_focus=True):
 
     def watch_cursor(self, old: int, new: int) -> None:
         self.reveal(new)
-        self.handle_move()
+        self.handle_highlight()
         self.post_message(self.Moved(self))
 
     def reveal(self, index: int) -> None:

@@ -249,9 +249,9 @@ class SpaceTime(CursorLines):
         self._mark_causality()
         super().sync()
 
-    def handle_move(self) -> None:
+    def handle_highlight(self) -> None:
         self._mark_causality()
-        super().handle_move()
+        super().handle_highlight()
 
     def handle_scroll(self) -> None:
         self._mark_causality()

@@ -28,7 +28,7 @@ class Motion:
 
     def __init__(self, old: StageDrawing, new: StageDrawing, *records: StepRecord) -> None:
         self._new = new
-        self._leaving = [move for record in records if (move := _find_leaving(old, new, record))]
+        self._leaving = [path for record in records if (path := _find_leaving(old, new, record))]
         """The chips that are delivered or lost, each with where it goes."""
         self._covers = _cover_history(new, first=records[0].number if records else 0)
         """Bare lifelines that hide the wave's rows of the history until its chips arrive."""

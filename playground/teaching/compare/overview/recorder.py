@@ -160,9 +160,9 @@ def _follow_lane(
         shared = 0
     start = earlier.run.state if earlier else track.start
     if shared < track.start.step or last - shared > MAX_NEW_STEPS:
-        track = replace(track, start=session.history.at(max(last - MAX_NEW_STEPS, 0)), moves=[])
+        track = replace(track, start=session.history.at(max(last - MAX_NEW_STEPS, 0)), taken=[])
     else:
-        track = replace(track, moves=track.list_moves(0, shared))
+        track = replace(track, taken=track.list_taken(0, shared))
     track.extend(session, last, with_goals=False)
     run = LaneSnapshot(lane.heading, track, start, start, track.get_state(last))
     if step.ask and (answered := track.find_answer(step.ask, max(shared, track.start.step) + 1)):

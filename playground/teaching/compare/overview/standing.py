@@ -74,7 +74,7 @@ class LaneRun:
 
     @cached_property
     def worlds(self) -> list[World]:
-        return [self.track.start.world, *(result.state.world for _, result in self.track.moves)]
+        return [self.track.start.world, *(result.state.world for _, result in self.track.taken)]
 
     @cached_property
     def store(self) -> Store | None:
@@ -201,7 +201,7 @@ class LaneStanding(NamedTuple):
         state = self.run.state
         for request in state.requests:
             if request.pending and not request.crashed:
-                actions = (each for each, _ in self.run.track.list_moves(request.step, state.step))
+                actions = (each for each, _ in self.run.track.list_taken(request.step, state.step))
                 if any(isinstance(each, Fire) and each.pid == request.pid for each in actions):
                     return True
         return False

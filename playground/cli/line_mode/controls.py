@@ -28,7 +28,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import line
 
 
-class Moves:
+class Controls:
     """`may_ask` says that a person types the lines, and can answer a question on a file."""
 
     def __init__(
@@ -43,7 +43,7 @@ class Moves:
         self._saved: dict[Path, str] = {}  # what this session wrote to each file
 
     def execute(self, commands: Iterable[c.Command]) -> None:
-        """Execute commands as one move, and tell what has happened."""
+        """Execute commands together, and tell what has happened."""
         first = self._session.state.step
         for command in commands:
             next_key = self._session.state.keys  # which a message that it forges will get
