@@ -1,1 +1,1 @@
-"""Views of a session as rows, lanes, previews and diagrams, independent of any terminal library."""
+"""Views of a session as rows, previews and diagrams, independent of any terminal library."""

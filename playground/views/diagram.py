@@ -1,11 +1,11 @@
-"""The space-time diagram as text: one lane per node, one row per step, with time going down.
+"""The space-time diagram as text: one lifeline per node, one row per step, with time going down.
 
-A message's arrow is drawn on the row of its delivery. The row of the sending step lists it.
-The symbols on the lanes are those of the stage's history (see `stage.history`). But here no steps
+A message's arrow is drawn on the row of its delivery. The row of the sending step lists it. The
+symbols on the lifelines are those of the stage's history (see `stage.history`). But here no steps
 are folded, and each has exactly one line, so its outputs and its whole message are in a note.
 
 A `moment` is a step with its context, such as the nodes that were down, and its `event` is the
-step's record. A row has the step's number, the *picture* on the lanes, and a *note* in words.
+step's record. A row has the step's number, its picture on the lifelines, and a note in words.
 """
 
 from collections.abc import Iterable, Iterator
@@ -16,9 +16,9 @@ from playground.session.verbs import INJECTING_VERBS, PARTITION_VERBS, StepVerb,
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, dim, line, line_width, width
 from playground.text.verdict import note_given_up
+from playground.views.diagram_grid import MIN_NOTE_COLUMNS, DiagramGrid
 from playground.views.event_text import event_text, is_refusal
 from playground.views.grouping import list_nodes_by_fact
-from playground.views.lanes import MIN_NOTE_COLUMNS, Lanes
 from playground.views.message_labels import MIN_NAME_COLUMNS, Labels, Payload
 from playground.views.stage.history import RowPainter
 from playground.views.stage.line_buffer import FreeSpace, choose_space
@@ -52,7 +52,7 @@ MIN_CUT_NOTE_COLUMNS = MIN_NOTE_COLUMNS // 2
 
 
 def diagram_line(
-    lanes: Lanes,
+    grid: DiagramGrid,
     moment: DiagramStep,
     now: int,
     order: Order = "none",
@@ -61,22 +61,22 @@ def diagram_line(
     mark: Cell | None = None,
     labels: Labels | None = None,
 ) -> Line:
-    """Return the row of one step, truncated to `columns` unless that would hide its lanes.
+    """Return the row of one step, truncated to `columns` unless that would hide its lifelines.
 
     `now` is the session's current step, and `order` is this step's causal order relative to the
     selected one. `clock` is shown if given, unless no process took part in the step. `mark` is the
     step's part in the explanation of a failure. `labels` are those of the rows in view.
 
     A row that is too long loses NOW_MARKER first, then the sent messages in its note, and then the
-    end of its text. Without `lanes.ids`, a row with too little room for a note keeps only its
-    picture and warnings, and is clipped even if that cuts the lanes.
+    end of its text. Without `grid.ids`, a row with too little room for a note keeps only its
+    picture and warnings, and is clipped even if that cuts the lifelines.
     """
     record = moment.record
     is_now = record.number == now
     is_dimmed = record.number > now or order == "concurrent"
-    drawn = _draw_step(lanes, moment, is_now, labels)
+    drawn = _draw_step(grid, moment, is_now, labels)
     picture = line(
-        _draw_number(record.number, lanes.digits, is_now, mark),
+        _draw_number(record.number, grid.digits, is_now, mark),
         ORDER_SYMBOLS[order],
         _draw_gutter(moment),
         *(dim(drawn) if is_dimmed else drawn),
@@ -85,13 +85,13 @@ def diagram_line(
     lateness = f"late, sent at event {moment.cause} · " if moment.late else ""
     head = line(*picture, " ", (_format_clock(clock), "code"), *warnings, (lateness, "warn"))
     room = columns - line_width(head)
-    if not lanes.ids and room < MIN_CUT_NOTE_COLUMNS:
+    if not grid.ids and room < MIN_CUT_NOTE_COLUMNS:
         return clip_line(line(*picture, " ", *warnings) if warnings else picture, columns)
     note_tag = "refusal" if record.event is not None and is_refusal(record.event) else ""
-    whole = line(*head, (_write_note(record, lanes, room), "dim" if is_dimmed else note_tag))
+    whole = line(*head, (_write_note(record, grid, room), "dim" if is_dimmed else note_tag))
     if is_now and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER
-    if line_width(picture) + 1 >= columns:  # an ellipsis would cover the lanes
+    if line_width(picture) + 1 >= columns:  # an ellipsis would cover the lifelines
         return whole
     return elide_line(whole, columns)
 
@@ -122,11 +122,11 @@ def _list_warnings(record: StepRecord, mark: Cell | None) -> list[Cell]:
     return cells
 
 
-def _draw_step(lanes: Lanes, moment: DiagramStep, is_now: bool, labels: Labels | None) -> Line:
+def _draw_step(grid: DiagramGrid, moment: DiagramStep, is_now: bool, labels: Labels | None) -> Line:
     labels = labels or Labels(list_payloads([moment]))
     label = labels[moment.payload] if moment.payload else None
     row = HistoryRow(make_row_content(moment), is_now, violates=False, mark=None)
-    lifelines = lanes.place_lifelines(lanes.end + 1 if lanes.tight else lanes.columns)
+    lifelines = grid.place_lifelines(grid.end + 1 if grid.tight else grid.columns)
     [cells] = _OneLinePainter(row, lifelines, label).draw()
     # Faint lifelines would be darker than those of the dimmed rows.
     return tuple((text, "dim" if tag == "faint" else tag) for text, tag in cells)
@@ -159,25 +159,25 @@ def _draw_gutter(moment: DiagramStep) -> Cell:
     return ("╚", "warn") if verb is StepVerb.HEAL else (" ", "")
 
 
-def _write_note(record: StepRecord, lanes: Lanes, columns: int) -> str:
-    """Return the note beside a step's row, including any text that does not fit on the lanes.
+def _write_note(record: StepRecord, grid: DiagramGrid, columns: int) -> str:
+    """Return the note beside a step's row, including any text that does not fit on the lifelines.
 
     The sent messages come last, and are left out if the note would exceed `columns`.
     """
-    prefix = f"{record.id} " if record.src and record.id and lanes.ids else ""
+    prefix = f"{record.id} " if record.src and record.id and grid.ids else ""
     event = record.event
     message = event_text(event) if event is not None and record.src is not None else ""
     # A failed handler matters more than its message, so a narrow row must still show it.
     details = [record.note, message] if record.discarded else [message, record.note]
-    parts = [*filter(None, [_name_action(record, lanes), *details]), *_describe_outputs(record)]
+    parts = [*filter(None, [_name_action(record, grid), *details]), *_describe_outputs(record)]
     if record.sent and record.verb not in INJECTING_VERBS:
-        sends = _describe_sends(record, lanes.ids)
+        sends = _describe_sends(record, grid.ids)
         if not parts or width(prefix + " · ".join([*parts, sends])) <= columns:
             parts.append(sends)
     return prefix + " · ".join(parts)
 
 
-def _name_action(record: StepRecord, lanes: Lanes) -> str:
+def _name_action(record: StepRecord, grid: DiagramGrid) -> str:
     """Return the command or the verb of a step, or "" if the rest of its row shows it."""
     verb = record.verb
     if verb in (StepVerb.DELIVER, StepVerb.DROP):
@@ -185,15 +185,15 @@ def _name_action(record: StepRecord, lanes: Lanes) -> str:
     if verb is StepVerb.FORGE:  # a broken assumption already says that it is forged
         return "" if record.outside else inflect(verb).label
     is_local = verb in (StepVerb.ASK, StepVerb.FIRE, StepVerb.CHOOSE)
-    if is_local and record.event is not None and lanes.can_fit(event_text(record.event)):
+    if is_local and record.event is not None and grid.can_fit(event_text(record.event)):
         return ""
-    return verb if record.id and not lanes.ids else record.rounded_command  # which names the id
+    return verb if record.id and not grid.ids else record.rounded_command  # which names the id
 
 
 def _describe_outputs(record: StepRecord) -> Iterator[str]:
     outputs = ((pid, event_text(output)) for pid, output in record.outputs)
     for text, pids in list_nodes_by_fact(outputs).items():
-        if pids == [record.pid]:  # the lane identifies the node
+        if pids == [record.pid]:  # the lifeline identifies the node
             yield f"★ {text}"
         else:
             yield f"{','.join(pids)} {'outputs' if len(pids) == 1 else 'output'} {text}"

@@ -20,7 +20,7 @@ from playground.session.verbs import StepVerb, find_verb, inflect
 from playground.text.styled_text import Cell, Line, dim, line, merge_cells
 from playground.values import Record, naturally, replace
 from playground.views.diagram import NOW_MARKER, ORDER_SYMBOLS
-from playground.views.lanes import Lanes
+from playground.views.diagram_grid import DiagramGrid
 from playground.views.stage.line_buffer import LineBuffer
 
 ZOOM_LEVELS = (1, 10, 100, 1_000, 10_000)
@@ -37,7 +37,7 @@ MIN_BAR_COLUMNS = 8
 """The width below which the time bar is a plain line."""
 
 NUMBERED_PITCH = 10
-"""The distance between lanes from which a bar has room for its number."""
+"""The distance between lifelines from which a bar has room for its number."""
 
 UNCOUNTED_VERBS = (StepVerb.HOLD, StepVerb.RELEASE)
 """The steps that change nothing for the protocol."""
@@ -63,7 +63,7 @@ VIOLATION = LandmarkKind("✗", "bad", weight=5)
 
 
 class Landmark(NamedTuple):
-    """A notable step in a long run. `pid` is the node on whose lane it is drawn, if any."""
+    """A notable step in a long run. `pid` is the node on whose lifeline it is drawn, if any."""
 
     step: int
     kind: LandmarkKind
@@ -244,12 +244,14 @@ BAR_BLOCKS = " ▏▎▍▌▋▊▉█"
 """A column that is filled by 0 to 8 eighths."""
 
 
-def overview_line(lanes: Lanes, span: StepSpan, size: int, now: int, chosen: bool = False) -> Line:
+def overview_line(
+    grid: DiagramGrid, span: StepSpan, size: int, now: int, chosen: bool = False
+) -> Line:
     """Return the row for a span of at most `size` steps."""
     is_now = span.first <= now <= span.last
     is_future = span.first > now
-    number = f"{span.first:>{lanes.digits}}"
-    drawn = _draw_lanes(lanes, span, size)
+    number = f"{span.first:>{grid.digits}}"
+    drawn = _draw_lifelines(grid, span, size)
     named: list[Cell] = []
     for mark in sorted(span.marks, key=lambda mark: -mark.kind.weight)[:MAX_LISTED_LANDMARKS]:
         named += [(f"{mark.kind.sign} {mark.what}", mark.kind.tag), (" · ", "dim")]
@@ -276,28 +278,28 @@ def _draw_gutter(span: StepSpan) -> str:
     return "║" if is_cut else " "
 
 
-def _draw_lanes(lanes: Lanes, span: StepSpan, size: int) -> Line:
+def _draw_lifelines(grid: DiagramGrid, span: StepSpan, size: int) -> Line:
     """Draw each lifeline with its landmarks, and a bar for the steps that its node took.
 
     A bar is full at twice a node's even share, so that a busy leader stands out: in a row of 100
-    steps with 5 nodes, at 40 steps. It ends before its number and the next lane.
+    steps with 5 nodes, at 40 steps. It ends before its number and the next lifeline.
     """
-    buffer = LineBuffer(lanes.x(lanes.pids[-1]) + lanes.pitch - 1)
-    even_share = size / max(len(lanes.pids), 1)
+    buffer = LineBuffer(grid.x(grid.pids[-1]) + grid.pitch - 1)
+    even_share = size / max(len(grid.pids), 1)
     full = min(2 * even_share, size)
-    for pid, steps in zip(lanes.pids, span.ran, strict=True):
-        buffer.write(lanes.x(pid), line(("┊" if pid in span.down else "│", "dim")))
+    for pid, steps in zip(grid.pids, span.ran, strict=True):
+        buffer.write(grid.x(pid), line(("┊" if pid in span.down else "│", "dim")))
         if not steps:
             continue
-        number = "" if lanes.pitch < NUMBERED_PITCH else f" {steps}"
-        room = 8 * (lanes.pitch - 2 - len(number))  # in eighths of a column
+        number = "" if grid.pitch < NUMBERED_PITCH else f" {steps}"
+        room = 8 * (grid.pitch - 2 - len(number))  # in eighths of a column
         length = round(steps * room / full)
         eighths = max(min(length, room), 1)  # even one step shows
         bar = BAR_BLOCKS[8] * (eighths // 8) + BAR_BLOCKS[eighths % 8].strip()
-        buffer.write(lanes.x(pid) + 1, line((bar, "arrow"), number))
+        buffer.write(grid.x(pid) + 1, line((bar, "arrow"), number))
     for mark in span.marks:
-        if mark.pid in lanes.pids:
-            buffer.write(lanes.x(mark.pid), line((mark.kind.sign, mark.kind.tag)))
+        if mark.pid in grid.pids:
+            buffer.write(grid.x(mark.pid), line((mark.kind.sign, mark.kind.tag)))
     return buffer.finish()
 
 

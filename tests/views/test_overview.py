@@ -6,7 +6,7 @@ import pytest
 
 from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
-from playground.views.lanes import Lanes
+from playground.views.diagram_grid import DiagramGrid
 from playground.views.overview import ZOOM_LEVELS, RunOverview, overview_line, step_at, time_bar
 from playground.views.step_log import StepLog
 from tests.helpers import played
@@ -90,9 +90,9 @@ def test_a_row_of_any_size_has_the_width_of_its_lanes(
     session: Session, size: int, columns: int
 ) -> None:
     overview = RunOverview(session)
-    lanes = Lanes.fit(session.world.rules.pids, columns, len(overview))
-    line = overview_line(lanes, overview.span(1, min(size, len(overview))), size, 0)
-    assert plain_text(line)[lanes.left + lanes.x("p2")] in "│┊!█▏▎▍▌▋▊▉"
+    grid = DiagramGrid.fit(session.world.rules.pids, columns, len(overview))
+    line = overview_line(grid, overview.span(1, min(size, len(overview))), size, 0)
+    assert plain_text(line)[grid.left + grid.x("p2")] in "│┊!█▏▎▍▌▋▊▉"
     assert "delivered" in plain_text(line)
 
 

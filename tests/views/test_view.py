@@ -16,7 +16,7 @@ from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms
 from playground.tui.forms.suggest import completions, possible_commands
 from playground.views.diagram import diagram_line
-from playground.views.lanes import Lanes
+from playground.views.diagram_grid import DiagramGrid
 from playground.views.node_view import crash_step, node_view
 from playground.views.preview import preview, preview_lines
 from playground.views.property_rows import property_rows
@@ -233,8 +233,8 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
     session = paxos(
         "ask p1 Propose value=A", "deliver m1", "drop m2", "crash a2", "cut {p1,a1} | {p2,a2,a3}"
     )
-    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    drawn = [plain_text(diagram_line(lanes, step_log[n], 5)) for n in range(1, 6)]
+    step_log, grid = StepLog(session), DiagramGrid.fit(session.world.rules.pids, 120)
+    drawn = [plain_text(diagram_line(grid, step_log[n], 5)) for n in range(1, 6)]
     assert drawn[0].split() == ["1", "●", "Propose", "A", *"││││", "sends", "m1", "m2", "m3"]
     assert "p1─ Prepare (1,p1) ─────────▶●" in drawn[1] and drawn[1].endswith("sends m4")
     assert "p1─ Prepare (1,p1) (lost) ─────────────────× " in drawn[2]
@@ -244,8 +244,8 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
 
 def test_a_cut_in_one_direction_names_its_link_on_the_rule() -> None:
     session = paxos("cut a2>p2", "cut p1>a1", "heal p1>a1")
-    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    rows = [plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3)]
+    step_log, grid = StepLog(session), DiagramGrid.fit(session.world.rules.pids, 120)
+    rows = [plain_text(diagram_line(grid, step_log[n], 0)) for n in (1, 2, 3)]
     assert "══ cut a2>p2 " in rows[0]
     assert "══ cut p1>a1 " in rows[1]
     assert "── heal p1>a1 " in rows[2]
@@ -253,23 +253,23 @@ def test_a_cut_in_one_direction_names_its_link_on_the_rule() -> None:
 
 def test_the_lane_of_a_node_that_is_down_is_broken() -> None:
     session = paxos("crash a1", "ask p1 Propose value=A")
-    lanes = Lanes.fit(session.world.rules.pids, 120)
-    assert "┊" in plain_text(diagram_line(lanes, StepLog(session)[2], 2))
+    grid = DiagramGrid.fit(session.world.rules.pids, 120)
+    assert "┊" in plain_text(diagram_line(grid, StepLog(session)[2], 2))
 
 
 def test_message_actions_keep_the_lane_of_a_crashed_node_dashed() -> None:
     session = paxos("ask p1 Propose value=A", "crash p1", "crash a3", "hold m1", "drop m1")
-    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    hold, drop = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
+    step_log, grid = StepLog(session), DiagramGrid.fit(session.world.rules.pids, 120)
+    hold, drop = (plain_text(diagram_line(grid, step_log[n], 0)) for n in (4, 5))
     assert "‖ held Prepare (1,p1) to a1" in hold and "m1" in hold
     assert "p1─ Prepare (1,p1) (lost) ───×" in drop
-    assert {row[lanes.left + lanes.x("a3")] for row in (hold, drop)} == {"┊"}
+    assert {row[grid.left + grid.x("a3")] for row in (hold, drop)} == {"┊"}
 
 
 def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     session = paxos("crash a1 after=1", "ask p1 Propose value=A", "deliver m1")
-    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    planned, _, crashed = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
+    step_log, grid = StepLog(session), DiagramGrid.fit(session.world.rules.pids, 120)
+    planned, _, crashed = (plain_text(diagram_line(grid, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ will crash" in planned and "✖" not in planned
     assert summarize_step(step_log[1].record) == "a1 will crash during its next event"
     assert "Prepare (1,p1) ─────────▶✖" in crashed
@@ -294,7 +294,7 @@ def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:
 def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m3", "crash a3")
     step_log, pids = StepLog(session), session.world.rules.pids
-    wide, narrow = (Lanes.fit(pids, columns) for columns in (120, 80))
+    wide, narrow = (DiagramGrid.fit(pids, columns) for columns in (120, 80))
     for n, ends in ((1, "│  ask p1 "), (2, "▶●  m3 Prepare "), (3, "crashed ✖  crash a3")):
         assert ends in plain_text(diagram_line(narrow, step_log[n], 0))
     rows = [plain_text(diagram_line(wide, step_log[n], 0)) for n in (1, 2, 3)]
@@ -304,8 +304,8 @@ def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
 
 def test_text_too_long_for_its_lane_appears_in_full_in_the_note() -> None:
     session = paxos("ask p1 Propose value=something_long", "ask p2 Propose value=B")
-    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    long, short = (plain_text(diagram_line(lanes, step_log[n], 0, columns=119)) for n in (1, 2))
+    step_log, grid = StepLog(session), DiagramGrid.fit(session.world.rules.pids, 120)
+    long, short = (plain_text(diagram_line(grid, step_log[n], 0, columns=119)) for n in (1, 2))
     assert "● Propose something_long " in long and " ask p1 Propose value=somethin" in long
     assert long.endswith("value=something_long") and short.endswith("sends m4 m5 m6")
     assert "● Propose B   │" in short and "ask p2" not in short
@@ -313,23 +313,23 @@ def test_text_too_long_for_its_lane_appears_in_full_in_the_note() -> None:
 
 def test_a_mark_without_room_for_its_message_still_says_what_happened() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1", "hold m4", "release m4")
-    lanes = Lanes.fit(session.world.rules.pids, 40, ids=False)
-    row = plain_text(diagram_line(lanes, StepLog(session)[4], 0, columns=40))
+    grid = DiagramGrid.fit(session.world.rules.pids, 40, ids=False)
+    row = plain_text(diagram_line(grid, StepLog(session)[4], 0, columns=40))
     assert row.split() == ["4", "│", "│", "‖", "released", "│"]
 
 
 def test_long_names_are_centred_on_their_lifelines_and_fit_the_diagram() -> None:
-    lanes = Lanes.fit(["coordinator", "db", "cache", "queue", "participant"], 76, ids=False)
-    head = plain_text(lanes.head())
-    assert len(head) == lanes.left + lanes.end <= 76
-    for pid in lanes.pids:
-        assert head.index(pid) + len(pid) // 2 == lanes.left + lanes.x(pid)
+    grid = DiagramGrid.fit(["coordinator", "db", "cache", "queue", "participant"], 76, ids=False)
+    head = plain_text(grid.head())
+    assert len(head) == grid.left + grid.end <= 76
+    for pid in grid.pids:
+        assert head.index(pid) + len(pid) // 2 == grid.left + grid.x(pid)
 
 
 def test_the_now_marker_is_dropped_before_a_steps_note() -> None:
     session = paxos("ask p1 Propose value=A")
-    lanes, step = Lanes.fit(session.world.rules.pids, 80), StepLog(session)[1]
-    roomy, tight = (plain_text(diagram_line(lanes, step, 1, columns=n)) for n in (80, 72))
+    grid, step = DiagramGrid.fit(session.world.rules.pids, 80), StepLog(session)[1]
+    roomy, tight = (plain_text(diagram_line(grid, step, 1, columns=n)) for n in (80, 72))
     assert roomy.endswith("value=A  ◀ now")
     assert tight.startswith("▸") and tight.endswith("value=A")
 

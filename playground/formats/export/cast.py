@@ -13,7 +13,7 @@ from playground.text.blocks import BULLET
 from playground.text.markdown import parse_paragraphs, style_prose
 from playground.text.styled_text import Line, clip_line, line, make_visible, plain_text, wrap
 from playground.views.diagram import diagram_line
-from playground.views.lanes import Lanes
+from playground.views.diagram_grid import DiagramGrid
 from playground.views.step_log import StepLog
 
 COLUMNS, ROWS = 120, 40
@@ -46,14 +46,14 @@ def _timed_rows(playback: Playback, until: Until | None) -> Iterator[tuple[float
     # Read as they are played: a later step of the script may undo them.
     script = [(played, [log[n] for n in played.taken]) for played in playback.play(until)]
     last = max((played.taken.stop - 1 for played, _ in script), default=0)
-    lanes = Lanes.fit(session.world.rules.pids, COLUMNS, last)
+    grid = DiagramGrid.fit(session.world.rules.pids, COLUMNS, last)
     for played, steps in script:
         for paragraph in parse_paragraphs(played.step.say):
             yield from _paragraph_rows(paragraph)
         if played.taken:
-            yield 0, lanes.head()
+            yield 0, grid.head()
         for step in steps:
-            yield STEP_SECONDS, clip_line(diagram_line(lanes, step, 0), COLUMNS)
+            yield STEP_SECONDS, clip_line(diagram_line(grid, step, 0), COLUMNS)
         for paragraph in _question_lines(played.step.ask):
             yield from _paragraph_rows(paragraph)
         yield 0, line("")

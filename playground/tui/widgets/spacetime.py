@@ -1,8 +1,8 @@
-"""The space-time diagram: a lane per node, a row per step.
+"""The space-time diagram: a lifeline per node, a row per step.
 
-A *lane* is a node's column. Zoomed out, a row sums up `size_of_row` steps. The cursor is on a row,
-so `_exact` remembers which of that row's steps is selected. The *present* is the step that the
-screen shows; the rows after it have been undone. Only the visible rows are ever drawn.
+Zoomed out, a row sums up `size_of_row` steps. The cursor is on a row, so `_exact` remembers which
+of that row's steps is selected. The rows after the step that the screen shows have been undone.
+Only the visible rows are ever drawn.
 """
 
 from collections.abc import Callable
@@ -19,7 +19,7 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, width
 from playground.tui.widgets.lines import CursorLines
 from playground.views.diagram import diagram_line, list_payloads
-from playground.views.lanes import Lanes
+from playground.views.diagram_grid import DiagramGrid
 from playground.views.message_labels import Labels
 from playground.views.overview import (
     ZOOM_LEVELS,
@@ -93,8 +93,8 @@ class SpaceTime(CursorLines):
         self._until: int | None = None  # the last step to show, if not all
         self._pointing = False  # whether a step is marked without the focus
         self._sliding = False  # whether the mouse is dragging along the bar
-        self._fitted = (0, 0, False, 0)  # the key for which `lanes` has fitted `_lanes`
-        self._lanes = Lanes.fit(session.history.pids, 80)  # replaced on first use
+        self._fitted = (0, 0, False, 0)  # the key for which `grid` has fitted `_grid`
+        self._grid = DiagramGrid.fit(session.history.pids, 80)  # replaced on first use
         self._cache: dict[int, _DrawnRow] = {}
 
     @property
@@ -103,20 +103,20 @@ class SpaceTime(CursorLines):
 
     @property
     def annotated(self) -> bool:
-        """Whether the notes beside the lanes matter: they hold vector clocks, or sum up steps."""
+        """Whether the notes beside the lifelines matter: they hold vector clocks, or sum up steps."""
         return self.clocks or self.size_of_row > 1
 
     @property
-    def lanes(self) -> Lanes:
+    def grid(self) -> DiagramGrid:
         columns = self.columns
         last = len(self.step_log)
         ids = self.ids or self.annotated
         pids = self._session.history.pids
-        key = columns, len(str(last)), ids, len(pids)  # all that the lanes depend on
+        key = columns, len(str(last)), ids, len(pids)  # all that the grid depends on
         if self._fitted != key:
             self._fitted = key
-            self._lanes = Lanes.fit(pids, columns, last, ids)
-        return self._lanes
+            self._grid = DiagramGrid.fit(pids, columns, last, ids)
+        return self._grid
 
     @property
     def step(self) -> int:
@@ -182,7 +182,7 @@ class SpaceTime(CursorLines):
             before = self.step_log.state(self.step - 1)
             return f"event {self.step}", past_lines(record, before, columns)
         span = self._span(self.cursor)
-        return f"events {span.first} to {span.last}", span_lines(span, self.lanes.pids)
+        return f"events {span.first} to {span.last}", span_lines(span, self.grid.pids)
 
     def _span(self, index: int) -> StepSpan:
         first = index * self.size_of_row + 1
@@ -190,10 +190,10 @@ class SpaceTime(CursorLines):
 
     def head(self) -> Line:
         """Return the nodes' names. Zoomed out, the scale stands above the step numbers."""
-        head = clip_line(self.lanes.head(), self.columns + self.scroll_offset.x)
+        head = clip_line(self.grid.head(), self.columns + self.scroll_offset.x)
         if self.size_of_row == 1:
             return head
-        scale = f"×{self.size_of_row}".rjust(self.lanes.digits + 1).ljust(self.lanes.left)
+        scale = f"×{self.size_of_row}".rjust(self.grid.digits + 1).ljust(self.grid.left)
         return line((scale, "now"), *head[1:])
 
     def count(self) -> int:
@@ -205,7 +205,7 @@ class SpaceTime(CursorLines):
         now = self._present
         if self.size_of_row > 1:
             chosen = self.is_highlighted(index)
-            row = overview_line(self.lanes, self._span(index), self.size_of_row, now, chosen)
+            row = overview_line(self.grid, self._span(index), self.size_of_row, now, chosen)
             return elide_line(row, self.measure())
         step = index + 1
         clock = self.step_log.clock(step) if self.clocks else None
@@ -216,10 +216,10 @@ class SpaceTime(CursorLines):
         labels = self._find_labels()
         label = labels[moment.payload] if moment.payload else None
         side = step < now, step > now  # all that the row needs to know about the present
-        settings = self.lanes, self.measure(), side, order, clock, room, mark, label
+        settings = self.grid, self.measure(), side, order, clock, room, mark, label
         known = self._cache.get(step)
         if known is None or known.moment is not moment or known.settings != settings:
-            row = diagram_line(self.lanes, moment, now, order, clock, room, mark, labels)
+            row = diagram_line(self.grid, moment, now, order, clock, room, mark, labels)
             row = elide_line(row, self.measure())
             if len(self._cache) >= MAX_CACHED_ROWS:
                 self._cache.clear()
@@ -286,7 +286,7 @@ class SpaceTime(CursorLines):
     @property
     def still(self) -> int:
         """The width of the step numbers, which do not scroll horizontally."""
-        return self.lanes.left
+        return self.grid.left
 
     @property
     def below(self) -> int:
@@ -296,15 +296,16 @@ class SpaceTime(CursorLines):
         return self.rows // 4
 
     def measure(self) -> int:
-        """Return the width that can be scrolled through, which grows by whole lanes.
+        """Return the width that can be scrolled through, which grows by whole pitches.
 
-        It holds the lanes, and a third of the visible width for the notes. With 90 visible columns
-        and five lanes of 16, 80 + 30 - 90 are missing, which two more lanes cover: 122.
+        It holds the lifelines, and a third of the visible width for the notes. With 90 visible
+        columns and five lifelines 16 apart, 80 + 30 - 90 are missing, which two more pitches cover:
+        122.
         """
-        lanes = self.lanes
+        grid = self.grid
         notes = self.columns // 3
-        missing = lanes.columns + notes - self.columns
-        return self.columns + max(ceil(missing / lanes.pitch), 0) * lanes.pitch
+        missing = grid.columns + notes - self.columns
+        return self.columns + max(ceil(missing / grid.pitch), 0) * grid.pitch
 
     def is_highlighted(self, index: int) -> bool:
         """Show the cursor only while a step is selected; the current step has its own marker."""
@@ -317,8 +318,8 @@ class SpaceTime(CursorLines):
         self.shift(1)
 
     def shift(self, by: int) -> None:
-        """Scroll horizontally by whole lanes."""
-        x = self.scroll_offset.x + by * self.lanes.pitch
+        """Scroll horizontally by whole pitches."""
+        x = self.scroll_offset.x + by * self.grid.pitch
         self.scroll_to(x=max(x, 0), animate=False, immediate=True)
 
     def action_travel(self) -> None:
@@ -348,11 +349,11 @@ class SpaceTime(CursorLines):
         )
 
     def _add_hint(self, edge: Line) -> Line:
-        """Add a hint to the upper edge if some lanes are not visible."""
+        """Add a hint to the upper edge if some lifelines are not visible."""
         *head, (rule, tag) = edge
         hint = " ^→ more lanes "
         corner = "─╮"
-        if self.lanes.left + self.lanes.end <= self.columns + self.scroll_offset.x:
+        if self.grid.left + self.grid.end <= self.columns + self.scroll_offset.x:
             return edge
         kept = len(rule) - len(hint) - len(corner)
         if kept < MIN_RULE_COLUMNS:

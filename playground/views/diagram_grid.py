@@ -1,7 +1,8 @@
-"""The lanes of the space-time diagram: a lifeline for each node, with the room beside it.
+"""The horizontal layout of the space-time diagram: where each lifeline and the notes are.
 
-A row has the step's number, a lane for each node, and a note. The lanes are one *pitch* apart, and
-compete with the note for the width: `Lanes.fit` settles that once, so that all rows line up.
+A row has the step's number, a lifeline for each node, and a note. The lifelines are `pitch` columns
+apart, and compete with the note for the width: `DiagramGrid.fit` settles that once, so that all
+rows line up.
 """
 
 from collections.abc import Sequence
@@ -13,20 +14,21 @@ from playground.values import Record
 from playground.views.stage.lifelines import Lifelines
 
 MIN_DIGITS = 4
-"""The columns that step numbers get from the start, so that the lanes seldom move."""
+"""The columns that step numbers get from the start, so that the lifelines seldom move."""
 
 MARGIN_SIGNS = 3
 """The columns around a step's number: the cursor, the causal order and the partition's gutter."""
 
 MIN_PITCH = 4
 PREFERRED_PITCH = 6
-"""The minimum distance between lanes, and the distance at which a message id fits."""
+"""The minimum distance between lifelines, and the distance at which a message id fits."""
 
 MAX_PITCH_WITH_IDS = 14
 """The widest pitch if the notes name the messages. Beyond it, columns serve the notes better."""
 
-LAST_LANE_COLUMNS = 4
-"""The least that the last lane needs. No arrow runs to its right, so it needs no whole pitch."""
+LAST_LIFELINE_COLUMNS = 4
+"""The least that the last lifeline needs. No arrow runs to its right, so it needs no whole pitch.
+"""
 
 NAMED_PITCH = 17
 """The distance at which a name such as AppendEntries fits on an arrow."""
@@ -39,12 +41,12 @@ PREFERRED_NOTE_COLUMNS = 32
 """The minimum width of the notes, and a width that is enough for most notes."""
 
 
-class Lanes(Record):
-    """The positions of the lanes: `pitch` columns apart, to the right of the step numbers.
+class DiagramGrid(Record):
+    """The positions of the lifelines: `pitch` columns apart, to the right of the step numbers.
 
-    The first lifeline is `indent` columns into its lane, so that a name can be centred on it. If
-    the layout is `tight`, the notes start right after the last node's name, and not after its lane.
-    Arrows carry the labels of messages. With `ids`, the notes also give their ids.
+    The first lifeline is indented, so that a name can be centred on it. If the layout is `tight`,
+    the notes start right after the last node's name, and not a whole pitch later. Arrows carry the
+    labels of messages. With `ids`, the notes also give their ids.
     """
 
     pids: tuple[Pid, ...]
@@ -55,12 +57,12 @@ class Lanes(Record):
     ids: bool
 
     @classmethod
-    def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0, ids: bool = True) -> Lanes:
+    def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0, ids: bool = True) -> DiagramGrid:
         """Choose a readable pitch for a diagram whose last step is `last`.
 
-        With `ids`, the lanes get up to two thirds of the room beside the step numbers, or more if
-        they would be too close. Without, only the arrows name the messages, so the lanes may take
-        the notes' room too. For example, 100 columns give these pitches:
+        With `ids`, the lifelines get up to two thirds of the room beside the step numbers, or more
+        if they would be too close. Without, only the arrows name the messages, so the lifelines may
+        take the notes' room too. For example, 100 columns give these pitches:
 
         nodes  with ids                          without
             3  14, the maximum                   20, all that the notes can spare
@@ -78,8 +80,8 @@ class Lanes(Record):
             pitch = min(pitch, max(beside_least_notes, MIN_PITCH))
         if not ids:
             # Names may take the notes' columns, but values only those that the notes can spare.
-            last_lane = max(min(longest_name, room // count), LAST_LANE_COLUMNS)
-            without_notes = (room - last_lane) // max(count - 1, 1)
+            last_room = max(min(longest_name, room // count), LAST_LIFELINE_COLUMNS)
+            without_notes = (room - last_room) // max(count - 1, 1)
             beside_full_notes = (room - PREFERRED_NOTE_COLUMNS) // count
             for_names = min(without_notes, NAMED_PITCH)
             for_values = min(beside_full_notes, VALUED_PITCH)
@@ -90,7 +92,7 @@ class Lanes(Record):
 
     @property
     def left(self) -> int:
-        """The number of columns before the first lane."""
+        """The number of columns that a step's number and its signs take."""
         return self.digits + MARGIN_SIGNS
 
     def x(self, pid: Pid) -> int:
