@@ -27,8 +27,7 @@ MAX_PITCH_WITH_IDS = 14
 """The widest pitch if the notes name the messages. Beyond it, columns serve the notes better."""
 
 LAST_LIFELINE_COLUMNS = 4
-"""The least that the last lifeline needs. No arrow runs to its right, so it needs no whole pitch.
-"""
+"""The least room of the last lifeline. No arrow runs to its right, so it needs no whole pitch."""
 
 NAMED_PITCH = 17
 """The distance at which a name such as AppendEntries fits on an arrow."""

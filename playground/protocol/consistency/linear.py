@@ -178,7 +178,7 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     exact = Frontier(history, obj, deadline, outlook)
     if not exact.indeterminate:  # no operation has an unknown outcome
         return exact.search()
-    responses = len(exact.stages) + SPARE_RESPONSES  # there is a stage for each response
+    responses = len(exact.responses) + SPARE_RESPONSES
     # Besides the configuration itself, each operation of unknown outcome may be tried in it.
     effort_per_configuration = len(exact.indeterminate) + 1
     with suppress(GaveUp):

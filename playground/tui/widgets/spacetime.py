@@ -103,7 +103,7 @@ class SpaceTime(CursorLines):
 
     @property
     def annotated(self) -> bool:
-        """Whether the notes beside the lifelines matter: they hold vector clocks, or sum up steps."""
+        """Whether the notes matter: they hold vector clocks, or sum up steps."""
         return self.clocks or self.size_of_row > 1
 
     @property

@@ -1,13 +1,13 @@
 """Prepares a history for the linearizability search, which moves from one response to the next.
 
-A *stage* is one response, with the operations that are pending just before it. If a is invoked,
-then b, and then they respond in the same order, the stages are a's with {a, b} and b's with {b}.
+Each response comes with the operations that are pending just before it. If a is invoked, then b,
+and then they respond in the same order, a's response has {a, b} and b's has {b}.
 
 The search keeps sets of pending operations as bit sets. An operation's bit is used again after its
 response, so these sets are only as wide as the number of operations that overlap.
 
-An *indeterminate* operation has an unknown outcome. It never responds, so it would be pending in
-all later stages. Such operations are kept apart instead, in groups and with bits of their own.
+An indeterminate operation, whose outcome is unknown, never responds, so it would be pending at all
+later responses. Such operations are kept apart instead, in groups and with bits of their own.
 """
 
 from bisect import bisect_left, insort
@@ -37,7 +37,7 @@ class PendingOperation(NamedTuple):
     hidden: bool  # its effect is never observed
 
 
-class ResponseStage(NamedTuple):
+class ResponseEvent(NamedTuple):
     """The response of `op`, whose bit is `bit`, and the pending operations in order of response."""
 
     bit: int
@@ -52,11 +52,11 @@ class IndeterminateGroup(NamedTuple):
 
     kind: int
     call: int
-    members: tuple[tuple[int, int, Operation], ...]  # bit, first pending stage, operation
+    members: tuple[tuple[int, int, Operation], ...]  # bit, first response while pending, operation
 
 
-def generate_stages(history: History, steps: StepTable) -> Iterator[ResponseStage]:
-    """Yield one stage per response, in time order. Raises TooLarge if too many overlap."""
+def generate_responses(history: History, steps: StepTable) -> Iterator[ResponseEvent]:
+    """Yield the responses in time order. Raises TooLarge if too many overlap."""
     pending: dict[int, PendingOperation] = {}  # by index in the history
     free_bits: list[int] = []
     pures = _PendingList()
@@ -77,13 +77,13 @@ def generate_stages(history: History, steps: StepTable) -> Iterator[ResponseStag
                 operations.add(entry)
         else:
             entry = pending.pop(index)
-            stage = ResponseStage(entry.bit, entry.op, pures.all(), hidden.all(), changers.all())
+            response = ResponseEvent(entry.bit, entry.op, pures.all(), hidden.all(), changers.all())
             free_bits.append(entry.bit)
             for operations in select_lists(entry):
                 budget -= operations.remove(entry)
             if budget < 0:
                 raise TooLarge(f"up to {len(pending) + 1} operations overlap, which is too many")
-            yield stage
+            yield response
 
 
 def _sort_events(history: History) -> list[tuple[int, int, int]]:
@@ -105,15 +105,15 @@ def _make_pending(op: Operation, bit: int, steps: StepTable) -> PendingOperation
 
 
 def group_indeterminate(
-    operations: History, stages: Sequence[ResponseStage], steps: StepTable
+    operations: History, responses: Sequence[ResponseEvent], steps: StepTable
 ) -> tuple[IndeterminateGroup, ...]:
     """Group identical operations of unknown outcome, and give each operation a bit."""
     groups: dict[tuple[int, int], list[tuple[int, int, Operation]]] = {}
-    responses = [stage.op.responded or 0 for stage in stages]
+    times = [response.op.responded or 0 for response in responses]
     for index, op in enumerate(sorted(operations, key=lambda op: op.invoked)):
-        first_stage = bisect_left(responses, op.invoked)
+        first_response = bisect_left(times, op.invoked)
         members = groups.setdefault(steps.kind(op.call, op.result), [])
-        members.append((1 << index, first_stage, op))
+        members.append((1 << index, first_response, op))
     return tuple(
         IndeterminateGroup(kind, call, tuple(members)) for (kind, call), members in groups.items()
     )
@@ -121,7 +121,7 @@ def group_indeterminate(
 
 class _PendingList:
     """A list of pending operations, sorted by response time. Its tuple form is cached, so that
-    consecutive stages can share it.
+    consecutive responses can share it.
     """
 
     def __init__(self) -> None:
