@@ -80,14 +80,14 @@ def _find_introduced_in(place: CoursePlace) -> frozenset[str]:
         return frozenset()
     entry = _describe(place.script)
     remaining = frozenset(_list_taught(entry, place.script))
-    for rival in _list_rivals(place, _is_lesson(entry)):
-        remaining = remaining.difference(_list_taught(_describe(rival), rival))
+    for earlier in _list_earlier(place, _is_lesson(entry)):
+        remaining = remaining.difference(_list_taught(_describe(earlier), earlier))
         if not remaining:
             break
     return remaining
 
 
-def _list_rivals(place: CoursePlace, is_lesson: bool) -> Iterator[Path]:
+def _list_earlier(place: CoursePlace, is_lesson: bool) -> Iterator[Path]:
     """Yield the scripts of a course that introduce their protocols in preference to this part.
 
     The nearest earlier ones come first. They mostly settle it, so that few files are read.

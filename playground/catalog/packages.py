@@ -47,7 +47,7 @@ def _is_shared(folder: Path) -> bool:
     return PACKAGE in (folder.name, folder.parent.name)
 
 
-def find_rival(member: Member, included: Path) -> Path | None:
+def find_other_copy(member: Member, included: Path) -> Path | None:
     """Return a file from another copy of the package that is imported in place of this copy's.
 
     Two students' folders, for example, may each have a package `course`. Python keeps only the

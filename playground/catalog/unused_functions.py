@@ -131,18 +131,18 @@ def _find_replaced(definition: _Definition, source: SourceFile) -> Remark | None
         return None
     body = definition.scope.body
     later = body[body.index(node) + 1 :] if node in body else []
-    rival = next((f for f in later if isinstance(f, Function) and f.name == node.name), None)
-    if rival is None or (_may_be_registered(definition) and not definition.is_handler):
+    namesake = next((f for f in later if isinstance(f, Function) and f.name == node.name), None)
+    if namesake is None or (_may_be_registered(definition) and not definition.is_handler):
         return None
     # Code outside functions runs at once, and so gets the earlier definition.
-    earlier = [each for each in later[: later.index(rival)] if not isinstance(each, Function)]
-    running = [*earlier, *rival.decorator_list, rival.args]
+    earlier = [each for each in later[: later.index(namesake)] if not isinstance(each, Function)]
+    running = [*earlier, *namesake.decorator_list, namesake.args]
     if any(getattr(each, "id", "") == node.name for part in running for each in ast.walk(part)):
         return None
     noun = "handler" if definition.is_handler else "function"
     replaced = f"the {noun} of that name on line {node.lineno}"
     problem = f"{definition.name} replaces {replaced}, which never runs"
-    return Remark("definition", source.path, rival.lineno, problem, "rename one of them")
+    return Remark("definition", source.path, namesake.lineno, problem, "rename one of them")
 
 
 def _find_unused(

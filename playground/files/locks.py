@@ -1,4 +1,4 @@
-"""File locks that mark journals and drafts as in use. A lock ends with its process."""
+"""File locks that mark journals and temporary files as in use. A lock ends with its process."""
 
 import os
 import sys

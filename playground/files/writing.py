@@ -1,7 +1,7 @@
 """Writes files without losing existing content.
 
-New content is first written to a *draft*, a hidden file beside its target, which is then renamed.
-Writing also removes the drafts that a killed process has left there; see `drafts.py`.
+New content is first written to a hidden temporary file beside its target, which is then renamed.
+Writing also removes those that a killed process has left there; see `temporaries.py`.
 
 Each step registers its reversal with an `ExitStack` called `undo`. An error or Ctrl-C runs these in
 reverse order, and success discards them with `pop_all`.
@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from playground.files.drafts import DraftNames, remove_abandoned_drafts
+from playground.files.temporaries import TemporaryNames, remove_abandoned_files
 from playground.text.errors import BadInput
 
 
@@ -60,7 +60,7 @@ def write_bytes(data: bytes, path: Path, in_place: bool = False) -> None:
 
 
 def _write_regular_file(data: bytes, path: Path, in_place: bool) -> None:
-    remove_abandoned_drafts(path.parent)
+    remove_abandoned_files(path.parent)
     if path.is_file() and (in_place or not has_content(path)):
         _overwrite(data, path)
     else:
@@ -86,8 +86,8 @@ def _overwrite(data: bytes, path: Path) -> None:
 
 
 def _replace(data: bytes, path: Path) -> None:
-    with DraftNames() as names, ExitStack() as undo:
-        _write_draft(data, path, names, undo).replace(path)
+    with TemporaryNames() as names, ExitStack() as undo:
+        _write_temporary(data, path, names, undo).replace(path)
         undo.pop_all()
 
 
@@ -99,7 +99,7 @@ def write_folder(folder: Path, files: Mapping[str, bytes], stale: Iterable[Path]
         contents = {Path(os.path.realpath(folder / name)): data for name, data in files.items()}
         # A killed export may have used other subfolders than this one does.
         for each in {folder, *folder.glob("*/"), *(path.parent for path in contents)}:
-            remove_abandoned_drafts(each)
+            remove_abandoned_files(each)
         with ExitStack() as undo:
             for path in contents:
                 _make_parents(path, undo)
@@ -111,17 +111,17 @@ def write_folder(folder: Path, files: Mapping[str, bytes], stale: Iterable[Path]
 
 def _replace_all(contents: Mapping[Path, bytes], stale: Iterable[Path]) -> None:
     backups: list[Path] = []
-    with DraftNames() as names, ExitStack() as undo:
-        drafts: dict[Path, Path | None] = {}
+    with TemporaryNames() as names, ExitStack() as undo:
+        temporaries: dict[Path, Path | None] = {}
         for path, data in contents.items():
-            drafts[path] = _write_draft(data, path, names, undo)
-        drafts |= dict.fromkeys(stale)  # nothing takes their place
-        for path, draft in drafts.items():
+            temporaries[path] = _write_temporary(data, path, names, undo)
+        temporaries |= dict.fromkeys(stale)  # nothing takes their place
+        for path, temporary in temporaries.items():
             if os.path.lexists(path):
                 backups.append(_move_aside(path, names, undo))
-            if draft:
-                undo.callback(_attempt, path.replace, draft)
-                draft.replace(path)
+            if temporary:
+                undo.callback(_attempt, path.replace, temporary)
+                temporary.replace(path)
         undo.pop_all()
         for backup in backups:
             _attempt(backup.unlink)
@@ -133,7 +133,7 @@ def _make_parents(path: Path, undo: ExitStack) -> None:
         undo.callback(_attempt, parent.rmdir)
 
 
-def _move_aside(path: Path, names: DraftNames, undo: ExitStack) -> Path:
+def _move_aside(path: Path, names: TemporaryNames, undo: ExitStack) -> Path:
     """Rename a file, and return its new path."""
     backup = names.choose(path)
     undo.callback(_attempt, backup.replace, path)
@@ -141,18 +141,18 @@ def _move_aside(path: Path, names: DraftNames, undo: ExitStack) -> Path:
     return backup
 
 
-def _write_draft(data: bytes, path: Path, names: DraftNames, undo: ExitStack) -> Path:
+def _write_temporary(data: bytes, path: Path, names: TemporaryNames, undo: ExitStack) -> Path:
     """Write the file that is to replace `path` beside it."""
     if path.exists() and not os.access(path, os.W_OK):  # renaming would ignore that
         raise PermissionError(errno.EACCES, f"{path.name} is read-only")
     if path.is_dir():
         raise IsADirectoryError(errno.EISDIR, f"{path.name} is a folder")
-    draft = names.choose(path)
-    undo.callback(_attempt, draft.unlink)
-    with draft.open("xb") as file:
+    temporary = names.choose(path)
+    undo.callback(_attempt, temporary.unlink)
+    with temporary.open("xb") as file:
         file.write(data)
-    _attempt(shutil.copymode, path, draft)  # fails for a new file, and on some file systems
-    return draft
+    _attempt(shutil.copymode, path, temporary)  # fails for a new file, and on some file systems
+    return temporary
 
 
 def _attempt(action: Callable[..., object], *arguments: object) -> None:

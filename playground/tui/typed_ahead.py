@@ -4,9 +4,9 @@ Textual sends a key to the widget that has focus when the key is read. If `:drop
 burst, `d` is read before the command line has focus, and the queue would duplicate a message.
 
 So only one key is in progress at a time, and later ones wait in order. Textual does not say when a
-key has been handled. To find out, a *marker* is passed through the message queue of each widget
-that the key may reach. Queues are first in, first out, so the marker ends up behind the key's
-effects. Each key has a number, its *turn*, so that an earlier key's marker or timeout is ignored.
+key has been handled. To find out, a marker is passed through the message queue of each widget that
+the key may reach. Queues are first in, first out, so the marker ends up behind the key's effects.
+Each key has a number, so that an earlier key's marker or timeout is ignored.
 """
 
 import asyncio

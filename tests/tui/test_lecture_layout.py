@@ -76,7 +76,7 @@ async def test_cards_stay_in_place_through_steps_questions_and_selecting(size):
         for key in ("space", "space", "down", "space", "H", "space", "H", "down", "space"):
             await d.press(key)
             stage = d.app.screen.stage_panes.stage
-            places.add((stage.region.y, *stage.drawing.doors.items()))
+            places.add((stage.region.y, *stage.drawing.ports.items()))
         assert len(places) == 1
 
 
@@ -109,7 +109,7 @@ async def test_cards_leave_the_rows_that_the_scripts_messages_need():
     async with playing("tpc_block", (100, 30)) as d:
         await d.press("L")
         screen = d.app.screen
-        assert screen.stage_panes.stage.drawing.doors["c"][1] == 5  # the last row of its card
+        assert screen.stage_panes.stage.drawing.ports["c"][1] == 5  # the last row of its card
 
 
 @on_screen

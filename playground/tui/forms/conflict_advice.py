@@ -1,7 +1,7 @@
 """Advice in the request form where a conflict needs more nodes than the set-up has.
 
 With a single proposer, for example, no two values can compete. The form then names the set-up that
-has a second one, its *rival*.
+has a second one.
 """
 
 import shlex
@@ -19,7 +19,7 @@ from playground.text.styled_text import Line, line, make_visible
 from playground.views.hues import PAYLOAD_FIELDS
 
 
-def advise_on_rival(session: Session) -> list[Line]:
+def advise_on_conflict(session: Session) -> list[Line]:
     """If only one node accepts values, and another set-up has more, say how to get there."""
     kind = None if is_program(session.protocol.name) else _find_value_request(session)
     if kind is None:

@@ -15,15 +15,14 @@ from playground.tui.gestures.part import GesturePart, PlayView
 from playground.views.node_view import node_view
 
 if TYPE_CHECKING:
-    from playground.tui.forms import conflict_advice as rivals
-    from playground.tui.forms import console
+    from playground.tui.forms import conflict_advice, console
     from playground.tui.forms import fault_forms as faults
     from playground.tui.forms import message_forms as messages
 else:
     console = lazy_import("playground.tui.forms.console")
     faults = lazy_import("playground.tui.forms.fault_forms")
     messages = lazy_import("playground.tui.forms.message_forms")
-    rivals = lazy_import("playground.tui.forms.conflict_advice")
+    conflict_advice = lazy_import("playground.tui.forms.conflict_advice")
 
 
 class FaultGestures(GesturePart):
@@ -79,7 +78,7 @@ class FaultGestures(GesturePart):
         pid = self.play.selection.node
         values = {"pid": pid} if pid else self.play.narrator.request_values
         is_lesson = self.opened.playback is not None  # which another set-up would end
-        advise = None if is_lesson else lambda *_: rivals.advise_on_rival(self.session)
+        advise = None if is_lesson else lambda *_: conflict_advice.advise_on_conflict(self.session)
         self._dialogs.open_form(messages.ask_form, values, advise)
 
     def action_fire(self) -> None:

@@ -110,8 +110,8 @@ class CardRow:
             self._draw_card(deck, left)
             tag = "refusal" if first.corrupt else "faint"
             self._surface.column(x, range(self.top, rows), "│" if first.up else "┊", tag)
-            # A node's door is where its messages leave and arrive.
-            drawing.doors |= {view.pid: (x, self.top - 1) for view in deck}
+            # A node's port is where its messages leave and arrive.
+            drawing.ports |= {view.pid: (x, self.top - 1) for view in deck}
             # Add rows until there is one for each timer of this card.
             timers += [[] for _ in first.timers[len(timers) :]]
             for row, timer in zip(timers, first.timers, strict=False):

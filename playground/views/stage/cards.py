@@ -218,7 +218,7 @@ def count_rows(view: NodeView, columns: int = USUAL_COLUMNS) -> int:
     return rows + sum(heights) + headings
 
 
-class _Draft(NamedTuple):
+class _Outline(NamedTuple):
     """A node's entries other than its fields.
 
     status  the part of its status that its header has no room for
@@ -250,12 +250,12 @@ def draw_body(
     """
     if rows < 1:
         return []
-    drafts, plan = _plan_peers(scene, list_field_names(view), columns, rows)
+    outlines, plan = _plan_peers(scene, list_field_names(view), columns, rows)
     whole_status = [*draw_status(view, rest, columns)]
     status = [entry for entry in whole_status if entry not in plan.omitted]
     fields = _draw_planned_fields(scene, view, plan, columns)
     entries = [CardEntry(scene.hues.paint(cells), OTHER) for cells in fields]
-    own = [*status, *drafts[view.pid].extras]
+    own = [*status, *outlines[view.pid].extras]
     kept = _pick_best([entry.rank for entry in own], rows - len(entries))
     entries += [own[index] for index in kept]
     hidden = [row for index, row in enumerate(view.rows) if index not in plan.fields]
@@ -273,27 +273,29 @@ def draw_body(
 @lru_cache(maxsize=8)  # all peers of a scene ask for the same plan
 def _plan_peers(
     scene: Scene, names: tuple[str, ...], columns: int, rows: int
-) -> tuple[dict[str, _Draft], _Plan]:
-    """Return the draft of each node that has these fields, and the plan that they share."""
+) -> tuple[dict[str, _Outline], _Plan]:
+    """Return the outline of each node that has these fields, and the plan that they share."""
     peers = [view for view in scene.views if list_field_names(view) == names]
-    drafts = [_draft_card(scene, peer, columns) for peer in peers]
+    outlines = [_outline_card(scene, peer, columns) for peer in peers]
     ranks = rank_fields(peers[0], scene.look)
-    field_count = min(_count_fitting_fields(draft, ranks, rows) for draft in drafts)
-    most_other_entries = max(len(draft.status) + len(draft.extras) for draft in drafts)
+    field_count = min(_count_fitting_fields(outline, ranks, rows) for outline in outlines)
+    most_other_entries = max(len(outline.status) + len(outline.extras) for outline in outlines)
     spare = rows - len(ranks) - most_other_entries  # positive only if no card hides an entry
     if spare >= 0 and _pick_best(ranks, field_count) == [*range(len(ranks) - 1)]:
         field_count = len(ranks)  # "▾1 more" would take its row, and it moves no other field
     own_rows = rows - field_count
-    omitted = frozenset(entry for draft in drafts for entry in _list_lost_labels(draft, own_rows))
+    omitted = frozenset(
+        entry for outline in outlines for entry in _list_lost_labels(outline, own_rows)
+    )
     heights = share_spare_rows(list_fields(peers), _measure_field_room(scene, columns), spare)
     fields = {index: heights[index] for index in _pick_best(ranks, field_count)}
-    return {draft.view.pid: draft for draft in drafts}, _Plan(fields, omitted)
+    return {outline.view.pid: outline for outline in outlines}, _Plan(fields, omitted)
 
 
-def _list_lost_labels(draft: _Draft, rows: int) -> list[CardEntry]:
+def _list_lost_labels(outline: _Outline, rows: int) -> list[CardEntry]:
     """Return the plain rows of a card's status that are not among its best `rows` own entries."""
-    kept = _pick_best([entry.rank for entry in (*draft.status, *draft.extras)], rows)
-    lost = (entry for index, entry in enumerate(draft.status) if index not in kept)
+    kept = _pick_best([entry.rank for entry in (*outline.status, *outline.extras)], rows)
+    lost = (entry for index, entry in enumerate(outline.status) if index not in kept)
     return [entry for entry in lost if entry.rank == OTHER]
 
 
@@ -302,16 +304,16 @@ def _measure_field_room(scene: Scene, columns: int) -> int:
     return columns - 1 if scene.look.detailed else columns
 
 
-def _draft_card(scene: Scene, view: NodeView, columns: int) -> _Draft:
+def _outline_card(scene: Scene, view: NodeView, columns: int) -> _Outline:
     rest = draw_header(scene, (view,), columns).rest
-    return _Draft(view, [*draw_status(view, rest, columns)], [*list_extras(scene, view, columns)])
+    return _Outline(view, [*draw_status(view, rest, columns)], [*list_extras(scene, view, columns)])
 
 
-def _count_fitting_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
+def _count_fitting_fields(outline: _Outline, ranks: Sequence[int], rows: int) -> int:
     """Return how many fields fit beside the rows that a card keeps for its other entries."""
-    view = draft.view
+    view = outline.view
     ranked = [*ranks, RESULT]
-    if any(entry.rank == RESULT for entry in draft.status) and _is_important(view, view.status):
+    if any(entry.rank == RESULT for entry in outline.status) and _is_important(view, view.status):
         ranked.append(RESULT)
     elif view.has_timers:
         ranked.append(TIMER)

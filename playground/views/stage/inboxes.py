@@ -10,9 +10,8 @@ for the fields that a lesson's step has chosen.
 
 Cards and chips that do not fit are counted, and both scroll so that the selection is in view.
 
-A *deck* is the nodes that share a card, usually one. A *chip* is the label of a message, or of
-several equal ones. *Folded* messages are blocked ones that are only counted. A *wall* is the line
-between two sides of a partition, and a node's *door* is where a message's path meets its line.
+Equal messages share a chip, and blocked ones may be folded into a count. `scene` says which nodes
+share a card.
 """
 
 from collections.abc import Iterable, Sequence
@@ -104,9 +103,9 @@ class InboxLayout:
                 self._draw_wall(y, decks[n - 1], deck)
                 y += 1
             # A card that is scrolled away can still be selected. `y` does not advance for it, so
-            # its door is at the upper or the lower border, where a path to it then ends.
+            # its port is at the upper or the lower border, where a path to it then ends.
             self._add_stops(deck, [] if n in visible else inbox)
-            self._drawing.doors |= {view.pid: (self._cards_end, min(y, rows - 1)) for view in deck}
+            self._drawing.ports |= {view.pid: (self._cards_end, min(y, rows - 1)) for view in deck}
             if n in visible:
                 self._draw_line(deck, inbox, y)
                 y += self._inbox_rows
@@ -307,8 +306,8 @@ class InboxLayout:
         """Draw the selected message's way from its sender's line to its receiver's."""
         surface = self._surface
         x = self._cards_end
-        _, start = self._drawing.doors[flight.envelope.src]
-        _, end = self._drawing.doors[flight.envelope.dst]
+        _, start = self._drawing.ports[flight.envelope.src]
+        _, end = self._drawing.ports[flight.envelope.dst]
         head = "⊘" if flight.held or is_blocked(self._scene.state, flight) else "◀"
         if start == end:
             surface.text(x, end, f"{head}━━━", "focus")

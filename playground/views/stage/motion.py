@@ -1,8 +1,6 @@
 """The frames of a wave: delivered chips slide away, then new ones leave their senders.
 
-A *wave* is a group of steps that are shown together. A *chip* is the label of a message in flight,
-or of several equal ones, whose `keys` it has. A node's *door* is the point at which its messages
-leave and arrive.
+A chip has the `keys` of its messages, and moves between the `ports` of the drawing's nodes.
 
 A delivered chip slides to its row of the history (`past`), which appears as it arrives. Without a
 history, it slides into its receiver's card.
@@ -73,14 +71,14 @@ def _cover_history(new: StageDrawing, first: int) -> list[Chip]:
 
 
 def _find_starts(new: StageDrawing, records: Sequence[StepRecord]) -> dict[tuple[int, ...], int]:
-    """Return, by the keys of each new chip, the column that centres it on its sender's door."""
+    """Return, by the keys of each new chip, the column that centres it on its sender's port."""
     senders = {flight.key: flight.envelope.src for record in records for flight in record.sent}
     starts = {}
     for chip in new.chips:
         if senders.keys() >= set(chip.keys):  # these steps have sent all of its messages
             sender = senders[chip.keys[0]]
-            door_x, _ = new.doors[sender]
-            starts[chip.keys] = door_x - chip.columns // 2
+            port_x, _ = new.ports[sender]
+            starts[chip.keys] = port_x - chip.columns // 2
     return starts
 
 
@@ -88,13 +86,13 @@ def _find_leaving(
     old: StageDrawing, new: StageDrawing, record: StepRecord
 ) -> tuple[Chip, Point] | None:
     """Return the chip that a step delivers or drops, and where it goes."""
-    if not isinstance(record.action, MessageAction) or record.dst not in new.doors:
+    if not isinstance(record.action, MessageAction) or record.dst not in new.ports:
         return None
     chip = next((chip for chip in old.chips if record.action.key in chip.keys), None)
     if chip is None:
         return None
     if record.verb is StepVerb.DELIVER:
-        x, y = new.doors[record.dst]
+        x, y = new.ports[record.dst]
         if row := next((line for line in new.past if record.number in line.steps), None):
             x, y = new.lifelines[record.dst], row.y
         # The chip ends centred on that point, with its last line in that row.

@@ -173,7 +173,7 @@ class _Stop(NamedTuple):
 class StageDrawing:
     """The stage at one size. The chips are kept off the surface, so that they can move.
 
-    doors      for each node, where its messages leave and arrive
+    ports      for each node, where its messages leave and arrive
     grid       the rows of targets that the arrow keys move through, each target with its column;
                it includes messages that did not fit
     past       the lines of the history, oldest first
@@ -184,7 +184,7 @@ class StageDrawing:
         self.surface = surface
         self.chips: list[Chip] = []
         self.spots: list[Spot] = []
-        self.doors: dict[Pid, Point] = {}
+        self.ports: dict[Pid, Point] = {}
         self.grid: list[list[tuple[int, Target]]] = []
         self.past: list[PastLine] = []
         self.lifelines: dict[Pid, int] = {}

@@ -9,7 +9,7 @@ from playground.catalog.settings import read_setup
 from playground.core.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
-from playground.tui.forms.conflict_advice import advise_on_rival
+from playground.tui.forms.conflict_advice import advise_on_conflict
 from playground.tui.forms.message_forms import ask_form
 from tests.helpers import played
 from tests.sweeps import sweep
@@ -53,12 +53,12 @@ def test_a_node_that_would_ignore_its_request_is_passed_over():
 @pytest.mark.parametrize("name", sweep(catalog.names()))
 def test_the_advised_set_up_leads_to_a_second_node_with_a_value(name):
     protocol = catalog.load(name)
-    advice = " ".join(map(plain_text, advise_on_rival(Session(protocol))))
+    advice = " ".join(map(plain_text, advise_on_conflict(Session(protocol))))
     assert advice or name != "available/dynamo"
     if named := re.search(r"Only (\w+) accepts (\w+)\..* :(setup .*), and", advice):
         first, kind, command = named.groups()
         run = Session(protocol, read_setup(command))
-        assert not advise_on_rival(run)
+        assert not advise_on_conflict(run)
         for _ in run.nodes:
             run.execute(proposed(run))
         asked = {each.pid for each in run.state.requests if type(each.input).__name__ == kind}
@@ -67,7 +67,7 @@ def test_the_advised_set_up_leads_to_a_second_node_with_a_value(name):
 
 def test_the_advice_keeps_the_other_settings():
     run = Session(catalog.load("dynamo"), {"sloppy": False})
-    assert ":setup sloppy=false writers=2," in plain_text(advise_on_rival(run)[-1])
+    assert ":setup sloppy=false writers=2," in plain_text(advise_on_conflict(run)[-1])
 
 
 @on_screen

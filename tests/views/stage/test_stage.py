@@ -59,10 +59,10 @@ def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
             area(a).intersection(area(b)).area for a, b in combinations(drawing.chips, 2)
         )
         for chip in drawing.chips:
-            x, y = drawing.doors[state.flights[chip.keys[0]].envelope.dst]
+            x, y = drawing.ports[state.flights[chip.keys[0]].envelope.dst]
             assert chip.x <= x < chip.x + chip.columns or chip.y - y in (0, 1)
             if y < chip.y - 1:  # below the cards, it covers no other node's lifeline
-                covered = {x for x, _ in drawing.doors.values() if chip.x <= x < area(chip).right}
+                covered = {x for x, _ in drawing.ports.values() if chip.x <= x < area(chip).right}
                 assert covered == {x}
         usual = places.setdefault((frame.size, state.world.cuts), frame.cards)
         assert frame.cards == usual

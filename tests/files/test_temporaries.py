@@ -1,4 +1,4 @@
-"""The drafts of a killed writer are removed by the next one, and nothing else is."""
+"""The temporary files of a killed writer are removed by the next one, and nothing else is."""
 
 import errno
 import signal
@@ -9,7 +9,7 @@ from contextlib import contextmanager
 import pytest
 
 from playground.files import locks
-from playground.files.drafts import DraftNames
+from playground.files.temporaries import TemporaryNames
 from playground.files.writing import write_bytes, write_folder
 from tests.cli.running import environment
 from tests.systems import posix_only
@@ -67,7 +67,7 @@ def test_the_next_folder_has_nothing_hidden_wherever_its_writer_was_killed(tmp_p
 
 @posix_only
 @pytest.mark.parametrize("in_place", [False, True])
-def test_a_single_file_removes_the_drafts_beside_it(tmp_path, in_place):
+def test_a_single_file_removes_the_temporary_files_beside_it(tmp_path, in_place):
     (tmp_path / "run.svg").write_bytes(b"old")
     kill_writer(tmp_path)
     write_bytes(b"new", tmp_path / "run.svg", in_place)
@@ -75,19 +75,19 @@ def test_a_single_file_removes_the_drafts_beside_it(tmp_path, in_place):
 
 
 @posix_only
-def test_a_running_writer_keeps_its_drafts_while_those_of_a_killed_one_go(tmp_path):
+def test_a_running_writer_keeps_its_temporary_files_while_those_of_a_killed_one_go(tmp_path):
     with pause_writer(tmp_path) as running:
-        drafts = list_hidden(tmp_path)
+        temporaries = list_hidden(tmp_path)
         kill_writer(tmp_path)
         write_folder(tmp_path, {"index.html": b"public"})
-        assert list_hidden(tmp_path) == drafts
+        assert list_hidden(tmp_path) == temporaries
         running.communicate("\n")
     assert running.returncode == 0 and not list_hidden(tmp_path)
     assert (tmp_path / "notes.html").read_bytes() == b"private"
 
 
 @posix_only
-def test_a_draft_of_version_0_4_goes_but_similar_names_links_and_folders_stay(tmp_path):
+def test_a_temporary_file_of_version_0_4_goes_but_similar_names_links_and_folders_stay(tmp_path):
     stem = ".playground-0123456789abcdef"
     for name in (".playground-notes", f"{stem}.bak", f"{stem}0", f".my{stem}"):
         (tmp_path / name).write_bytes(b"mine")
@@ -99,13 +99,15 @@ def test_a_draft_of_version_0_4_goes_but_similar_names_links_and_folders_stay(tm
     assert list_hidden(tmp_path) == mine
 
 
-def test_without_locks_writing_works_and_spares_drafts_that_may_be_in_use(tmp_path, monkeypatch):
+def test_without_locks_writing_works_and_spares_temporary_files_that_may_be_in_use(
+    tmp_path, monkeypatch
+):
     def refuse(file, shared):
         raise OSError(errno.ENOLCK, "No locks available")
 
     monkeypatch.setattr(locks, "_lock", refuse)
-    with DraftNames() as names:
-        draft = names.choose(tmp_path / "notes.html")
-        draft.write_bytes(b"private")
+    with TemporaryNames() as names:
+        temporary = names.choose(tmp_path / "notes.html")
+        temporary.write_bytes(b"private")
         write_bytes(b"public", tmp_path / "index.html")
-        assert draft.exists() and (tmp_path / "index.html").read_bytes() == b"public"
+        assert temporary.exists() and (tmp_path / "index.html").read_bytes() == b"public"

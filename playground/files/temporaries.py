@@ -1,9 +1,9 @@
-"""Names the drafts of files, and removes those that a killed process has left behind.
+"""Names temporary files, and removes those that a killed process has left behind.
 
-A draft may hold private notes, in a folder that will be published. In each folder, a writer locks
-a file `.playground-TOKEN.lock` before it creates its drafts `.playground-TOKEN-NUMBER`, and keeps
-the lock until they are gone. The system releases the locks of a process that dies, so a draft is
-*abandoned* if its lock is free or missing. Unlike a process id, a lock also means something to
+Such a file may hold private notes, in a folder that will be published. In each folder, a writer
+locks a file `.playground-TOKEN.lock` before it creates its files `.playground-TOKEN-NUMBER`, and
+keeps the lock until they are gone. The system releases the locks of a process that dies, so a file
+is abandoned if its lock is free or missing. Unlike a process id, a lock also means something to
 another container or machine that shares the folder.
 """
 
@@ -17,15 +17,17 @@ from typing import Self
 
 from playground.files.locks import is_surely_unlocked, try_lock
 
-# Up to version 0.4, a draft had neither a number nor a lock.
+# Up to version 0.4, a temporary file had neither a number nor a lock.
 _OWN_NAME = re.compile(r"(?P<stem>\.playground-[0-9a-f]{16})(-[0-9]+|\.lock)?")
 
 MAX_LOCK_ATTEMPTS = 5
 """An attempt fails only if another writer finds the new file in the instant before it is locked."""
 
 
-class DraftNames:
-    """A context that names drafts, and keeps other writers from removing them until it ends."""
+class TemporaryNames:
+    """A context that names temporary files, and keeps other writers from removing them until it
+    ends.
+    """
 
     def __init__(self) -> None:
         self._locks = ExitStack()
@@ -56,8 +58,8 @@ class DraftNames:
         raise OSError(errno.ENOLCK, os.strerror(errno.ENOLCK))
 
 
-def remove_abandoned_drafts(folder: Path) -> None:
-    """Remove the drafts in a folder whose writers have died, as far as that is permitted."""
+def remove_abandoned_files(folder: Path) -> None:
+    """Remove the temporary files in a folder whose writers have died, as far as that is permitted."""
     for stem, paths in _group_own_files(folder).items():
         lock = _locate_lock(folder, stem)
         if not os.path.lexists(lock) or _remove_free_lock(lock):
@@ -66,7 +68,7 @@ def remove_abandoned_drafts(folder: Path) -> None:
 
 
 def _group_own_files(folder: Path) -> dict[str, list[Path]]:
-    """Return the drafts and locks in a folder, by the stem that those of one writer share."""
+    """Return the temporary files and locks in a folder, by the stem that those of one writer share."""
     groups: dict[str, list[Path]] = {}
     with suppress(OSError), os.scandir(folder) as entries:
         for entry in entries:
@@ -81,7 +83,7 @@ def _remove_free_lock(lock: Path) -> bool:
     with suppress(OSError), lock.open("rb") as file:
         if is_surely_unlocked(file.fileno()):
             # A writer that is about to lock the file must find it locked or gone. Windows cannot
-            # remove an open file, and does so later, with the drafts.
+            # remove an open file, and does so later, with the temporary files.
             _remove(lock)
             return True
     return False
