@@ -1,7 +1,7 @@
 """Edits drafts: suggests values, fills in what can be computed, and spells the command.
 
 A *draft* is a forged message under construction: a syntax tree, with a `DraftRow` for each of its
-parts. A part's *place* is the indexes that lead to it. For a Vote from p1 to p2 and p3 with one
+parts. A part's `place` is the indexes that lead to it. For a Vote from p1 to p2 and p3 with one
 field:
 
     (Vote, p1, (p2, p3), Signed(A, p1))
@@ -208,7 +208,7 @@ class Forger:
     def _candidates_by_type(self, kind: Any) -> Iterator[Tree]:
         """Yield signatures that can be copied, invented values, and examples of a type."""
         pids = self.world.rules.pids
-        # The *arms* of `int | None` are int and NoneType. Any other type is its own only arm.
+        # The arms of `int | None` are int and NoneType. Any other type is its own only arm.
         arms = list_members(kind)
         if Signed in map(class_of, arms):
             yield from map(to_tree, naturally(self.world.spoken)[-MAX_SIGNATURES:])

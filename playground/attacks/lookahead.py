@@ -5,7 +5,7 @@ is the forgery, unless it must wait for its turn, as on a FIFO link: then it is 
 can arrive. Both choices depend on the state alone, so what happens here happens on the screen.
 
 The user may also go on with `enter` alone, which delivers the oldest message whenever one can
-arrive. A live run *departs* from that order, for example to give a client its next input at once.
+arrive. A live run departs from that order, for example to give a client its next input at once.
 
 All limits are numbers of events and not times, so that every machine predicts the same.
 """

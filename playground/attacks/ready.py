@@ -4,18 +4,18 @@ Most messages that an attacker could write are ignored by their receiver. So ins
 about the protocol, the search tries many and keeps those that work:
 
 1. Make variants of the selected message, and of a sample of every kind of message (`variants`).
-2. Deliver each in a copy of the state (`trials`). Its *outcome* is the receiver's new state,
+2. Deliver each in a copy of the state (`trials`). Its outcome is the receiver's new state,
    messages and outputs.
 3. Order them by the harm that they do (`order`), and offer the first that differ from each other.
 4. Add a few that show what the protocol defends against: those that their receiver ignores or
-   rejects, and *impossible* ones, whose `obstacle` says why they cannot be sent.
+   rejects, and impossible ones, whose `obstacle` says why they cannot be sent.
 
 Every attack on offer has been tried, so what the sheet says about it is what would happen. The
 number of trials is bounded, and falls with their cost, so the list is not exhaustive.
 
 A `Draft` is a forged message under construction, and a *variant* is a draft with a name. `like` is
-the selected message, and `forger.flight` is set if that is edited instead of imitated. *Declared*
-variants and *listed* messages come from the protocol's file; *derived* variants are computed. A
+the selected message, and `forger.flight` is set if that is edited instead of imitated. Declared
+variants and listed messages come from the protocol's file; derived variants are computed. A
 function that returns `Slices` is a generator that pauses for the screen.
 """
 

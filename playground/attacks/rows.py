@@ -3,10 +3,10 @@
 A tree, unlike a value, keeps the members of a set in place while they are edited, and can hold text
 that is not valid yet.
 
-The rows come from walking the tree together with the field's type. A part is either *fixed*, like
-a record or a pair, and has a row for each of its named parts; or it is a *list*, and has a numbered
-row for each item and a last, empty row that adds one. `owner` is the innermost record around a
-part, whose module has the type aliases that name it.
+The rows come from walking the tree together with the field's type. A part is either fixed, like a
+record or a pair, and has a row for each of its named parts; or it is a list, and has a numbered row
+for each item and a last, empty row that adds one. `owner` is the innermost record around a part,
+whose module has the type aliases that name it.
 
 Vote(n=1, voters=(a1, a2)) from p1 to p2 has the tree (Vote, p1, (p2,), 1, (a1, a2)), and its
 fields have these rows:

@@ -1,9 +1,9 @@
 """Reads the settings that state a node's variable, such as `p1.log = "1 1 4"`.
 
-With them, a run starts in a *given state* instead of the initial one. The protocol's `GivenStates`
+With them, a run starts in a given state instead of the initial one. The protocol's `GivenStates`
 says which variables may be stated, derives the others from them, and refuses a state that
-contradicts itself. A value is written in the notation or, if the variable has one, in its *short
-form*, which is how the protocol's paper writes it.
+contradicts itself. A value is written in the notation or, if the variable has one, in its short
+form, which is how the protocol's paper writes it.
 """
 
 from __future__ import annotations

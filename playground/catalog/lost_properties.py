@@ -1,7 +1,7 @@
 """Finds the properties that a user's files declare, but that are never checked.
 
 A protocol's properties are the globals of its module, one for each name. Any other property that
-was made during the import is *lost*, unless the file shows that this is meant:
+was made during the import is lost, unless the file shows that this is meant:
 
 - A checked property or a function of the file refers to it, and so may evaluate it.
 - It is in a collection from which another property has been selected.

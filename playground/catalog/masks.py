@@ -1,8 +1,8 @@
 """Finds why a set-up does not show what its user expects, so that a clean result gets a warning.
 
 A setting *masks* a known bug if the bug cannot violate anything with it: a bug that declares
-`needs="n>=4"` in its `@breaks` is masked by `n=3`. A *change*, a subclass of a role in the user's
-own file, is likewise without effect until the setting `bug` selects it.
+`needs="n>=4"` in its `@breaks` is masked by `n=3`. A change is likewise without effect until the
+setting `bug` selects it.
 """
 
 from __future__ import annotations

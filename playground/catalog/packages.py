@@ -2,7 +2,7 @@
 
 A protocol file is usually imported under its plain name: `course/rings/lcr.py` as `lcr`. If it has
 an import such as `from .base import Node` or `from course.rings import base`, it needs its dotted
-name `course.rings.lcr` instead. `course` is then its *top* package. `modules.py` does the import.
+name `course.rings.lcr` instead. `course` is then its top package. `modules.py` does the import.
 """
 
 import ast

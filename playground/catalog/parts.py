@@ -5,7 +5,7 @@ later ones: a `[[step]]` table with `continues = true` is a further part of the 
 in 5a and 5b. A table with `stop = true` ends the lesson. The tables after it are the tail, which
 is played only for those who ask for its steps, and to check the expectations.
 
-Code that plays a script counts tables, and calls the number of played ones its *position*. Whatever
+Code that plays a script counts tables, and calls the number of played ones its position. Whatever
 users read or write goes through `Numbering`. For four tables, of which the third is a further part:
 
     position  0  1  2   3   4

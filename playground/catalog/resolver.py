@@ -18,8 +18,7 @@ The name of a protocol that is known to be lacking matches only as a whole, by t
 Files refer to each other by exact names, and come here only for an error's suggestion.
 
 In the functions, `listed` are the entries to choose from, and `accepted` those of them whose kind
-the caller accepts. A *lesson* is a scenario, and a protocol's *normal case* is the lesson that
-introduces it. An entry's `parts` are the names of what it plays.
+the caller accepts. An entry's `parts` are the names of what it plays.
 """
 
 from __future__ import annotations

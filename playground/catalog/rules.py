@@ -5,7 +5,7 @@ Rules    1. The first rule,
          2. The second rule.
 
 Authors lay this out in many ways, which are all accepted. The heading may be written as in Markdown
-or be underlined, and the list may be indented or *flush* with the heading. The section ends at the
+or be underlined, and the list may be indented or flush with the heading. The section ends at the
 next heading, or at text on the margin that neither introduces the list nor continues a rule.
 """
 

@@ -1,9 +1,9 @@
 """Finds the functions and methods in a protocol's file that can never run.
 
 That is what a forgotten decorator, a misspelt hook, a wrong indentation and a repeated name have in
-common. A function is *in force* if the playground calls it, as a handler, a property, an override
-or a hook such as `setup`, or if any code names it. In doubt it counts as in force:
-behind a decorator that may register it, under a condition, and where names are computed.
+common. A function is in force if the playground calls it, as a handler, a property, an override or
+a hook such as `setup`, or if any code names it. In doubt it counts as in force: behind a decorator
+that may register it, under a condition, and where names are computed.
 
 Only the protocol's own file is examined, since those that it imports may serve other protocols.
 """

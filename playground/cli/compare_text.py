@@ -1,9 +1,8 @@
 """Prints a comparison as text: after each step of the script, the state of every lane.
 
-A *lane* is the run of one of the compared protocols. Its *facts* are short phrases, such as a
-verdict or a client's last answer. On a terminal, a comparison with a partition is drawn instead. A
-lesson may end before its script does; the remaining steps, its *tail*, are played unprinted so that
-their expectations are checked.
+A lane is described in short phrases, such as a verdict or a client's last answer. On a terminal, a
+comparison with a partition is drawn instead. A lesson may end before its script does; the remaining
+steps are played unprinted so that their expectations are checked.
 """
 
 from collections.abc import Iterator

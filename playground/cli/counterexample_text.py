@@ -1,7 +1,7 @@
 """Prints a counterexample: its trace, and then why it fails.
 
-A *fold* is a series of steps that the fair schedule takes anyway. One command stands for it, so it
-takes one line. The other parts of a counterexample are ranges of steps, printed one by one.
+Steps that the fair schedule takes anyway are folded into one command, and so take one line. The
+other parts of a counterexample are ranges of steps, printed one by one.
 """
 
 import sys

@@ -1,8 +1,8 @@
 """playground fuzz
 
-The target is a protocol, a scenario, or a *program*: an executable that speaks Maelstrom's
-protocol. A program gets short random runs and then, if its options ask for one, a *timed run*,
-which sends requests at a given rate as Maelstrom's own test does.
+The target is a protocol, a scenario, or a program: an executable that speaks Maelstrom's protocol.
+A program gets short random runs and then, if its options ask for one, a timed run, which sends
+requests at a given rate as Maelstrom's own test does.
 """
 
 from __future__ import annotations

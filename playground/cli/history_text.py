@@ -1,7 +1,7 @@
 """Prints the events of a script's step as the screen's history, and then what they have led to.
 
-The events are drawn in *batches*, each with one arrangement of the lifelines and one set of labels.
-A batch ends where the partition changes, because the nodes of a side stand together, and after
+The events are drawn in batches, each with one arrangement of the lifelines and one set of labels. A
+batch ends where the partition changes, because the nodes of a side stand together, and after
 `MAX_SCANNED_STEPS` events, so that the time to tell its labels apart is bounded.
 """
 

@@ -1,11 +1,10 @@
 """`lincheck` on a timeline: prints what was read and the answer, as text or JSON.
 
-A timeline is a history that is drawn by hand, with a *bar* for each operation:
+A timeline is a history that is drawn by hand, with a bar for each operation:
 
     C1: |--Wx1--|  |--Rx?--|
 
-A ? asks what that operation can return. An *outcome* is a result for each ?, with an order of the
-operations that explains it. Without any ?, the only possible outcome has the results ().
+A ? asks what that operation can return. Without any ?, the only outcome is empty.
 """
 
 from collections.abc import Iterable

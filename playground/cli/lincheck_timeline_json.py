@@ -1,8 +1,7 @@
 """Formats the answer to a timeline as JSON: the keys of every history, and those of a timeline.
 
-A timeline is a history that is drawn by hand, with a *bar* for each operation, as in `|--Wx1--|`. A
-bar with ? as its result is a *question*, and an *outcome* is a possible result for each question.
-The keys up to "order" are those that `lincheck_json` has for a recorded history.
+`formats/timeline/answers.py` explains the results of a ?. The keys up to "order" are those that
+`lincheck_json` has for a recorded history.
 """
 
 from typing import Any

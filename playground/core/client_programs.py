@@ -2,7 +2,7 @@
 
 An `Ask` whose `then` holds further inputs starts a program, which the world keeps for that node
 until its last input has been given. A program is busy while it awaits an answer. `record_ask` makes
-it wait, and `record_answer` or a crash ends the wait. A *final* decision, like that of consensus,
+it wait, and `record_answer` or a crash ends the wait. A final decision, like that of consensus,
 also answers the inputs that come after it.
 """
 

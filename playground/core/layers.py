@@ -4,14 +4,14 @@ Requests go down, indications (a layer's outputs) go up, and messages and timers
 layer's path. All interaction between a node's layers is part of one atomic step.
 
 A layer does not know that it is one, so the code is recursive. A role runs a call in its direct
-sublayer, whose *place* is its field name and, for one of many instances, its key. It then *lifts*
+sublayer, whose `place` is its field name and, for one of many instances, its key. It then *lifts*
 the sublayer's effects into its own terms: a message or timer gains the place in its path, and an
 output becomes an indication, which the role handles or else outputs itself.
 
 Take a message with the path ("log", "slots", 3). The node runs it in the place ("log",), and that
 layer in its place ("slots", 3). If the slot outputs Decided, `log` gets an `Indicate` from "slots"
 with the key 3. If it sends a reply, the reply's path grows from () to ("slots", 3), and then to
-("log", "slots", 3). To *route* effects is to run the handlers for such indications and requests.
+("log", "slots", 3). Routing the effects runs the handlers for such indications and requests.
 
 A role may declare that one layer sends through another, its *transport*, as in `app =
 layer(over="tcp")`; `Role._over` maps "app" to "tcp". A `Send` of `app` then becomes a `Transmit`

@@ -1,7 +1,7 @@
 """The names and phrases in stored files that have changed since an earlier release wrote them.
 
 Each table is consulted only where such a file is read. Protocols and the engine know nothing of it.
-Old *formats* are read beside the current ones:
+Old formats are read beside the current ones:
 
     session/playback/former_breaches.py  an `outside` that 0.1 to 0.3 computed by other rules
     session/playback/former_fields.py    an expectation on a variable or a row that has changed

@@ -1,4 +1,4 @@
-"""A protocol's *siblings*: its files of known bugs and of Byzantine strategies."""
+"""Finds the sibling files of a protocol, which hold its known bugs and Byzantine strategies."""
 
 import os
 from pathlib import Path

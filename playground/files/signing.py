@@ -1,7 +1,7 @@
 """Decides which files a command may replace without `--force`.
 
 These are an empty file, a file that already has the new content, and the command's own output that
-nobody has edited. To recognise that, a text ends with a *signature*: a comment with the checksum of
+nobody has edited. To recognise that, a text ends with a signature: a comment with the checksum of
 all that precedes it. Other line endings are no edit, because Git converts them.
 """
 

@@ -25,9 +25,7 @@ MAX_LOCK_ATTEMPTS = 5
 
 
 class TemporaryNames:
-    """A context that names temporary files, and keeps other writers from removing them until it
-    ends.
-    """
+    """Names temporary files, and keeps other writers from removing them while it is open."""
 
     def __init__(self) -> None:
         self._locks = ExitStack()
@@ -59,7 +57,7 @@ class TemporaryNames:
 
 
 def remove_abandoned_files(folder: Path) -> None:
-    """Remove the temporary files in a folder whose writers have died, as far as that is permitted."""
+    """Remove the temporary files of writers that have died, as far as that is permitted."""
     for stem, paths in _group_own_files(folder).items():
         lock = _locate_lock(folder, stem)
         if not os.path.lexists(lock) or _remove_free_lock(lock):
@@ -68,7 +66,7 @@ def remove_abandoned_files(folder: Path) -> None:
 
 
 def _group_own_files(folder: Path) -> dict[str, list[Path]]:
-    """Return the temporary files and locks in a folder, by the stem that those of one writer share."""
+    """Return a folder's temporary files and locks, by the stem that those of one writer share."""
     groups: dict[str, list[Path]] = {}
     with suppress(OSError), os.scandir(folder) as entries:
         for entry in entries:

@@ -1,8 +1,8 @@
 """The role of a node that runs a program.
 
 Its state is `past`, the inputs that the program has had. A handler adds one input, and sends the
-messages that the program prints in response. A node begins with its *set-up*: Maelstrom's `init`,
-and for some workloads `topology`. Requests of clients wait until both have been answered.
+messages that the program prints in response. A node begins with its set-up: Maelstrom's `init`, and
+for some workloads `topology`. Requests of clients wait until both have been answered.
 
 `past.after(stimulus)` gives the program a line or lets its clock run, and `past.reaction` is what
 it did last. Times are in microseconds. Methods such as `__receive__` and `__pane__` are hooks that

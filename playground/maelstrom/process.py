@@ -1,11 +1,10 @@
 """One running program, and its reaction to a line of input or to the passing of time.
 
-A *shim* is code inside the program's process that gives it a virtual clock.  It talks to this
-module over a socket.  When every thread waits, it reports "DEADLINE UNFLUSHED THREADED": the time
-of its next timer, 1 if output is stuck in a buffer, and 1 if the program has started a thread.  It
-continues when it reads "NOW BYTES": the virtual time, and the length of stdin so far.  Times are in
-microseconds, and a deadline of -1 means none.  A shim logs UNSEEN when the program starts something
-whose end it cannot report.
+A program's shim (see `runtimes`) talks to this module over a socket.  When every thread waits, it
+reports "DEADLINE UNFLUSHED THREADED": the time of its next timer, 1 if output is stuck in a buffer,
+and 1 if the program has started a thread.  It continues when it reads "NOW BYTES": the virtual
+time, and the length of stdin so far.  Times are in microseconds, and a deadline of -1 means none.
+A shim logs UNSEEN when the program starts something whose end it cannot report.
 
 Each program has a clock of its own, which its reactions advance. Only in a *timed run*, under a
 request rate, does the caller keep one clock for all, and pass its time to `react_at`.

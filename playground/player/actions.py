@@ -71,7 +71,7 @@ class UserAction(Record):
 class KeyScope(IntEnum):
     """Where an action of the play screen is available. Each scope includes those before it.
 
-    A lecture or a comparison *borrows* the actions in its scope, unless its own table has a row of
+    A lecture or a comparison borrows the actions in its scope, unless its own table has a row of
     the same name. The key of any other action says there that it is not available.
     """
 

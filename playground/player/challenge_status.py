@@ -49,8 +49,7 @@ class Par:
 class ChallengeStatus:
     """The challenge of an open session. Any other session has no `task`, and nothing to say.
 
-    A student answers by reaching the goal, or with the *claim* that no run reaches it.
-    The *par* is the number of moves with which a solution is compared.
+    A student answers by reaching the goal, or with the claim that no run reaches it.
     """
 
     def __init__(self, opened: OpenSession) -> None:

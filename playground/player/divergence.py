@@ -1,8 +1,8 @@
 """Whether a script's narration still describes the run.
 
 Prose cannot be checked, so it counts as true only in the state that the script itself reaches, and
-only if the step's expectations hold there. A user who has *left* the script, by taking steps of
-their own, may still arrive in that state. The narration is then shown again.
+only if the step's expectations hold there. A user who has left the script, by taking steps of their
+own, may still arrive in that state. The narration is then shown again.
 """
 
 from playground.core import World

@@ -80,8 +80,8 @@ def publish_lanes(
     look: DisplaySettings,
     presented: bool = False,
 ) -> None:
-    """Publish a comparison. It has no journal, so followers play its script and then its *detour*:
-    the commands since it left the script, with "" for a further step of the script.
+    """Publish a comparison. It has no journal, so followers play its script and then the commands
+    since it left the script, with "" for a further step of the script.
     """
     position = lanes.position if narrator.diverged_after is None else narrator.diverged_after
     detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[position:])

@@ -5,7 +5,7 @@
 1. the trace that a search found (`trail`), while the user follows it
 2. without a script, only a note on a lane's copy or on the given state, if there is one
 3. in a challenge, the feedback on a claim that its goal is impossible, or else the grade
-4. the reason why the narration is *withheld*: the run differs from what the script describes
+4. the reason why the narration is withheld: the run differs from what the script describes
 5. a page of rules
 6. the opening page, before the script's first step
 7. a challenge's hint, which is a step of its script without commands
@@ -238,8 +238,8 @@ class ScriptNarrator(RulesNarrator):
         return parse_paragraphs(playback.scenario.step[playback.position - 1].say)
 
     def _given_lines(self) -> list[Line]:
-        """Return a note on the values that were filled in to complete a *given state*, one that
-        was stated instead of reached. It is shown until the user has taken a step from there.
+        """Return a note on the values that were filled in to complete a given state. It is shown
+        until the user has taken a step from there.
         """
         session = self._opened.session
         has_begun = self._opened.played and session.state.step > 0
@@ -301,7 +301,7 @@ class ScriptNarrator(RulesNarrator):
         position = playback.position
         if not position:  # no commands have run yet, so cite the scenario's sources instead
             return [*lines, *format_sources(playback.scenario.seeds)]
-        # One key press may have played several steps, which are *joined*.
+        # One key press may have played several joined steps.
         shown = playback.joining.list_shown(position)
         commands = [command for step in shown for command in step.do]
         return [*lines, line((make_visible(" · ".join(commands)), "dim"))] if commands else lines

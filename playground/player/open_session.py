@@ -1,10 +1,6 @@
 """An open session, together with the script that it follows and the journal that it writes.
 
-Two kinds of step occur here. A step of the *session* is one event. A step of the *script* runs
-commands, and so takes any number of session steps.
-
-The run has *left* the script once it has events that the script did not cause. Script steps that
-one key press plays together are *joined*.
+The run has left the script once it has events that the script did not cause.
 
 `scripted` says that the script has steps left, and `has_commands` that they are not merely a
 challenge's hints. While it has commands, three properties tell how the run relates to it:
@@ -14,8 +10,7 @@ challenge's hints. While it has commands, three properties tell how the run rela
     in a script step, partly undone     no               no              yes
     after events of the user's own      yes              no              no
 
-An *example* is a session that is opened for a look, such as the scenario behind a term. It writes
-no journal. A *reload* replays the user's commands, or *moves*, after the files have been edited.
+A session that is opened as an example, such as the scenario behind a term, writes no journal.
 """
 
 from __future__ import annotations

@@ -23,7 +23,7 @@ class Polls(NamedTuple):
 class Questions(ABC):
     """Tracks a script's questions, each under its `number`: the position in the script of its step.
 
-    A step shows its question, which is *open* until the user picks a choice or continues. That
+    A step shows its question, which is open until the user picks a choice or continues. That
     reveals the answer. The conclusion comes one key press after the last step, so that it takes no
     rows from that step's picture. So a lesson whose narration is not withheld ends like this:
 
@@ -32,8 +32,6 @@ class Questions(ABC):
         its open question        yes       no        yes       no
         its answer               yes       yes       yes       no
         the conclusion           yes       yes       no        yes
-
-    A *wave* is a group of a step's events that is shown on the way to its result (see `waves`).
     """
 
     def __init__(self) -> None:

@@ -24,10 +24,10 @@ from playground.views.rules import RuleSheet, collect_sheets
 class RulesNarrator(Questions):
     """Adds a page to a script for each protocol that it introduces.
 
-    A page shows a *sheet*, the numbered rules of one protocol. The key for the rules lists all
-    sheets of the run, but only those that the script *introduces* become pages.
+    A page shows the numbered rules of one protocol (a sheet, see `views/rules.py`). The key for the
+    rules lists all sheets of the run, but only those that the script introduces become pages.
 
-    A script *postpones* its rules until the position `rules.due` if they would give away an answer.
+    A script postpones its rules until the position `rules.due` if they would give away an answer.
     Otherwise, or if the lesson opens after that position, the pages are where it opens. Each key
     press there turns one. With two sheets, the screen shows:
 

@@ -3,7 +3,7 @@
 Progress follows from the session's commands, so undo keeps it and `--resume` restores it. Only
 `why` is no such command, so a resumed session asks for it again.
 
-An exercise with a `do` is *guided*: it accepts only a command that leads to the same world, so the
+An exercise with a `do` is guided: it accepts only a command that leads to the same world, so the
 next text meets the state for which it was written. In a file that has such exercises, those for
 `run` and `why` are guided too. One whose `do` would fail is not, or nothing could complete it.
 """
@@ -91,7 +91,7 @@ class TutorialNarrator(ScriptNarrator):
         self._completed = 0
         self._has_commands = any(exercise.do for exercise in self._exercises)
         # The session step at which the current exercise began, or 0 if that is not known yet. The
-        # user's steps after it are a *detour*.
+        # user's steps after it are a detour.
         self._exercise_start = 0
 
     @property

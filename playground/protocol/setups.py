@@ -5,7 +5,7 @@ the lower protocol's nodes and hands them to the upper setup(), which stores the
 own nodes. `assumed` goes the other way: it finds the roles in these fields, asks the module of each
 for its model, and merges all models with `Model.over`.
 
-A field declared with `layers()` starts empty. Its instances are usually made from a *template*, a
+A field declared with `layers()` starts empty. Its instances are usually made from a template, a
 role that the node holds in an ordinary field, so the template's protocol supplies their model.
 """
 

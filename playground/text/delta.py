@@ -1,7 +1,7 @@
 """Describes a change to a long collection as the entries that were added and removed.
 
-A value's *label* is the short text that stands for it on the screen. It may omit fields, so two
-different values can have the same one; then the differing fields are named.
+A value's label may omit fields, so two different values can have the same one; then the differing
+fields are named.
 
 function        writes        a long set gains a2 and loses a1  a number goes from 1 to 2
 format_changes  the notation  ("{a2}", "{a1}")                  ("", "")

@@ -4,9 +4,9 @@ A cut value could be read as another one, so whole words or entries are left out
 stands for them. A count such as "+3" would read as a value too. Each function tries its forms from
 the most to the least informative, and returns the first that fits.
 
-A *label* is the text of a value, such as "term 2 · commit 5", whose parts are joined by
-`SEPARATOR`. A *listing* is the labels of a collection's entries. It is a *compound* if they are the
-parts of a ballot, a vote or a vector.
+The parts of a value's label, such as "term 2 · commit 5", are joined by `SEPARATOR`. A listing has
+the labels of a collection's entries, and is compound if they are the parts of a ballot, a vote or a
+vector.
 
     function       shortens       and keeps         as in
     elide_line     a styled line  its first words   term 2 …

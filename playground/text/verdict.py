@@ -1,7 +1,7 @@
 """The first line of every verdict, on the screen, on slides and in the reports of all commands.
 
 Readers often stop after a verdict's first words, so those must be true by themselves. A verdict has
-one *word*, which the evidence decides: a doubt changes the word, and adds no caveat. The word comes
+one word, which the evidence decides: a doubt changes the word, and adds no caveat. The word comes
 before the subject, because the name of a missed goal, such as "Value chosen", reads as a success.
 The manual defines the words in `docs/verdicts.md`.
 """

@@ -5,19 +5,19 @@ what the message proposes or writes, here "A". The other visible labels of the s
 *siblings*.
 
 A part is shortened from its end, and never between a number and the words that say what it means,
-nor inside a list. So a shortened label is a length for each part (`Lengths`). The value is shown
-besides those. A sibling matches a shortened label if it has all of its text.
+nor inside a list. So a shortened label is given by where each part ends (`Ends`). The value is
+shown besides. A sibling matches a shortened label if it has all of its text.
 
 A value is qualified if a later part gives it its own number, as in "(2,p1) · accepted (1,p1) A".
 Without that number it never stands beside another part, to which it would seem to belong.
 
-The least lengths are found greedily: starting from the value alone, add the piece that rules out
-the most siblings, until none matches. Beside "Prepare view 0 · #3 write A by c1", the label above
-needs "#2", but not "view 0", so its least lengths are (0, 2). `Label.fit` then gives:
+The least that must be shown is found greedily: starting from the value alone, add the piece that
+rules out the most siblings, until none matches. Beside "Prepare view 0 · #3 write A by c1", the
+label above needs "#2", but not "view 0", so its least ends are (0, 2). `Label.fit` then gives:
 
     columns  text
     24       Prepare #2 write A by c1   more is added while it fits
-    12       Prepare #2 A               the minimum: the least lengths and the value
+    12       Prepare #2 A               the minimum: the least ends and the value
     10       Prep… #2 A                 the name is clipped before the minimum is
      9       Prepa… A…                  a last resort: the value alone
 
@@ -45,7 +45,7 @@ from playground.views.hues import PAYLOAD_FIELDS
 
 Parts = tuple[str, ...]
 
-Lengths = tuple[int, ...]
+Ends = tuple[int, ...]
 """For each part of a label, the number of its characters that are shown."""
 
 MIN_NAME_COLUMNS = 5
@@ -140,11 +140,9 @@ def _make_label(payload: Payload, family: frozenset[Payload], shared_letters: in
     own = parts[payload]
     siblings = [other for other in parts.values() if other != own]
     name = _split_label(payload.message)[0]
-    other_values = {_format_value(each.message) for each in family} - {
-        _format_value(payload.message)
-    }
+    others = {_format_value(each.message) for each in family} - {_format_value(payload.message)}
     value = _find_value(payload.message)
-    return Label(name, own, value, siblings, shared_letters, frozenset(other_values))
+    return Label(name, own, value, siblings, shared_letters, frozenset(others))
 
 
 @lru_cache(maxsize=256)
@@ -302,14 +300,14 @@ def _find_pattern(word: str) -> str:
     return word
 
 
-def _clip_value(value: str, other_values: Iterable[str], columns: int) -> str:
+def _clip_value(value: str, others: Iterable[str], columns: int) -> str:
     """Clip a long value, after a word if one fits.
 
     If another value begins with all that this would show, its start is dropped instead: beside
     "no-op₁ A₁", the value "no-op₁ B₁" becomes "…B₁". A word keeps its own start: "va…2".
     """
     start = elide_or_clip(value, columns)
-    shared = max((count_common(value, other) for other in other_values), default=0)
+    shared = max((count_common(value, other) for other in others), default=0)
     hides_difference = len(start.rstrip(" …")) <= shared < len(value)
     if not hides_difference or not shared or columns < len("…x…"):
         return start
@@ -337,12 +335,12 @@ class Label:
         value: Value | None,
         siblings: Iterable[Parts],
         shared_letters: int = 0,
-        other_values: frozenset[str] = frozenset(),
+        others: frozenset[str] = frozenset(),
     ) -> None:
         """`shared_letters` counts the first letters that `name` shares with another name, and
-        `other_values` are the values of the siblings that have another one.
+        `others` are the values of the siblings that have another one.
         """
-        self._other_values = other_values
+        self._others = others
         self.name = name
         self._parts = parts
         self._value = value
@@ -351,16 +349,9 @@ class Label:
         # A clipped name needs one letter more than it shares: "Prep…" beside "PreVote".
         distinct_name_columns = shared_letters + len("x…")
         self._least_name_columns = min(max(MIN_NAME_COLUMNS, distinct_name_columns), width(name))
-        self._least_lengths = self._find_least_lengths(value)
+        self._least = self._find_least(value)
         self._fitted: dict[int, tuple[str, str]] = {}
-        self._identity = (
-            name,
-            parts,
-            value,
-            self._least_lengths,
-            self._least_name_columns,
-            other_values,
-        )
+        self._identity = name, parts, value, self._least, self._least_name_columns, others
 
     def __eq__(self, other: object) -> bool:
         """Labels are equal if they must keep the same, so a new sibling seldom redraws a row."""
@@ -377,19 +368,17 @@ class Label:
     @cached_property
     def least_columns(self) -> int:
         """The width of the whole name with the minimum of the content."""
-        return width(
-            f"{self.name} {self._format(self._least_lengths, self._value, tight=True)}".rstrip()
-        )
+        return width(f"{self.name} {self._format(self._least, self._value, tight=True)}".rstrip())
 
     @property
     def value(self) -> str:
         """The words that show what the message proposes or writes, or "" if it has none."""
-        return self._format(self._no_lengths, self._value)
+        return self._format(self._nothing, self._value)
 
     @cached_property
     def core_columns(self) -> int:
         """The width of the shortest name with the value, or else with the minimum."""
-        content = width(self._format(self._least_lengths, self._value, tight=True))
+        content = width(self._format(self._least, self._value, tight=True))
         if self._value:
             content = min(content, width(f"{self.value}…"), MIN_VALUE_COLUMNS)
         name = min(MIN_NAME_COLUMNS, width(self.name))
@@ -399,9 +388,9 @@ class Label:
     def difference(self) -> str:
         """The least content that no sibling has, whether or not that includes the value."""
         value = self._value
-        if value and not self._list_matching(self._no_lengths, value, self._siblings):
-            return self._format(self._no_lengths, value)
-        return self._format(self._find_least_lengths(None), None)
+        if value and not self._list_matching(self._nothing, value, self._siblings):
+            return self._format(self._nothing, value)
+        return self._format(self._find_least(None), None)
 
     def fits(self, columns: int) -> bool:
         """Check whether the minimum fits beside a name that is clipped, but still distinct."""
@@ -425,9 +414,7 @@ class Label:
             if self.value and columns == MIN_NAME_COLUMNS + 1 + width(self.value):
                 name_columns = min(name_columns, MIN_NAME_COLUMNS - 1)  # for the value's ellipsis
         content = self.fit_content(columns - name_columns - 1, grow=is_roomy)
-        if not content and (
-            any(self._least_lengths) or self._value
-        ):  # no room even for an ellipsis
+        if not content and (any(self._least) or self._value):  # no room even for an ellipsis
             return clip(f"{self.name}…", columns), ""
         name_room = columns - width(content) - 1 if content else columns
         return clip(self.name, name_room), content
@@ -438,28 +425,26 @@ class Label:
         If the minimum is too wide, try it without separators, then the forms with an
         ellipsis, and at last the value alone, clipped.
         """
-        lengths = self._least_lengths
+        ends = self._least
         value = self._value
-        if grow and lengths == (0,) and (brief := _fit_ballots(self.whole, columns)):
+        if grow and ends == (0,) and (brief := _fit_ballots(self.whole, columns)):
             return brief  # "(4,Al…) A" says more than "A"
-        if width(self._format(lengths, value)) <= columns:
-            return self._format_grown(columns) if grow else self._format(lengths, value)
-        if width(tight := self._format(lengths, value, tight=True)) <= columns:
+        if width(self._format(ends, value)) <= columns:
+            return self._format_grown(columns) if grow else self._format(ends, value)
+        if width(tight := self._format(ends, value, tight=True)) <= columns:
             return tight
         for text in self._list_last_resorts(_fit_ballots(tight, columns)):
             if text and width(text) <= columns:
                 return text
-        return (
-            _clip_value(self.value, self._other_values, columns) if value else elide(tight, columns)
-        )
+        return _clip_value(self.value, self._others, columns) if value else elide(tight, columns)
 
     def _format_grown(self, columns: int) -> str:
         """Return the minimum with all that fits besides."""
-        lengths = self._grow(self._least_lengths, columns)
+        ends = self._grow(self._least, columns)
         qualified = self._value.qualified if self._value else ""
-        if qualified and not any(lengths) and width(qualified) <= columns:
+        if qualified and not any(ends) and width(qualified) <= columns:
             return qualified
-        return self._format(lengths, self._value)
+        return self._format(ends, self._value)
 
     def _list_last_resorts(self, clipped: str) -> Iterator[str]:
         """Yield forms that are shorter than the minimum, best first. An ellipsis marks the loss.
@@ -470,7 +455,7 @@ class Label:
         """
         unique = self._list_unique_words() if self._siblings else []
         if self._value and self._value.qualified:
-            yield f"{self._parts[0]} …" if self._least_lengths[0] else self._value.qualified
+            yield f"{self._parts[0]} …" if self._least[0] else self._value.qualified
             yield f"{self.value}…"
         elif value := self.value:
             yield from (f"{value} …{word}" for word in unique if word not in value)
@@ -485,27 +470,25 @@ class Label:
         return [word for word in words if all(f" {word} " not in each for each in self._siblings)]
 
     @property
-    def _no_lengths(self) -> Lengths:
-        """The lengths that show no part."""
+    def _nothing(self) -> Ends:
+        """The ends that show no part."""
         return (0,) * len(self._parts)
 
-    def _list_pieces(self, lengths: Lengths, value: Value | None) -> list[list[str]]:
+    def _list_pieces(self, ends: Ends, value: Value | None) -> list[list[str]]:
         """Return what is shown of each part: its beginning, and the value if that comes later.
 
-            part                shown up to    pieces
+            part                it ends        pieces
             #2 write A by c1    at 0           "A"
             #2 write A by c1    after "#2"     "#2", "A"
             #2 term 3 write A   after "#2"     "#2 term 3 write A", since no number is skipped
 
         Parts of which nothing is shown are left out.
         """
-        pieces = [
-            [part[:end]] if end else [] for part, end in zip(self._parts, lengths, strict=True)
-        ]
-        if value and lengths[value.part] < value.end:
+        pieces = [[part[:end]] if end else [] for part, end in zip(self._parts, ends, strict=True)]
+        if value and ends[value.part] < value.end:
             part = self._parts[value.part]
-            skipped = part[lengths[value.part] : value.start].split()
-            has_context = any(lengths) if value.qualified else lengths[value.part] > 0
+            skipped = part[ends[value.part] : value.start].split()
+            has_context = any(ends) if value.qualified else ends[value.part] > 0
             may_skip = not has_context or all(word.isalpha() for word in skipped)
             if skipped and may_skip:
                 pieces[value.part].append(part[value.start : value.end])
@@ -513,30 +496,26 @@ class Label:
                 pieces[value.part] = [part[: value.end]]
         return [each for each in pieces if each]
 
-    def _format(self, lengths: Lengths, value: Value | None, tight: bool = False) -> str:
-        """Return the text at these lengths. If `tight`, spaces replace separators where that is
-        clear.
-        """
-        texts = [" ".join(pieces) for pieces in self._list_pieces(lengths, value)]
+    def _format(self, ends: Ends, value: Value | None, tight: bool = False) -> str:
+        """Return the shortened text. If `tight`, spaces replace separators where that is clear."""
+        texts = [" ".join(pieces) for pieces in self._list_pieces(ends, value)]
         # Without its separator, a number would seem to belong to the part before it.
         is_clear = not any(text[:1].isdigit() for text in texts[1:])
         return (" " if tight and is_clear else SEPARATOR).join(texts)
 
-    def _list_matching(
-        self, lengths: Lengths, value: Value | None, siblings: list[str]
-    ) -> list[str]:
+    def _list_matching(self, ends: Ends, value: Value | None, siblings: list[str]) -> list[str]:
         """Return those of `siblings` that contain every piece of a shortened label."""
-        shown = [f" {piece} " for pieces in self._list_pieces(lengths, value) for piece in pieces]
+        shown = [f" {piece} " for pieces in self._list_pieces(ends, value) for piece in pieces]
         return [sibling for sibling in siblings if all(piece in sibling for piece in shown)]
 
-    def _list_longer(self, lengths: Lengths) -> Iterator[Lengths]:
-        """Yield the lengths that show more of one part."""
+    def _list_longer(self, ends: Ends) -> Iterator[Ends]:
+        """Yield the ends that show more of one part."""
         for index, part in enumerate(self._parts):
             for end in _list_ends(part):
-                if end > lengths[index]:
-                    yield *lengths[:index], end, *lengths[index + 1 :]
+                if end > ends[index]:
+                    yield *ends[:index], end, *ends[index + 1 :]
 
-    def _find_least_lengths(self, value: Value | None) -> Lengths:
+    def _find_least(self, value: Value | None) -> Ends:
         """Add the text that rules out the most siblings, until none is left.
 
         No text rules out a sibling that contains the whole label, so then nothing is left out.
@@ -544,19 +523,19 @@ class Label:
         whole = tuple(map(len, self._parts))
         if self._list_matching(whole, value, self._siblings):
             return whole
-        lengths = self._no_lengths
-        matching = self._list_matching(lengths, value, self._siblings)
+        ends = self._nothing
+        matching = self._list_matching(ends, value, self._siblings)
         while matching:
 
-            def rate(longer: Lengths, matching: list[str] = matching) -> tuple[int, int]:
-                """Prefer the lengths that leave the fewest siblings, and then the shortest."""
+            def rate(longer: Ends, matching: list[str] = matching) -> tuple[int, int]:
+                """Prefer the ends that leave the fewest siblings, and then the shortest."""
                 return len(self._list_matching(longer, value, matching)), sum(longer)
 
-            lengths = min(self._list_longer(lengths), key=rate)
-            matching = self._list_matching(lengths, value, matching)
-        return lengths
+            ends = min(self._list_longer(ends), key=rate)
+            matching = self._list_matching(ends, value, matching)
+        return ends
 
-    def _grow(self, lengths: Lengths, columns: int) -> Lengths:
+    def _grow(self, ends: Ends, columns: int) -> Ends:
         """Lengthen each part as far as it fits.
 
         Parts of one word, such as "rejected", go first, then the value's part, then the others.
@@ -570,7 +549,7 @@ class Label:
 
         for index in sorted(range(len(parts)), key=rank):
             for end in _list_ends(parts[index]):
-                longer = *lengths[:index], end, *lengths[index + 1 :]
-                if end > lengths[index] and width(self._format(longer, self._value)) <= columns:
-                    lengths = longer
-        return lengths
+                longer = *ends[:index], end, *ends[index + 1 :]
+                if end > ends[index] and width(self._format(longer, self._value)) <= columns:
+                    ends = longer
+        return ends

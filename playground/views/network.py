@@ -3,10 +3,10 @@
 Nodes are arranged as a line, tree, ring, mesh, cube or torus: the first of these in which every
 link can be drawn and that fits.  Any other graph becomes a list of each node's neighbours.
 
-There is no general graph layout. All shapes but the tree are *grids*, which are built from the
-order of the nodes alone. A grid can show a link only between neighbours in a row or column, or as
-an arc between the ends of its first or last row. Each grid is tried at each `Scale`, the largest
-first, and is rejected if a link has no route or two pieces overlap. So no drawing omits a link.
+There is no general graph layout. All shapes but the tree are grids, which are built from the order
+of the nodes alone. A grid can show a link only between neighbours in a row or column, or as an arc
+between the ends of its first or last row. Each grid is tried at each `Scale`, the largest first,
+and is rejected if a link has no route or two pieces overlap. So no drawing omits a link.
 
     p1 ─ p2 ─ p3
     │         │       the ring grid [[p1, p2, p3], [p6, p5, p4]]

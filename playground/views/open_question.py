@@ -1,7 +1,7 @@
 """What is kept off the screen while a question is open, because it might answer that.
 
 The screen goes on showing what has happened: the nodes, their messages, the history, and any
-violation. From that the student reasons. It holds back what the playground has *concluded*:
+violation. From that the student reasons. It holds back what the playground has concluded:
 
     goals     whether each is reached or stuck, and which side of a partition is served
     pictures  a note that judges the run, and the cells that a table names as conclusions

@@ -1,7 +1,7 @@
 """The zoomed-out view of a long run: many steps per diagram row, and the whole run as a bar.
 
-It needs no replay, because the history records each step's action and node. A *span* is the summary
-of one row's steps. A *landmark* is a step worth finding again, such as a crash or a bookmark.
+It needs no replay, because the history records each step's action and node. A `StepSpan` summarises
+one row's steps. A *landmark* is a step worth finding again, such as a crash or a bookmark.
 """
 
 from bisect import bisect_left

@@ -2,11 +2,11 @@
 
 The network stores only directed cuts, but people think in sides. Two running servers are on
 different sides only if the link between them is cut in both directions, and no chain of running
-servers joins them. Every cut is reported exactly once: as part of the *wall* between two sides, or
-as a single link.
+servers joins them. Every cut is reported exactly once: as part of the *wall*, which is drawn
+between two sides, or as a single link.
 
 After `cut {s1} | {s2,s3}`, the sides are s1 and s2,s3, and s1 is "cut off" because its side has
-fewer servers. A client that the command leaves out still reaches both sides, so it is a *bridge*.
+fewer servers. A client that the command leaves out still reaches both sides, so it bridges them.
 """
 
 import re

@@ -2,8 +2,8 @@
 
 A protocol's docstring may state numbered rules. Each role of a run belongs to one such protocol:
 the run's own, or one that it extends or uses as a layer. That gives a *sheet* for each protocol,
-and one more for a protocol whose rules these only amend.
-A *departure* is code that its rules do not describe: a subclass, a known bug or a user's change.
+and one more for a protocol whose rules these only amend. A run departs from them with code that
+they do not describe: a subclass, a known bug or a user's change.
 """
 
 import sys

@@ -22,7 +22,7 @@ MAX_SORTED_MESSAGES = 500
 class Selection:
     """The selection that the stage and the queue's table share.
 
-    A message is known by its *key*, a number that grows with each message that is sent.
+    A message is known by its key, a number that grows with each message that is sent.
 
     One message is current whenever any is listed, and message actions apply to it. While a node or
     a timer is selected, `enter` and the node actions apply to that, and message actions return to

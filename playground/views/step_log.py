@@ -4,9 +4,9 @@ A history stores only actions and some states, so a step's record takes a replay
 the neighbouring steps too, since a diagram scrolls. The cache is keyed by the branch that owns a
 step, so branches share their common past, and an undo invalidates nothing.
 
-A step's *cause* is the step from which the arrow of its message is drawn. That is the *handler
-step*, in which the sender's handler ran, unless the sender crashed in it. Such a crash is a step of
-its own (`CrashInStep`), which repeats the handler step up to the crash:
+A step's cause is the step from which the arrow of its message is drawn. That is the handler step,
+in which the sender's handler ran, unless the sender crashed in it. Such a crash is a step of its
+own (`CrashInStep`), which repeats the handler step up to the crash:
 
     step 4   tick               p1 and p2 send their messages of a new round
     step 5   crash p1 after=1   step 4 again, but p1 sends only its first message

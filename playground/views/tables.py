@@ -7,7 +7,7 @@ narrows the widest. The heading then counts the columns that the second step has
 The first column names the rows, and always stays. In most tables the last is the result, and stays
 too. A table whose headings are numbered, such as a log, keeps its most notable slots instead.
 
-A *column* is one of the table's. Widths are in characters, and `room` is the width available.
+Columns are the table's. Widths are in characters, and `room` is the width available.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -34,7 +34,7 @@ BAR_FRAME = len("├  ")
 
 
 class PlacedBar(NamedTuple):
-    """A *span* of a lane: a bar with its clipped label, or an ellipsis if `bar` is None."""
+    """A bar with its clipped label, or an ellipsis if `bar` is None."""
 
     start: Point
     end: Point

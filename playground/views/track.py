@@ -72,7 +72,7 @@ class Track:
     def find_answer(self, question: Question, first: int) -> int | None:
         """Return the first step from `first` on with an output that gives a question's answer away.
 
-        Such an output *spells* the answer: "Decided A" has every word of "A". If the question names
+        Such an output spells the answer: "Decided A" has every word of "A". If the question names
         nodes, only their outputs count. Otherwise the last step with any output has to spell the
         answer too, or the question is taken to ask for something else.
         """

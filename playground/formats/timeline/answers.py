@@ -3,8 +3,8 @@
 A drawing leaves two things open, the order of ends that touch and the initial values. The answer
 follows a stated rule for each, and is computed again under the other reading.
 
-A *bar* is the interval of one operation, and `?` stands for a result that the user asks for. An
-*outcome* has a result for each `?`, and some order of the operations explains them together.
+A `?` stands for a result that the user asks for. An *outcome* has a result for each `?`, and some
+order of the operations explains them together.
 """
 
 from collections.abc import Iterator

@@ -1,6 +1,6 @@
 """Checks a timeline for the guarantees that only the checkers of recorded histories know.
 
-A timeline draws each operation as a *bar* between two `|`, in a row for each client. A recorded
+A timeline draws each operation as a bar between two `|`, in a row for each client. A recorded
 history is a sequence of invocations and responses instead, so the bars' ends are put in order.
 """
 

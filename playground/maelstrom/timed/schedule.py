@@ -1,7 +1,7 @@
 """When a timed run has requests and faults. Times are in microseconds.
 
-A *full* schedule imitates Maelstrom's test. A *short* one is the fuzzer's own, and draws its
-settings from the menus below, in which a repeated value is drawn more often.
+A full schedule imitates Maelstrom's test. A short one is the fuzzer's own, and draws its settings
+from the menus below, in which a repeated value is drawn more often.
 """
 
 from collections.abc import Iterator, Sequence

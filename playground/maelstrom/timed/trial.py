@@ -4,9 +4,9 @@ The run follows its schedule, and then settles: the faults stop, and every node 
 properties are checked at the end, on the whole history, since checking along the way could not keep
 up with real time. Missing answers do not count if the machine has delayed the run.
 
-A *full* run imitates Maelstrom's test, and a *short* one is the fuzzer's own. Times are in
-microseconds. The cluster's clock includes booting the nodes; the times of the schedule and of the
-result count from the end of that (`_began`).
+A run is full or short, as `schedule` explains. Times are in microseconds. The cluster's clock
+includes booting the nodes; the times of the schedule and of the result count from the end of that
+(`_began`).
 """
 
 from bisect import bisect_left

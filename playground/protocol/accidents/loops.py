@@ -3,9 +3,9 @@
 A loop is *suspect* if it is a `while`, a `for` over a list that its body extends, or if it consumes
 something that is built from an endless iterator. Any other `for` or comprehension most likely ends.
 
-The watchdog uses both to tell a slow loop from an endless one. The *distance* of `while i < n` is
-the difference between `i` and `n`, and that of `while queue` is the queue's length. It is read from
-the running function's variables. None of the protocol's code runs for that, except `__len__` if the
+The watchdog uses both to tell a slow loop from an endless one. The distance of `while i < n` is the
+difference between `i` and `n`, and that of `while queue` is the queue's length. It is read from the
+running function's variables. None of the protocol's code runs for that, except `__len__` if the
 variable holds a collection of its own class.
 """
 

@@ -7,8 +7,8 @@ looks, unless that loop nears its end (see `loops`) or has only waited for one l
 limit, the watchdog raises an exception in the function's thread. A bare `except` inside the loop
 swallows that, so the next one also installs a tracer, which raises it again at the `except` line.
 
-Each execution of a loop has an *account* of the time charged to it. A loop is *suspect* if its form
-allows it to be endless, as that of a `while` does. Other loops get a higher limit.
+Each execution of a loop has an account of the time charged to it. A loop whose form does not allow
+it to be endless (see `loops`) gets a higher limit.
 
 Searches replay and shrink a failing step many times, and the screen previews it. So a loop that
 was stopped once gets only a moment from then on.

@@ -1,13 +1,13 @@
 """Checkers for causal memory and the session guarantees, which give each process a *view*.
 
-A view is one order of all writes that explains all reads of that process. Each read *must reflect*
+A view is one order of all writes that explains all reads of that process. Each read must reflect
 some writes, and returns the last of them in the view, or a later one:
 
 causal memory      the view respects causal order, and a read reflects all that precedes it there
 session guarantee  a read reflects the writes that the guarantee names (see `causality.Requirement`)
 
 Once each read is matched to the write that it returns, no view needs to be searched for. If a read
-must reflect another write of its key, that write is *forced* before the one that it returns. Forced
+must reflect another write of its key, that write is forced before the one that it returns. Forced
 edges are added until none is missing, and a view exists unless they close a cycle. So a process
 that reads a, b and a again has none, even if the two writes are concurrent.
 

@@ -5,8 +5,8 @@ for the linearizability search. Given a step from `state` to `after`, that retur
 which the last operation was invoked whose result the step makes impossible, or NO_POSITION. If a
 read at position 9 lacks the element x, then adding x rules out 9, and the search postpones that.
 
-A *position* is the index of an invocation or a response in the history. `objects.Sequential`
-describes the other methods, such as `pure` and `needed`.
+Invocations and responses are ordered by their index in the history, their position.
+`objects.Sequential` describes the other methods, such as `pure` and `needed`.
 """
 
 from bisect import bisect_left
@@ -226,7 +226,7 @@ def _make_needless_rule(history: History) -> Callable[[Operation], bool]:
     returned. A search would try such enqueues in every order.
 
     In a linearization, the value stays queued, or a dequeue of unknown outcome removes it. Leaving
-    out both changes no result. But a *blind* dequeue, which surely took effect and has no known
+    out both changes no result. But a blind dequeue, which surely took effect and has no known
     result, may need a value to remove. Any of these will do, and an older enqueue fits wherever a
     later one does. So the oldest are kept, one for each blind dequeue.
     """

@@ -4,18 +4,17 @@ Linearizability is local (a history is linearizable if each object's subhistory 
 checked separately, by the search in `frontier`. A violation is then explained in two steps:
 
 1. Find the shortest prefix of the history that is not linearizable. The operation whose response
-   ends it is the *offending* one.
+   ends it is the offending one.
 2. Find the states that the object could have had during that operation, to say "p1 read 1, but the
    register could only hold 2 or 3 then".
 
 Both steps repeat the search, within limits. Reaching one makes the explanation less precise, and
 never changes the verdict.
 
-A search returns an `Ordering`, which is `possible` if it has found a linearization. Its *effort*
+A search returns an `Ordering`, which is `possible` if it has found a linearization. Its effort
 counts the configurations and operations that it tries, and with a limit on that it may raise
 GaveUp. A `Lookahead`, which `obj.outlook` builds, prunes steps that would make a later response
-impossible; the empty `Lookahead()` prunes nothing. A *position* is the time of an invocation or a
-response.
+impossible; the empty `Lookahead()` prunes nothing. Positions in the history serve as times.
 """
 
 from bisect import bisect_left

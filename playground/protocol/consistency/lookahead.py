@@ -3,11 +3,11 @@
 The search goes through a history in time order, and would notice a wrong choice only at the read
 that contradicts it. But all results are known in advance, which allows two reductions:
 
--  A state is *shown* if some response can distinguish it. All other states are merged.
+-  A state is shown if some response can distinguish it. All other states are merged.
 -  A value that only one operation writes never comes back once it is gone. So if A is written once
-   and a read that is invoked at position 9 returns it, a step that overwrites A *rules out*
-   position 9. The search drops such a step while the response that it is working on lies before
-   position 9. After that the read has been invoked, and may have been linearized before the step.
+   and a read that is invoked at position 9 returns it, a step that overwrites A rules out position
+   9. The search drops such a step while the response that it is working on lies before position 9.
+   After that the read has been invoked, and may have been linearized before the step.
 
 A call is *hidden* if no response can observe its effect. The search need not try it in every place:
 it linearizes a pending one when the state is not shown anyway, or just before a step that
@@ -213,9 +213,9 @@ def _make_prefix_rule(
 ) -> Callable[[Any, Invocation, Any], int]:
     """Build the `Lookahead.rules_out` function for a string, from the unambiguous read results.
 
-    A step rules out a result that *depends* on it, unless the string is a prefix of that result
-    after the step. There are two kinds of dependence. In the examples, "a", "b" and "c" are each
-    written once, and a read returns "ab".
+    A step rules out a result that depends on it, unless the string is a prefix of that result after
+    the step. There are two kinds of dependence. In the examples, "a", "b" and "c" are each written
+    once, and a read returns "ab".
 
     1. The step is the only write of one of the result's pieces (`by_piece`). Appending "b" to ""
        rules out "ab", since the only "b" is then in the wrong place.

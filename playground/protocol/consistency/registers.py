@@ -9,7 +9,7 @@ lies entirely between it and the read. A write of unknown outcome overlaps every
 invocation.
 
 Safety and regularity need no search, since each read is judged alone. Of the writes that ended
-before the read, take the one that was invoked last: that invocation is the read's *cutoff*. A write
+before the read, take the one that was invoked last: that invocation is the read's cutoff. A write
 that ended before the cutoff has been overwritten. A regular read may return the value of any other
 write that was invoked before the read ended, or the initial value if it has no cutoff.
 

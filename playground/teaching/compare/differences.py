@@ -1,6 +1,6 @@
 """Describes how the lanes of a comparison differ, in one line per lane.
 
-A *lane* is one protocol's run. A *fact* is a short text with its style, as in ("p1 waits", "warn").
+Each difference is a short text with its style, as in ("p1 waits", "warn").
 """
 
 from collections.abc import Iterable, Iterator, Sequence

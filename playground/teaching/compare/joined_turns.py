@@ -1,7 +1,6 @@
 """Lets one press of a key play, or undo, several steps of a comparison.
 
-A step without narration is *joined* to the next narrated one, and they are shown together. A *turn*
-is one step of the script, or one typed command, executed in all lanes.
+A step without narration is joined to the next narrated one, and they are shown together.
 """
 
 from playground.catalog.joining import Joining, NarratedStep

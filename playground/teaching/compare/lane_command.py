@@ -1,4 +1,4 @@
-"""Executes commands in all lanes of a comparison in lockstep. A *lane* is one protocol's session.
+"""Executes commands in all lanes of a comparison in lockstep.
 
 The work is a generator that yields how much it has done, so that the screen can show progress. To
 stop it, the screen throws `Cancelled` into it.

@@ -1,11 +1,10 @@
 """Runs one script of faults on several protocols, each in its own lane.
 
-A *lane* is one protocol's session. A *turn* executes a step of the script, or a typed command, in
-all lanes, and gives a *row* that summarises each. Protocols differ in their nodes and messages, so
-a script may use `$words`, which each lane defines for itself.
+Each turn gives a `ComparisonRow`, which summarises the lanes. Protocols differ in their nodes and
+messages, so a script may use `$words`, which each lane defines for itself.
 
-Here a step is one `[[step]]` table. Users see a table that continues the previous one as a *part*
-of the same step, such as 5b. The lesson may stop before the script does; the rest is its *tail*.
+Here a step is one `[[step]]` table. Users see a table that continues the previous one as a part of
+the same step, such as 5b. The lesson may stop before the script does; the rest is its *tail*.
 """
 
 import re

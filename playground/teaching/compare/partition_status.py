@@ -1,8 +1,8 @@
 """Availability and consistency as the clients of a register see them during a partition.
 
-Both apply to one client or to one side. *Available* means that no client there is waiting for a
-reply. *Consistent* means that all writes, together with the reads made there, are linearizable.
-Reads elsewhere are ignored, which shows on which side a read was stale.
+Both apply to one client or to one side. It is available if no client there is waiting for a reply.
+It is consistent if all writes, together with the reads made there, are linearizable. Reads
+elsewhere are ignored, which shows on which side a read was stale.
 
 A client that reaches several sides belongs to none, and such clients are judged as a further group.
 """

@@ -1,4 +1,4 @@
-"""Turns a *what-if* about one lane's node into commands for all lanes of a comparison.
+"""Turns a what-if about one lane's node into commands for all lanes of a comparison.
 
     crash S3 in lane 1       each lane crashes its counterpart of S3; also recover and isolate
     write at S3 in lane 1    a client on that node's side writes a new value; also read at

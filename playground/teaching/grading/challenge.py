@@ -1,8 +1,8 @@
 """Challenges: a goal, the allowed faults, and the check whether a run solves them.
 
 The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
-solution and the fault budget, and running it finds the *par*, the moves of a shortest solution. If
-the challenge asks whether the goal is possible, the same search decides that (see `decidable`).
+solution and the fault budget, and running it finds the par. If the challenge asks whether the goal
+is possible, the same search decides that (see `decidable`).
 
 The command's verb says what a run must do: `search` violates a property, `reach` attains a liveness
 goal, and `way` makes a condition true. No run is graded against `show`.

@@ -1,18 +1,17 @@
 """Matches each submission to its challenge, and turns every outcome into a row.
 
 A submission is a run, or the claim that a goal is impossible. A run is replayed on each challenge
-that it may be meant for, until it solves one. A claim is compared with the challenge's *proof*: the
-search for a shortest solution, which runs at most once and also supplies a missing par.
+that it may be meant for, until it solves one. A claim is compared with the challenge's search for a
+shortest solution (its proof), which runs at most once and also supplies a missing par.
 
 All parsing, replaying and searching happens in a `Worker`. Only the loading and the search of a
 trusted challenge have no limits. So whatever a student's file contains, it costs only its own row.
 This process reads the text of given challenges itself, to compare those that have the same name.
 
-The *par* is the least number of moves that solves a challenge. A submission names its challenge in
-the key `solves`. A challenge is *chosen* if the teacher names it with `--challenge`, *installed* if
-it is in the catalog, and *given* if it is a file among the submissions. The first two are trusted.
-A submission's *candidates* are the challenges that it may be meant for. Chosen challenges with the
-same file name and title are *versions* of one challenge.
+A submission names its challenge in the key `solves`. A challenge is chosen if the teacher names it
+with `--challenge`, installed if it is in the catalog, and given if it is a file among the
+submissions. The first two are trusted. A submission's candidates are the challenges that it may be
+meant for. Chosen challenges with the same file name and title count as versions of one challenge.
 """
 
 import os

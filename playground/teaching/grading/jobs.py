@@ -3,9 +3,8 @@
 The engine is imported inside the functions, so that the parent process can refer to them without
 loading it.
 
-A *challenge* is a scenario with a goal that a student's run must reach, and its *par* is the number
-of moves of a shortest solution. Some challenges ask whether the goal is possible at all. A file
-then makes a *claim*: a run claims "possible", and `impossible = true` the opposite.
+Some challenges ask whether the goal is possible at all. A file then makes a claim: a run claims
+"possible", and `impossible = true` the opposite.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Computes the verdicts that need lookahead in idle time, so that they never delay a key press.
 
-A state's quick verdicts are shown at once. Its *outlook*, which says whether its open goals and
+A state's quick verdicts are shown at once. Its `Outlook`, which says whether its open goals and
 requests are stuck, takes trial runs. These start after a short idle time and run in slices, between
 which keys are handled. So do the replays that tell whether a violation outside the model is a bug.
 Only one computation is alive at a time.

@@ -1,9 +1,8 @@
 """Shows a step of a script wave by wave, while its sessions are already in their final states.
 
-A *wave* is a group of consecutive events that are shown together (see `split_waves`). Only the view
-goes back in time, so any key can end the waves without taking a step. The last wave is the step's
-result, for which the narrator's `wave` is None. In a comparison, a lane with fewer waves stays at
-its result.
+`split_waves` forms the waves. Only the view goes back in time, so any key can end the waves without
+taking a step. The last wave is the step's result, for which the narrator's `wave` is None. In a
+comparison, a lane with fewer waves stays at its result.
 """
 
 from collections.abc import Callable, Sequence

@@ -1,8 +1,7 @@
 """The forging sheet: ready-made attacks beside the fields of a message, below the nodes.
 
-A *draft* is a message that is being forged, with its sender and its receivers. An *attack* is a
-named draft with the result of trying it. The left list has the attacks; its last one, "By hand",
-holds the user's own draft. The right list has the fields of one draft, and edits them.
+The left list has the attacks, each a named `Draft` with the result of trying it; its last one, "By
+hand", holds the user's own draft. The right list has the fields of one draft, and edits them.
 """
 
 import asyncio

@@ -2,7 +2,7 @@
 
 Each option is one choice in that receiver's row of the traitor console. It holds the commands that
 would perform it, and a sentence on the receiver's reaction, which is found by trying the delivery.
-If the traitor has Order A in flight to p2, the options are to leave that message, each *lie* into
+If the traitor has Order A in flight to p2, the options are to leave that message, each lie into
 which it can be edited, "nothing" (drop it), "nothing more" (also stay silent to p2) and "later"
 (hold it).
 """

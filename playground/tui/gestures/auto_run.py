@@ -2,13 +2,13 @@
 
 A continuous run takes its steps on the ticks of a timer, one frame per tick. The schedule skips
 simulated time at no cost, so timeouts would follow each other as fast as deliveries do. To prevent
-that, skipped time builds up a *wait*, which is counted in steps and shrinks with every tick. Until
-it is over, no frame begins with a timer, and the demo gives idle nodes no input. Other steps go on.
+that, skipped time builds up a wait, which is counted in steps and shrinks with every tick. Until it
+is over, no frame begins with a timer, and the demo gives idle nodes no input. Other steps go on.
 For example, skipping 10 time units adds a wait of 5 steps, which is a second at 5 steps a second.
 
-A protocol's *demo* is what it adds to a live run in free play: delays of messages, a recurring
-input for idle nodes, and *cues*, which are commands for given steps, such as {12: "crash p3"}. A
-cue is the only command here that is a string.
+In free play, a protocol's `Demo` adds to a live run: delays of messages, a recurring input for idle
+nodes, and cues, which are commands for given steps, such as {12: "crash p3"}. A cue is the only
+command here that is a string.
 """
 
 from bisect import bisect_left

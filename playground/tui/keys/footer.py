@@ -1,9 +1,9 @@
 """Chooses a screen's dozen keys, and fits them into the width of the footer.
 
-The help begins with the *dozen*, and the footer shows those of them that would do something now.
-A main action keeps its place in the dozen even while it can do nothing, so that a newcomer always
-finds it in the help. The other places go to the actions with the highest priority. The key for
-the details needs no place: the footer adds it if there is room.
+The help begins with these twelve keys, and the footer shows those of them that would do something
+now. A main action keeps its place in the dozen even while it can do nothing, so that a newcomer
+always finds it in the help. The other places go to the actions with the highest priority. The key
+for the details needs no place: the footer adds it if there is room.
 """
 
 from collections.abc import Sequence

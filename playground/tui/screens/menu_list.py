@@ -1,7 +1,7 @@
 """The menu's list of entries: by rank while a filter is typed, and otherwise by family.
 
-Within a family, a protocol or a week is the *head* of a *group*, whose lessons can be folded away
-below it. Matches are never grouped.
+Within a family, a protocol or a week heads a group, whose lessons can be folded away below it.
+Matches are never grouped.
 """
 
 from playground.catalog.entries import LOCAL_FAMILY, Entry, group_lessons

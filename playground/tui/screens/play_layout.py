@@ -2,11 +2,11 @@
 
 Unless a pane is alone, the story is at the top and the prompt at the bottom. The rows between them
 hold either the stage with its picture, or the details: cards, the queue beside the code trace, and
-the diagram or the log. The result is a *plan*, in which no two regions overlap; a pane without a
+the diagram or the log. The result is a plan, in which no two regions overlap; a pane without a
 region is hidden. A negative cut in `split_horizontal` counts from the bottom.
 
-The *story* is the script's narration, and the *prompt* its question or task. The *stage* draws the
-nodes as cards with their messages. The code trace has the id "effect".
+The *story* is the script's narration, and the *prompt* its question or task. The code trace has the
+id "effect".
 """
 
 from collections.abc import Sequence

@@ -1,8 +1,8 @@
 """The two lists of the forging sheet: ready-made attacks, and the rows of a message.
 
-A *draft* is the message that is being forged. Each part of it has a *row*: its kind, sender and
-receivers, each field, and each item within a field. A row's `place` is its path in the draft,
-and its `tree` is its value. The row that adds an item to a list has no tree.
+Each part of the `Draft` has a row: its kind, sender and receivers, each field, and each item within
+a field. A row's `place` is its path in the draft, and its `tree` is its value. The row that adds an
+item to a list has no tree.
 """
 
 from collections.abc import Callable, Sequence

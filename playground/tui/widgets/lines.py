@@ -5,13 +5,13 @@ share a Strip, only changed lines are refreshed, and changes are detected once p
 therefore uses none of Textual's borders, padding or scrollbars. It draws its own frame, whose title
 may change at each step.
 
-A *line* is content, counted from the first one. A *row* is a place on the screen, which holds a
-visible line, the header or an edge of the frame. A change only marks the rows as stale. When the
-widget is idle they are built again, and a row that equals the old one keeps that object. So
-comparing identities finds the rows to refresh.
+Lines are the content, counted from the first one. Rows are places on the screen, each of which
+holds a visible line, the header or an edge of the frame. A change only marks the rows as stale.
+When the widget is idle they are built again, and a row that equals the old one keeps that object.
+So comparing identities finds the rows to refresh.
 
-A line is a tuple of *cells*, each a text and a *tag*. A tag names a style, such as "dim". It may
-add a background after a slash, and a prefix that makes it a link or a tint:
+Each cell of a `Line` has a text and a tag, which names a style, such as "dim". It may add a
+background after a slash, and a prefix that makes it a link or a tint:
 
     dim/card   dim text on the background of a card
     link key   text in the style "key", underlined

@@ -1,13 +1,13 @@
 """The bar with the verdicts on a run's properties.
 
-A violation fills the bar with its details. Otherwise a *complete* bar has one line with the
-properties that have not failed. Then comes the *trouble*: goals that are stuck or unknown, notes on
+A violation fills the bar with its details. Otherwise a complete bar has one line with the
+properties that have not failed. Then comes any trouble: goals that are stuck or unknown, notes on
 who is served, and broken assumptions. A bar with nothing to say takes no row. On a low screen, the
 trouble has at most two lines, and the verdict page has the rest.
 
-A row's `word` is its verdict, such as "holds" or "blocked". A *waived* property is violated, but
-that is no failure. The *valence* says which decisions are still possible, as in "bivalent".
-`is_news` is false for a stuck goal that only restates who is cut off.
+A row's `word` is its verdict, such as "holds" or "blocked". A waived property is violated, but that
+is no failure. The valence says which decisions are still possible, as in "bivalent". `is_news` is
+false for a stuck goal that only restates who is cut off.
 """
 
 from collections.abc import Iterable, Sequence

@@ -2,8 +2,8 @@
 
 On the script, the division depends only on the screen and the whole script, never on the state. It
 is made once for the states of a rehearsal: the cards get the most rows that any of them needs, and
-so does the *band* below the stage, which holds the protocol's picture. The stage has a history if
-the rest is enough for one. Off the script, it also gets the rows that the band leaves blank.
+so does the band below the stage, which holds the protocol's picture. The stage has a history if the
+rest is enough for one. Off the script, it also gets the rows that the band leaves blank.
 """
 
 from collections.abc import Sequence

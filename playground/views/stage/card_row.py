@@ -4,8 +4,7 @@ All cards have the same size and spacing, and the row is centred. The scene orde
 their side of a partition, so one wall between two neighbours separates two sides. Row 0 names the
 sides, the cards begin in row 1, and a lifeline hangs from the middle of each.
 
-A *deck* is the nodes that share a card: one, unless there are too many to draw. The card shows the
-first of them.
+Nodes share a card only if there are too many to draw (see `scene`). It shows the first of them.
 """
 
 from collections.abc import Sequence

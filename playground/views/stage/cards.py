@@ -1,13 +1,13 @@
 """The text of a node's card: a header with its status, then its state, timers and last result.
 
-A card often has more *entries* than rows. Each has a rank (see `peers`), the best ones are shown in
+A card often has more entries than rows. Each has a rank (see `peers`), the best ones are shown in
 their usual order, and a mark such as "▾2" counts the others, so nothing is left out silently.
 
-*Peers* are nodes with the same fields. They show the same fields in the same rows, so that values
-can be compared across the cards and from step to step. Their values never decide which fields
-those are. A card's last rows are kept for the entries that come and go, such as a result. While
-no peer needs them, they show the last field, if only that is missing. Spare rows unfold long values
-(see `unfolding`).
+*Peers*, which are nodes with the same fields, show them in the same rows, so that values can be
+compared across the cards and from step to step. Their values never decide which fields those are. A
+card's last rows are kept for the entries that come and go, such as a result. While no peer needs
+them, they show the last field, if only that is missing. Spare rows unfold long values (see
+`unfolding`).
 
 The rows keep their order: the fields, then the card's own entries. The status is in the header,
 where a role's name gives way to it. What is still too long, such as a term, follows the fields.

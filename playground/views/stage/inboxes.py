@@ -195,8 +195,8 @@ class InboxLayout:
     def _measure_inboxes(self, inboxes: Iterable[list[InFlightMessage]]) -> int:
         """Return the columns in which the fullest inbox shows its messages comfortably.
 
-        A *pile* is a message with its repeats, which share a chip. The chips are spread over the
-        inbox's rows, so five piles in two rows need the width of three chips.
+        The chips are spread over the inbox's rows, so five of them in two rows need the width of
+        three chips.
         """
         piles = max((len(set(map(identify_pile, inbox))) for inbox in inboxes), default=0)
         columns = ceil(piles / self._inbox_rows) * ROOMY_CHIP_COLUMNS

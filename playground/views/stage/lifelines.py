@@ -1,7 +1,7 @@
 """The places of the nodes' lifelines in the history, and the lines that have no step on them.
 
-A *wall* is the vertical line between two sides of a partition. The *now line* is the rule that
-stands for the present.
+A vertical wall separates the sides of a partition, and the horizontal now line stands for the
+present.
 """
 
 from collections.abc import Mapping

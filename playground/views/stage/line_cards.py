@@ -6,8 +6,8 @@ their usual order. Each first gets its usual width, or as much of that as fits; 
 less than its least width is left out and counted. What remains then widens them towards whole.
 A card of two lines deals its columns out to them in turn, so a field never changes its line.
 
-*Peers* are nodes with the same fields. An *extra* is an entry that is no field, such as a timer or
-a result. A plain status and a bug's name have columns of their own, so equal nodes show them alike.
+Peers have the same fields (see `cards`). Extra entries, such as timers and results, are no fields.
+A plain status and a bug's name have columns of their own, so equal nodes show them alike.
 """
 
 from collections.abc import Iterator, Mapping, Sequence

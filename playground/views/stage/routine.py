@@ -1,9 +1,9 @@
 """Finds the *routines* of a run, such as its idle heartbeats, which the stage folds into one row.
 
-Among consecutive quiet steps (see `DiagramStep`), an event *recurs* if it happens twice, with the
+Among consecutive quiet steps (see `DiagramStep`), an event recurs if it happens twice, with the
 same content and nodes. A routine is a series of recurring events and idle timers. So a single
 refusal keeps its row, and the first round of heartbeats is drawn until the second has repeated it.
-Each step's *trace* follows from the one before, so a live run never scans its routine again.
+What is known at each step follows from the one before, so a live run never scans its routine again.
 """
 
 from collections.abc import Callable, Hashable, Iterator, Mapping

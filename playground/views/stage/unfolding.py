@@ -1,11 +1,11 @@
 """Spreads a value over the spare rows of a card: records as a table, anything else wrapped.
 
-A field is *folded* if its own row hides a part of its value. Unfolded, the value follows a heading
+A field is folded if its own row hides a part of its value. Unfolded, the value follows a heading
 below all fields, so that these keep their rows. The last field's own row serves as its heading. If
 even the spare rows are too few, a line "… 5 more" stands for the entries that are left out: the
 oldest of a log or a table, and otherwise the last.
 
-*Peers* are nodes with the same fields. A field gets the same number of rows on all their cards.
+A field gets the same number of rows on the cards of all peers (see `cards`).
 
 A `VariableRow` has its value as text in `now`. A collection also has its entries in `listing`, and
 a collection of records has a `table`, whose first row names their fields.

@@ -1,18 +1,17 @@
 """The messages in flight below a row of cards: a wire for each send.
 
-A *send* is the messages of one broadcast, a *chip* is the box that shows a message, and a *deck* is
-the nodes that share a card. A wire starts at its sender's name and has a chip on each receiver's
-lifeline, so a row is a broadcast and a column is an inbox. If there are more sends than rows, the
-wires are left out, and each inbox is a stack of chips that name their senders.
+A wire starts at its sender's name and has a chip on each receiver's lifeline, so a row is a
+broadcast and a column is an inbox. If there are more sends than rows, the wires are left out, and
+each inbox is a stack of chips that name their senders.
 
     (p1)────▸ Prepare 1 ────▸ Prepare 1
 
 All chips of a wire have the same width: the greatest at which they touch neither each other, nor
 the sender's name, nor another node's lifeline, and stay on their side of a partition's wall.
 
-A *wall* is the column at which a partition is drawn, and the *pitch* is the distance between two
-lifelines. `scene.traffic` has the sends to draw, the keys of the blocked messages that are only
-counted (`folded`, by receiver), and the number of all others (`omitted`).
+The pitch is the distance between two lifelines. `scene.traffic` has the sends to draw, the keys of
+the blocked messages that are only counted (`folded`, by receiver), and the number of all others
+(`omitted`).
 """
 
 from collections.abc import Sequence

@@ -1,7 +1,7 @@
 """Writes the site: `index.html`, and one folder of assets whose name changes with its content.
 
 The site runs the app under Pyodide, which is CPython for WebAssembly. Building it has three steps:
-fetch the pinned packages, *rehearse* by running the app once under Node.js, and pack its files with
+fetch the pinned packages, rehearse by running the app once under Node.js, and pack its files with
 the bytecode from that run. The rehearsal also takes the picture that is shown while the site loads.
 """
 

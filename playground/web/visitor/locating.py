@@ -1,7 +1,7 @@
 """Describes what is on the screen as a link: the inverse of `opening`.
 
-A `Link` names what to `open`, the step of its script to play `until`, and the commands to
-`do` after those. One step of a script may take several steps of the session, called *events* here.
+A `Link` names what to `open`, the step of its script to play `until`, and the commands to `do`
+after those.
 """
 
 from __future__ import annotations

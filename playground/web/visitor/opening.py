@@ -2,7 +2,7 @@
 
 A link such as `?open=px_duel&until=3&do=crash+a1` is opened in three steps: find what its name
 means, play the script up to `until`, and run the commands in `do`. After a reload, the visitor's
-*journal*, the record of their run, is resumed instead.
+journal is resumed instead.
 
 A name may be that of an included entry, of a file that the lecturer shares with the class, or of
 the visitor's own. Anybody can write a link, so it opens no other file, and its replay is bounded.

@@ -3,8 +3,8 @@
 A shared file is named by its path below a root folder, which may differ from one build to the next:
 `task.toml` of the first week may be `week1/task.toml` in the second.
 
-A *journal* records a visitor's run, so that it can be resumed. Its header names the scenario, with
-a copy of its source, or else the protocol and its set-up. Its lines are the steps taken since.
+A journal's header names the scenario, with a copy of its source, or else the protocol and its
+set-up. Its lines are the steps taken since.
 """
 
 import re

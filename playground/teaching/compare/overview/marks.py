@@ -1,9 +1,9 @@
 """What stands below a lane's name in the overview of a comparison.
 
-A *lane* is one protocol's run. Its *marks* are short lines such as "✗ inconsistent", "cut p1>p2" or
-"6 messages": its verdicts, the faults that the boxes of its sides do not show, and its cost.
-`standing` has all lanes at this step, and `answers` are the requests and outputs in the lane's
-boxes. While `asking`, a question is open, and only earlier verdicts are shown.
+These marks are short lines such as "✗ inconsistent", "cut p1>p2" or "6 messages": its verdicts, the
+faults that the boxes of its sides do not show, and its cost. `standing` has all lanes at this step,
+and `answers` are the requests and outputs in the lane's boxes. While `asking`, a question is open,
+and only earlier verdicts are shown.
 """
 
 from collections import Counter

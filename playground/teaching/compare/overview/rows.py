@@ -1,7 +1,7 @@
 """What the overview of a comparison shows: a row for each lane, with a box for each side.
 
-A row has *marks*, such as verdicts, below the lane's name. A box has *chips* for the nodes on that
-side of the partition, and a line for each *answer*: a request with its outcome, or an output.
+A row has marks, such as verdicts, below the lane's name. A box has chips for the nodes on that side
+of the partition, and a line for each answer: a request with its outcome, or an output.
 
 `standing` has all lanes after a step, and `lane` one of them: `lane.run` is its snapshot at that
 step. `asking` says that a question to the audience is open.

@@ -11,7 +11,7 @@ No protocol declares this. A variable is a copy of the store if it behaves like 
 
 The first three rules judge each role apart, and pass a variable that has held no written value, as
 at a backup that no write has reached. The last judges all variables of one name together. Of the
-names that remain, those with the most *holders* (see `_Evidence`) are kept. Where a server's copies
+names that remain, those with the most holders (see `_Evidence`) are kept. Where a server's copies
 disagree, as a tentative and a committed value do, its value is unknown.
 
 For example, if A and then B are written to a register, and a read returns B:
@@ -137,7 +137,7 @@ class Store:
         """Return the written values in a variable, or None if it has more than a copy could.
 
         A register's value is the variable itself, and a key's is its entry in a map. Only an entry
-        may be a set of *siblings*, which are concurrent versions with one value each.
+        may be a set of concurrent versions, with one value each.
         """
         contents: set[tuple[Hashable, Any]] = set()
         for key in self._keys:
