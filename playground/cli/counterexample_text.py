@@ -12,7 +12,6 @@ from playground.checking.findings.folding import HURRIED, Counterexample, Script
 from playground.checking.findings.straighten import MIN_FOLDED_STEPS
 from playground.cli.out import print_text
 from playground.cli.styled_out import StyledPrinter
-from playground.cli.why_text import print_rows
 from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.text.styled_text import Line, line, make_visible
@@ -156,3 +155,10 @@ def _list_sentences(session: Session, parts: Sequence[Part]) -> Iterator[tuple[s
 def _format_numbers(fold: ScriptLine, dash: str = "-") -> str:
     steps = fold.steps
     return f"{steps[0]}{dash}{steps[-1]}" if len(steps) > 1 else "".join(map(str, steps))
+
+
+def print_rows(rows: list[Row]) -> None:
+    out = StyledPrinter()
+    for row in rows:
+        cells = tuple((text, "bold" if tag == "strong" else tag) for text, tag in row.text)
+        out.print_line(cells, row.indent)
