@@ -20,7 +20,7 @@ from playground.views.hues import Hues
 from playground.views.narration import narrate
 from playground.why.hang import HangReport
 from playground.why.rows import Row
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 
 MAX_EFFECTS = 16
 """The most changes, sends and outputs of one step that the trace lists."""
@@ -70,13 +70,15 @@ def print_trace(found: Counterexample, verbose: bool) -> None:
     _print_parts(found.session, parts, verbose, found.trace)
 
 
-def _print_continuation(session: Session, moves: Sequence[Move], verbose: bool) -> None:
+def _print_continuation(
+    session: Session, recorded_steps: Sequence[RecordedStep], verbose: bool
+) -> None:
     ahead = session.fork()
     for flight in ahead.state.in_flight():
         if flight.held:
             ahead.execute(f"release {flight.name}")
-    for move in moves:
-        ahead.history.do(move.action)
+    for step in recorded_steps:
+        ahead.history.do(step.action)
     steps = range(session.state.step + 1, ahead.state.step + 1)
     parts: list[Part] = [steps]
     half = MAX_HANG_STEPS // 2

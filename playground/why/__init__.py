@@ -11,15 +11,15 @@ yield the number of steps replayed so far, or 0 during other work, and return th
 
 These terms are used throughout. The module on the right has the details.
 
-    move          a step of the recorded run, referred to by its index                run
+    step          a step of the recorded run, referred to by its index                run
     origin        the identity of a message across replays                            run
     change        how a replay differs from the recorded run                          change
-    schedule      the recorded order of moves, which a replay keeps as far as it can  replay
-    continuation  what the fair schedule does after the last move                     continuation
+    schedule      the recorded order of steps, which a replay keeps as far as it can  replay
+    continuation  what the fair schedule does after the last step                     continuation
     fact          a part of the last state without which the violation would differ   facts
     needed        a fault without which the schedule no longer fails                  faults
     decisive      a step at which the correct code avoids a known bug's failure       known_bug
-    rival         the move that a late message had to precede                         races.search
+    rival         the step that a late message had to precede                         races.search
     standstill    the state in which the continuation of a blocked run ends           stall
     repair        a run without the cause of a block                                  waiting
     fate          what became of a fault                                              survival

@@ -33,18 +33,22 @@ class Continuation(NamedTuple):
 
 
 def continue_fairly(
-    state: State, goal: Property, move: int, spend: Callable[[], int], work: int = LOOKAHEAD_WORK
+    state: State,
+    goal: Property,
+    step_index: int,
+    spend: Callable[[], int],
+    work: int = LOOKAHEAD_WORK,
 ) -> Slices[Continuation]:
     """Run until the goal is reached or out of reach, or the `work` is spent.
 
-    move   the place in the recorded run that the new steps are given, which is its end
-    spend  counts one step against the budget of replays, and returns the total
+    step_index  the place in the recorded run that the new steps are given, which is its end
+    spend       counts one step against the budget of replays, and returns the total
     """
     # By step number, because the lookahead may start over with a second schedule.
     recorded: dict[int, ReplayedStep] = {}
 
     def record(before: State, action: SessionAction, result: Transition) -> None:
-        recorded[before.step] = ReplayedStep(move, before, action, result)
+        recorded[before.step] = ReplayedStep(step_index, before, action, result)
 
     budget = WorkBudget(work)
     future = yield from _count(look_ahead_with_owed_inputs(state, (goal,), record, budget), spend)

@@ -125,19 +125,21 @@ def _date_crash_effects(run: RecordedRun, facts: list[Fact]) -> Iterator[Fact]:
     A recorded run applies the step and its crash at once. The user sees the whole step, and then
     the crash as the next, so a fact that the whole step would not establish belongs to the crash.
     """
-    pairs = pairwise(run.moves)
-    # A crash point comes before the move that it interrupts, but has the higher step number.
-    interrupted = {move.step: (crash, move) for crash, move in pairs if crash.step > move.step}
+    pairs = pairwise(run.steps)
+    # A crash point comes before the step that it interrupts, but has the higher step number.
+    interrupted = {
+        step.number: (crash, step) for crash, step in pairs if crash.number > step.number
+    }
     for fact in facts:
         if fact.step not in interrupted:
             yield fact
             continue
-        crash, move = interrupted[fact.step]
-        uninterrupted = advance(crash.before, move.action, UNWATCHED).state.world
+        crash, step = interrupted[fact.step]
+        uninterrupted = advance(crash.before, step.action, UNWATCHED).state.world
         if _is_established(fact, crash.before.world, uninterrupted):
             yield fact
         else:
-            yield fact._replace(step=crash.step)
+            yield fact._replace(step=crash.number)
 
 
 def _is_established(fact: Fact, before: World, after: World) -> bool:
@@ -168,7 +170,7 @@ class _Probe:
         self._property = violated
         self.paired = violated.kind != "always"  # a goal is violated by holding and then not
         last = run.last.world
-        self.worlds = [run.moves[-1].before.world, last] if self.paired else [last]
+        self.worlds = [run.steps[-1].before.world, last] if self.paired else [last]
         verdict = self._check(self.worlds)
         self._message = self._explain(verdict)
         # After tampering, a check that raises counts as violated, which would hide a useless undo.
@@ -298,8 +300,8 @@ def _find_messages(
     facts = []
     for index in (yield from probe.keep_needed(len(flights), keep)):
         flight = flights[index]
-        sending = run.origins[flight.key].move
-        step = 0 if sending == START else run.moves[sending].step
+        sending = run.origins[flight.key].sent_at
+        step = 0 if sending == START else run.steps[sending].number
         facts.append(Fact(step, "message", flight.envelope.src, (), flight.envelope))
     return facts
 
@@ -323,7 +325,7 @@ def _find_fields(run: RecordedRun, probe: _Probe) -> Slices[list[Fact]]:
     for variable in sorted(histories, key=lambda variable: histories[variable][-1].step):
         yield 0
         history = histories[variable]
-        just_changed = probe.paired and history[-1].step == run.moves[-1].step
+        just_changed = probe.paired and history[-1].step == run.steps[-1].number
         for step, was, value in _find_assignments(probe, variable, history, just_changed):
             facts.append(Fact(step, "field", variable.pid, (variable.dotted,), value, was))
     return facts

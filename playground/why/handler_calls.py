@@ -14,7 +14,7 @@ from playground.protocol.accidents.sources import cite_member
 from playground.protocol.containment import is_protocol_module, is_user_module
 from playground.protocol.execution import run_on_copy
 from playground.session.transitions import advance
-from playground.why.run import UNWATCHED, Move, RecordedRun
+from playground.why.run import UNWATCHED, RecordedRun, RecordedStep
 
 
 class RoleMethod(NamedTuple):
@@ -52,11 +52,11 @@ def cite_calls(calls: Iterable[HandlerCall]) -> str:
     return ", then ".join(dict.fromkeys(str(call.method) for call in calls))
 
 
-def list_users_calls(run: RecordedRun, steps: Collection[int]) -> dict[int, list[HandlerCall]]:
+def list_users_calls(run: RecordedRun, numbers: Collection[int]) -> dict[int, list[HandlerCall]]:
     """Return the calls that run the user's code in each of these steps."""
     tracer = HandlerTracer()
-    moves = (move for move in run.moves if move.step in steps)
-    return {m.step: [call for call in tracer.trace_move(m) if call.is_users] for m in moves}
+    steps = (step for step in run.steps if step.number in numbers)
+    return {m.number: [call for call in tracer.trace_step(m) if call.is_users] for m in steps}
 
 
 class HandlerTracer:
@@ -73,11 +73,11 @@ class HandlerTracer:
         code = getattr(unwrap(getattr(method.owner, method.name)), "__code__", None)
         return method in self._called or id(code) in self._entered
 
-    def trace_move(self, move: Move) -> list[HandlerCall]:
-        step = move.result.step
+    def trace_step(self, recorded: RecordedStep) -> list[HandlerCall]:
+        step = recorded.result.step
         if not (step.node_steps or step.discarded):
             return []
-        return self.trace(advance, move.before, move.action, UNWATCHED)
+        return self.trace(advance, recorded.before, recorded.action, UNWATCHED)
 
     def trace(self, work: Callable[..., object], *arguments: Any) -> list[HandlerCall]:
         self._calls = []

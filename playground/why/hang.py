@@ -26,25 +26,25 @@ from playground.values import naturally
 from playground.views.grouping import group_by
 from playground.views.node_view import node_view
 from playground.why.handler_calls import HandlerCall, HandlerTracer, cite_calls, find_method
-from playground.why.phrases import describe_move
+from playground.why.phrases import describe_step
 from playground.why.rows import Row, cite, make_heading, make_row
-from playground.why.run import Move, RecordedRun, ReplayedStep
+from playground.why.run import RecordedRun, RecordedStep, ReplayedStep
 
 VALUE_COLUMNS = 200
 """The width to which a variable is shortened, since a log grows for as long as a run retries."""
 
 
 class HangReport(NamedTuple):
-    """The facts as rows, and the moves that lead from the end of the recorded run to them."""
+    """The facts as rows, and the steps that lead from the end of the recorded run to them."""
 
-    continuation: list[Move]
+    continuation: list[RecordedStep]
     rows: list[Row]
 
 
 class _NodeEvent(NamedTuple):
-    """A move at one node, or else its start, with the handlers that ran there."""
+    """A step at one node, or else its start, with the handlers that ran there."""
 
-    move: Move | None
+    step: RecordedStep | None
     calls: list[HandlerCall]
 
 
@@ -58,14 +58,16 @@ def _list_roles(*worlds: World) -> list[type[Role]]:
 
 
 def observe_hang(
-    session: Session, run: RecordedRun, steps: Sequence[ReplayedStep]
+    session: Session, run: RecordedRun, continuation: Sequence[ReplayedStep]
 ) -> Slices[HangReport]:
-    """Collect the facts at the end of these `steps`, which continue the run."""
-    later = [Move(s.result.state.step, s.action, None, s.before, s.result) for s in steps]
-    moves = [*run.moves, *later]
+    """Collect the facts at the end of these `continuation`, which continue the run."""
+    later = [
+        RecordedStep(s.result.state.step, s.action, None, s.before, s.result) for s in continuation
+    ]
+    steps = [*run.steps, *later]
     end = later[-1].after if later else run.last
     tracer = HandlerTracer()
-    events = yield from _list_node_events(session, moves, tracer)
+    events = yield from _list_node_events(session, steps, tracer)
     when = f"after event {end.step}" if end.step else "at the start"
     rows = [make_heading(f"The nodes {when}{', in a fair continuation' if later else ''}:")]
     for pid in end.world.rules.pids:
@@ -73,25 +75,25 @@ def observe_hang(
         rows += _describe_last_events(pid, events[pid])
     # The screen can go to a cited step only if the run has taken it.
     rows = [row._replace(step=None) if (row.step or 0) > run.last.step else row for row in rows]
-    rows += _describe_unrun(_list_roles(run.first.world, end.world), tracer, moves)
+    rows += _describe_unrun(_list_roles(run.first.world, end.world), tracer, steps)
     return HangReport(later, rows)
 
 
 def _list_node_events(
-    session: Session, moves: list[Move], tracer: HandlerTracer
+    session: Session, steps: list[RecordedStep], tracer: HandlerTracer
 ) -> Slices[dict[Pid, list[_NodeEvent]]]:
     events = defaultdict[Pid, list[_NodeEvent]](list)
     starts = tracer.trace(start_nodes, session.nodes, session.world.rules.model, ())
     for pid, calls in group_by(lambda call: call.pid, starts).items():
         events[pid].append(_NodeEvent(None, calls))
-    for move in moves:
+    for step in steps:
         yield 0  # a pause, in which the screen can respond
-        calls_at = group_by(lambda call: call.pid, tracer.trace_move(move))
-        pids = {*calls_at, *(move.before.world.down ^ move.after.world.down)}
-        if move.delivered:
-            pids.add(move.delivered.dst)
+        calls_at = group_by(lambda call: call.pid, tracer.trace_step(step))
+        pids = {*calls_at, *(step.before.world.down ^ step.after.world.down)}
+        if step.delivered:
+            pids.add(step.delivered.dst)
         for pid in pids:
-            events[pid].append(_NodeEvent(move, calls_at.get(pid, [])))
+            events[pid].append(_NodeEvent(step, calls_at.get(pid, [])))
     return events
 
 
@@ -124,25 +126,25 @@ def _describe_last_events(pid: Pid, events: list[_NodeEvent]) -> Iterator[Row]:
 
 def _is_telling(pid: Pid, event: _NodeEvent) -> bool:
     """Pass over an included layer's heartbeats, and a request that a search repeats in vain."""
-    move = event.move
-    is_request = move and isinstance(move.action, Ask)
-    if move and is_request and not move.result.step.has_effect(move.before.world, pid):
+    step = event.step
+    is_request = step and isinstance(step.action, Ask)
+    if step and is_request and not step.result.step.has_effect(step.before.world, pid):
         return False
     return any(call.is_users for call in event.calls)
 
 
 def _describe_event(label: str, pid: Pid, event: _NodeEvent) -> Iterator[Row]:
-    move, calls = event
-    if move is None:
+    step, calls = event
+    if step is None:
         text = f"{pid} starts"
     else:
-        text = "Tick" if isinstance(move.action, Tick) else describe_move(move)
-    is_cut_short = bool(calls and move and pid in move.after.world.down)
+        text = "Tick" if isinstance(step.action, Tick) else describe_step(step)
+    is_cut_short = bool(calls and step and pid in step.after.world.down)
     if calls:
         text += f", in {cite_calls(calls)}{'; it crashes midway' if is_cut_short else ''}"
-    elif move and move.delivered:
+    elif step and step.delivered:
         text += "; no handler runs"
-    yield cite(move.step if move else 0, (label, "dim"), text)
+    yield cite(step.number if step else 0, (label, "dim"), text)
     lines = [call.last_line for call in calls if call.last_line]
     if lines and not is_cut_short:
         code, number = lines[-1]
@@ -151,8 +153,10 @@ def _describe_event(label: str, pid: Pid, event: _NodeEvent) -> Iterator[Row]:
         yield cite(None, (place, "dim"), (source, "code"))
 
 
-def _describe_unrun(roles: list[type[Role]], tracer: HandlerTracer, moves: list[Move]) -> list[Row]:
-    occurred = {*_list_event_classes(moves)}
+def _describe_unrun(
+    roles: list[type[Role]], tracer: HandlerTracer, steps: list[RecordedStep]
+) -> list[Row]:
+    occurred = {*_list_event_classes(steps)}
     rows = []
     for role in roles:
         heard = [(event, name) for (_, event), name in role._hears.items()]
@@ -172,9 +176,9 @@ def _describe_class(event: type[Event], occurred: set[type[Event]]) -> str:
     return f", for {event.__module__}.{name}; the {name} in this run is the class from {modules}"
 
 
-def _list_event_classes(moves: list[Move]) -> Iterator[type[Event]]:
+def _list_event_classes(steps: list[RecordedStep]) -> Iterator[type[Event]]:
     """Yield the class of each event that a node has sent or output."""
-    for step in (move.result.step for move in moves):
+    for step in (recorded.result.step for recorded in steps):
         yield from (type(envelope.message) for envelope in step.sent)
         for handled in step.node_steps:
             yield from (type(each.output) for each in handled.effects if type(each) is Emit)

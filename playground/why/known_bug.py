@@ -9,8 +9,7 @@ which on the correct code avoids the failure. A step is reported only if such a 
 failure without raising.
 
 The *start* counts as a step too, since a bug may set up its nodes differently. So does the fair
-continuation of a blocked run, as a whole. A *move* is a step of the recorded run, given by its
-index, and a *stepper* takes one move of a replay in another way (see `change`).
+continuation of a blocked run, as a whole.
 """
 
 from collections.abc import Iterator, Mapping
@@ -106,11 +105,11 @@ class _Converter:
 class _Correction(NamedTuple):
     """A place where the correct code acts differently, with the change that runs it there.
 
-    move  the index of a move, START, or the length of the run for its continuation
-    step  the first step there that differs; None for the start
+    step_index  the index of a step, START, or the length of the run for its continuation
+    step        the first step there that differs; None for the start
     """
 
-    move: int
+    step_index: int
     change: ReplayChange
     step: ReplayedStep | None
 
@@ -132,9 +131,9 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     # `remedies` index `corrections`. Each avoids the failure alone, or only all `together` do.
     remedies, together = yield from find_remedies(len(corrections), suffices)
     found = Decisive(bug.name, (), "all" if together else "any", is_change=bool(bug.changes))
-    # `indices` are the moves to report, and `shown` is the step whose two results are compared.
+    # `indices` are the steps to report, and `shown` is the step whose two results are compared.
     if remedies:
-        indices = [corrections[i].move for i in remedies]
+        indices = [corrections[i].step_index for i in remedies]
         shown = corrections[remedies[0]].step
     else:
         all_correct = yield from replayer.replay(ReplayChange(first=correct_start))
@@ -155,13 +154,13 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
 def _list_corrections(
     replayer: Replayer, converter: _Converter, correct_start: State
 ) -> Slices[list[_Correction]]:
-    """Compare the bug with the correct code at the start, in each move, and in the continuation."""
+    """Compare the bug with the correct code at the start, in each step, and in the continuation."""
     run = replayer.run
     corrections = []
     first = converter.make_faulty(correct_start)
     if first.world != run.first.world:
         corrections.append(_Correction(START, ReplayChange(first=first), None))
-    for index in range(len(run.moves)):
+    for index in range(len(run.steps)):
         yield replayer.spend()
         step = _as_replayed(run, index)
         if converter.compare(step):
@@ -171,23 +170,23 @@ def _list_corrections(
         unchanged = yield from replayer.replay(ReplayChange())
         if differing := next(filter(converter.compare, unchanged.steps), None):
             corrections.append(
-                _Correction(len(run.moves), ReplayChange(at_end=converter.correct), differing)
+                _Correction(len(run.steps), ReplayChange(at_end=converter.correct), differing)
             )
     return corrections
 
 
 def _as_replayed(run: RecordedRun, index: int) -> ReplayedStep:
-    move = run.moves[index]
-    return ReplayedStep(index, move.before, move.action, move.result)
+    step = run.steps[index]
+    return ReplayedStep(index, step.before, step.action, step.result)
 
 
 def _find_last_switch(replayer: Replayer, converter: _Converter) -> Slices[int]:
-    """Return a move from which on the correct code avoids the failure, but not from the next one.
+    """Return a step from which on the correct code avoids the failure, but not from the next one.
 
     This finds bugs that change how state is represented or checked, which no single step undoes.
     """
     # Binary search: a switch at `low` avoids the failure, and one at `high` comes too late.
-    low, high = START, len(replayer.run.moves)
+    low, high = START, len(replayer.run.steps)
     while high - low > 1:
         middle = (low + high) // 2
         if (yield from replayer.is_remedy(ReplayChange(steppers={middle: converter.switch}))):
@@ -198,21 +197,21 @@ def _find_last_switch(replayer: Replayer, converter: _Converter) -> Slices[int]:
 
 
 def _number_step(run: RecordedRun, index: int, rule: Rule | None) -> int:
-    """Return the step number that the user sees for the start, a move or the continuation.
+    """Return the step number that the user sees for the start, a step or the continuation.
 
-    If the bug is in the declaration of a field, and a crash interrupts the move, then the field is
+    If the bug is in the declaration of a field, and a crash interrupts the step, then the field is
     lost in that crash, so the crash is cited.
     """
     if index == START:
         return 0
-    if index == len(run.moves):
+    if index == len(run.steps):
         return run.last.step + 1
-    move = run.moves[index]
-    # A crash point comes before the move that it interrupts, but has the higher step number.
-    is_interrupted = index > 0 and run.moves[index - 1].step > move.step
+    step = run.steps[index]
+    # A crash point comes before the step that it interrupts, but has the higher step number.
+    is_interrupted = index > 0 and run.steps[index - 1].number > step.number
     if is_interrupted and rule and rule.is_field:
-        return run.moves[index - 1].step
-    return move.step
+        return run.steps[index - 1].number
+    return step.number
 
 
 def _run_again(session: Session, replayer: Replayer, taken: ReplayedStep | None) -> None:

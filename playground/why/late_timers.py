@@ -23,15 +23,15 @@ class Timeout(NamedTuple):
 
 def find_late_timers(replayer: Replayer) -> Slices[dict[Timeout, int]]:
     """Return a minimal set of timeouts that must be late, each with the step that makes it so."""
-    moves = replayer.run.moves
+    steps = replayer.run.steps
     if replayer.run.first.world.rules.model.delay is not None:  # a late timer is then a fault
         return {}
-    waits = {index: move for index, move in enumerate(moves) if isinstance(move.action, Elapse)}
-    steps: dict[Timeout, int] = {}
-    for move in waits.values():
-        for timeout in _list_due(move.before, time_of(move.after.world).now):
-            steps.setdefault(timeout, move.step)
-    late = list(steps)
+    waits = {index: step for index, step in enumerate(steps) if isinstance(step.action, Elapse)}
+    numbers: dict[Timeout, int] = {}
+    for step in waits.values():
+        for timeout in _list_due(step.before, time_of(step.after.world).now):
+            numbers.setdefault(timeout, step.number)
+    late = list(numbers)
 
     def suffices(indices: list[int]) -> Slices[bool]:
         excused = {late[index] for index in indices}
@@ -48,7 +48,7 @@ def find_late_timers(replayer: Replayer) -> Slices[dict[Timeout, int]]:
 
         return (yield from replayer.replay(ReplayChange(steppers=dict.fromkeys(waits, wait)))).fails
 
-    return {late[index]: steps[late[index]] for index in (yield from shrink(len(late), suffices))}
+    return {late[index]: numbers[late[index]] for index in (yield from shrink(len(late), suffices))}
 
 
 def _list_due(state: State, end: Instant) -> list[Timeout]:

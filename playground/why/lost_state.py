@@ -6,9 +6,6 @@ such a replay avoids the failure: each that suffices alone, or else a minimal se
 
 A node need not recover for its loss to matter: a property may read the fields of a node that is
 down, and a goal may be blocked even if the node recovers. Then the replays end with that recovery.
-
-A *move* is a step of the recorded run (see `run`). A *crash point* lets a node crash in the middle
-of a later move. `Slices[T]` is a generator that pauses between pieces of work, and returns a T.
 """
 
 from contextlib import suppress
@@ -29,7 +26,7 @@ from playground.why.change import ReplayChange
 from playground.why.facts import Variable, list_changes
 from playground.why.faults import Fault
 from playground.why.replay import Replayer
-from playground.why.run import UNWATCHED, Move, RecordedRun
+from playground.why.run import UNWATCHED, RecordedRun, RecordedStep
 from playground.why.subsets import find_remedies
 
 Values = list[tuple[Variable, Any]]
@@ -52,10 +49,10 @@ class LostState(NamedTuple):
 
 
 class _Loss(NamedTuple):
-    """The values that a node loses in the move with index `move`."""
+    """The values that a node loses in the step with index `step_index`."""
 
     pid: Pid
-    move: int
+    step_index: int
     values: Values
 
 
@@ -67,17 +64,19 @@ def find_lost_state(
     `stall` is the cause that the verdict names, if the failure is a stuck goal.
     """
     loss = _find_loss(replayer.run, fault)
-    stays_down = all(loss.pid in move.after.world.down for move in replayer.run.moves[loss.move :])
+    stays_down = all(
+        loss.pid in step.after.world.down for step in replayer.run.steps[loss.step_index :]
+    )
     is_enough_to_recover = stall is not None and stall.despite is None
     if not loss.values or (stays_down and is_enough_to_recover):
         return None
     repaired = stays_down and stall is not None
 
     def suffices(kept: list[int]) -> Slices[bool]:
-        # The replay calls this in place of its usual step function, for that one move.
+        # The replay calls this in place of its usual step function, for that one step.
         stepper = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
         at_end = partial(_end_faults, replayer.monitor) if repaired else None
-        return replayer.is_remedy(ReplayChange(steppers={loss.move: stepper}, at_end=at_end))
+        return replayer.is_remedy(ReplayChange(steppers={loss.step_index: stepper}, at_end=at_end))
 
     # Few failures depend on the fields of a node that stays down, which one replay shows.
     if stays_down and not (yield from suffices([*range(len(loss.values))])):
@@ -87,7 +86,7 @@ def find_lost_state(
         return None
     needed = [loss.values[i] for i in kept]
     fields = tuple((variable.dotted, value) for variable, value in needed)
-    return LostState(fault.move.step, loss.pid, fields, together, repaired)
+    return LostState(fault.step.number, loss.pid, fields, together, repaired)
 
 
 def _end_faults(monitor: Monitor, state: State) -> State:
@@ -100,28 +99,30 @@ def _end_faults(monitor: Monitor, state: State) -> State:
 
 def _find_loss(run: RecordedRun, fault: Fault) -> _Loss:
     """Return what a fault makes its node forget."""
-    assert isinstance(fault.move.action, Crash | Recover)
-    pid = fault.move.action.pid
+    assert isinstance(fault.step.action, Crash | Recover)
+    pid = fault.step.action.pid
     if fault.kind == "amnesia":
-        world = fault.move.before.world
-        return _Loss(pid, fault.position, _list_lost_values(pid, world, _erase(world, pid)))
-    # A crash point takes effect in a later move.
-    later = range(fault.position, len(run.moves))
-    index = next(i for i in later if pid in run.moves[i].after.world.down)
-    crashed = run.moves[index].after.world
-    lost = _list_lost_values(pid, _without_crash(run.moves[index], pid), crashed)
+        world = fault.step.before.world
+        return _Loss(pid, fault.step_index, _list_lost_values(pid, world, _erase(world, pid)))
+    # A crash point takes effect in a later step.
+    later = range(fault.step_index, len(run.steps))
+    index = next(i for i in later if pid in run.steps[i].after.world.down)
+    crashed = run.steps[index].after.world
+    lost = _list_lost_values(pid, _without_crash(run.steps[index], pid), crashed)
     volatile = [(variable, value) for variable, value in lost if not variable.is_stable(crashed)]
     return _Loss(pid, index, volatile)
 
 
-def _without_crash(move: Move, pid: Pid) -> World:
+def _without_crash(recorded: RecordedStep, pid: Pid) -> World:
     """Return the world with the memory that a node has when it crashes. A step that it does not
     finish counts as finished, as it would if it had written the fields to disk.
     """
-    world = move.before.world
-    if pid not in world.crash_points or move.result.action is None:
+    world = recorded.before.world
+    if pid not in world.crash_points or recorded.result.action is None:
         return world
-    return step(replace(world, crash_points=world.crash_points.without(pid)), move.result.action)
+    return step(
+        replace(world, crash_points=world.crash_points.without(pid)), recorded.result.action
+    )
 
 
 def _list_lost_values(pid: Pid, before: World, after: World) -> Values:

@@ -1,12 +1,12 @@
 """A session's steps in a form that can be replayed with changes.
 
-A *move* is an action of the recorded run, together with the states before and after it. Moves are
-referred to by their index, from 0; the number that users see is `Move.step`, from 1. The two orders
-differ in one case: a session records a crash in the middle of a step after that step, whereas a run
-sets the crash point before it, so that all moves can be applied one after the other.
+The code refers to a `RecordedStep` by its index in `RecordedRun.steps`, from 0. Users see its
+`number`, from 1. The two orders differ in one case: a session records a crash in the middle of a
+step after that step, whereas a run sets the crash point before it, so that all steps can be applied
+one after the other.
 
 A replay may send other messages than the run, which shifts all later ids. So a message is
-identified by its `Lineage`: the move that sent it, its route, and its position on that route.
+identified by its `Lineage`: the step that sent it, its route, and its position on that route.
 """
 
 from collections import Counter
@@ -54,19 +54,19 @@ class Route(NamedTuple):
 class Lineage(NamedTuple):
     """Identifies a message across replays, in which its id and contents may differ.
 
-    move     the index of the move that sent it
-    ordinal  its position among that move's messages on the same route
+    sent_at  the index of the step that sent it
+    ordinal  its position among that step's messages on the same route
     """
 
-    move: int
+    sent_at: int
     route: Route
     ordinal: int
 
 
-class Move(NamedTuple):
-    """An action of the run. `step` is its number in the session; `message` is what it acts on."""
+class RecordedStep(NamedTuple):
+    """An action of the run. `number` is its number in the session; `message` is what it acts on."""
 
-    step: int
+    number: int
     action: SessionAction
     message: Lineage | None
     before: State
@@ -78,7 +78,7 @@ class Move(NamedTuple):
 
     @property
     def breaches(self) -> list[Breach]:
-        """The violations of the model's assumptions that this move adds."""
+        """The violations of the model's assumptions that this step adds."""
         return [each.breach for each in self.after.outside[len(self.before.outside) :]]
 
     @property
@@ -87,7 +87,7 @@ class Move(NamedTuple):
 
     @property
     def flight(self) -> InFlightMessage | None:
-        """The message in flight that this move acts on, if any."""
+        """The message in flight that this step acts on, if any."""
         if isinstance(self.action, MessageAction | EditInFlight):
             return self.before.flights[self.action.key]
         return None
@@ -96,11 +96,11 @@ class Move(NamedTuple):
 class ReplayedStep(NamedTuple):
     """A step of a replay.
 
-    move     the index of the move at or after which it was taken
-    repeats  the index of the move that it repeats, if any
+    step_index  the index of the step at or after which it was taken
+    repeats     the index of the step that it repeats, if any
     """
 
-    move: int
+    step_index: int
     before: State
     action: SessionAction
     result: Transition
@@ -112,31 +112,31 @@ class ReplayedStep(NamedTuple):
 
 
 class RecordedRun(NamedTuple):
-    """The moves up to some step, and the origin of every message by its key."""
+    """The steps up to some step, and the origin of every message by its key."""
 
     first: State
-    moves: list[Move]
+    steps: list[RecordedStep]
     origins: dict[int, Lineage]
 
     @property
     def last(self) -> State:
-        return self.moves[-1].after if self.moves else self.first
+        return self.steps[-1].after if self.steps else self.first
 
     def worlds(self) -> Iterator[tuple[int, World, World]]:
         """Yield each step's number, with the worlds before and after it."""
-        return ((move.step, move.before.world, move.after.world) for move in self.moves)
+        return ((step.number, step.before.world, step.after.world) for step in self.steps)
 
-    def find_world(self, step: int) -> World:
+    def find_world(self, number: int) -> World:
         """Return the world after a step of the session. Step 0 gives the first."""
-        return next((move.after for move in self.moves if move.step == step), self.first).world
+        return next((step.after for step in self.steps if step.number == number), self.first).world
 
 
 def route_of(envelope: Envelope) -> Route:
     return Route(envelope.src, envelope.dst, type(envelope.message).__name__, envelope.path)
 
 
-def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int, Lineage]]:
-    """Yield the key and origin of each message that a move has put in flight.
+def list_origins(sent_at: int, first_key: int, state: State) -> Iterator[tuple[int, Lineage]]:
+    """Yield the key and origin of each message that a step has put in flight.
 
     A state numbers its messages with consecutive keys, so they are those from `first_key` on.
     """
@@ -145,10 +145,10 @@ def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int,
         if key in state.flights:
             route = route_of(state.flights[key].envelope)
             seen[route] += 1
-            yield key, Lineage(move, route, seen[route])
+            yield key, Lineage(sent_at, route, seen[route])
 
 
-def trace_causes(steps: Sequence[Move | ReplayedStep]) -> list[int]:
+def trace_causes(steps: Sequence[RecordedStep | ReplayedStep]) -> list[int]:
     """Return for each step the index of the one that began its chain of messages.
 
     For example, the delivery of a reply leads back to the input or timeout that sent the request.
@@ -169,15 +169,15 @@ def read_run(session: Session, last: int) -> Slices[RecordedRun]:
     """Record the session's run up to step `last`."""
     state = session.history.at(0)
     run = RecordedRun(state, [], dict(list_origins(START, 0, state)))
-    for step, action in _order_actions(session, last):
+    for number, action in _order_actions(session, last):
         yield 0  # a pause, in which the screen can respond
-        _append(run, step, action)
+        _append(run, number, action)
     return run
 
 
 def add_deliveries(run: RecordedRun, most: int) -> RecordedRun:
     """Return a longer run, in which the messages arrive in a fair order while no timer fires."""
-    longer = RecordedRun(run.first, [*run.moves], {**run.origins})
+    longer = RecordedRun(run.first, [*run.steps], {**run.origins})
     schedule = FairSchedule()
     for _ in range(most):
         action = schedule.pending(longer.last)
@@ -190,23 +190,23 @@ def add_deliveries(run: RecordedRun, most: int) -> RecordedRun:
     return longer
 
 
-def _append(run: RecordedRun, step: int, action: SessionAction) -> None:
+def _append(run: RecordedRun, number: int, action: SessionAction) -> None:
     state = run.last
     message = None
     result = advance(state, action, UNWATCHED)
     if isinstance(action, MessageAction | EditInFlight):
         message = run.origins[action.key]
-    run.origins.update(list_origins(len(run.moves), state.keys, result.state))
-    run.moves.append(Move(step, action, message, state, result))
+    run.origins.update(list_origins(len(run.steps), state.keys, result.state))
+    run.steps.append(RecordedStep(number, action, message, state, result))
 
 
 def _order_actions(session: Session, last: int) -> list[tuple[int, SessionAction]]:
     """Return the numbered actions, with each crash point before the step that it interrupts."""
     actions: list[tuple[int, SessionAction]] = []
-    for step in range(1, last + 1):
-        action = session.history.action(step)
+    for number in range(1, last + 1):
+        action = session.history.action(number)
         if isinstance(action, CrashInStep):
-            actions.insert(-1, (step, Crash(action.pid, action.after)))
+            actions.insert(-1, (number, Crash(action.pid, action.after)))
         else:
-            actions.append((step, action))
+            actions.append((number, action))
     return actions

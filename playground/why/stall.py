@@ -93,7 +93,7 @@ def _find_missing_inputs(
     """
     world = stalled.last.world
     submitted_kinds = {
-        type(m.action.input) for m in replayer.run.moves if isinstance(m.action, Ask)
+        type(step.action.input) for step in replayer.run.steps if isinstance(step.action, Ask)
     }
     asks = [*oracle_corrections(world)]
     asks += [

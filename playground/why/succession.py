@@ -10,23 +10,23 @@ A violation keeps them: a safety property must hold whichever leader the detecto
 from playground.core import Ask, Crash, Cut
 from playground.protocol import Pid
 from playground.protocol.detector import Appoint
-from playground.why.run import Move, RecordedRun
+from playground.why.run import RecordedRun, RecordedStep
 
 
 def list_successions(run: RecordedRun, index: int) -> frozenset[int]:
-    """Return the moves that replace a leader whom the move `index` has taken from a follower.
+    """Return the steps that replace a leader whom the step `index` has taken from a follower.
 
     The next crash of that leader, or the next partition, is to blame for those that follow it.
     """
-    fault = run.moves[index]
+    fault = run.steps[index]
     reports = fault.before.reports.items()
     followed = [(pid, report.who) for (pid, _), report in reports if isinstance(report, Appoint)]
     deposed = {leader for pid, leader in followed if _separates(fault, pid, leader)}
     if not deposed:
         return frozenset()
     found = set()
-    for later, move in enumerate(run.moves[index + 1 :], index + 1):
-        match move.action:
+    for later, step in enumerate(run.steps[index + 1 :], index + 1):
+        match step.action:
             case Cut():
                 break
             case Crash(pid) if pid in deposed:
@@ -36,7 +36,7 @@ def list_successions(run: RecordedRun, index: int) -> frozenset[int]:
     return frozenset(found)
 
 
-def _separates(fault: Move, follower: Pid, leader: Pid) -> bool:
+def _separates(fault: RecordedStep, follower: Pid, leader: Pid) -> bool:
     match fault.action:
         case Crash(pid):
             return pid == leader

@@ -51,15 +51,15 @@ class _Check:
         self.events = run.events
         self.state = run.session.state
         self.places = {event.step: place for place, event in enumerate(run.events)}
-        self.fault = self.look_up(fate.fault.move)
+        self.fault = self.look_up(fate.fault.step)
         self.lost = _read_flight(self.fault) if self.kind == "drop" else None
 
-    def look_up(self, move):
-        """Return the fresh run's event with a move's number, which must be the same event."""
-        event = self.events[self.places[move.step]]
-        assert event.result.action == move.result.action
-        assert event.result.step.sent == move.result.step.sent
-        assert _list_outputs(event.result.step) == _list_outputs(move.result.step)
+    def look_up(self, recorded):
+        """Return the fresh run's event with this step's number, which must be the same event."""
+        event = self.events[self.places[recorded.number]]
+        assert event.result.action == recorded.result.action
+        assert event.result.step.sent == recorded.result.step.sent
+        assert _list_outputs(event.result.step) == _list_outputs(recorded.result.step)
         return event
 
     def place(self, event):
@@ -172,7 +172,7 @@ class _Check:
         ]
         return (
             self.has_gone_on(answers)
-            and finding.heard[-1].step == answers[-1].step
+            and finding.heard[-1].number == answers[-1].step
             and self.is_all_heard([*map(self.look_up, finding.heard)], broadcast, absent)
             and is_hit
             and all(each.envelope.src == asker and each.envelope.dst != absent for each in requests)
@@ -231,7 +231,7 @@ class _Check:
         return self.is_missing(in_flight=True) and finding.is_down == is_down
 
     def check_reaction(self, finding):
-        event = self.look_up(finding.move)
+        event = self.look_up(finding.recorded)
         old, new = event.before.world.nodes[finding.pid], event.after.world.nodes[finding.pid]
         keeps_timers = event.before.world.timers == event.after.world.timers
         has_crashed = finding.pid in event.after.world.down
@@ -290,7 +290,7 @@ class _Check:
         )
 
     def check_repaired(self, finding):
-        event = self.look_up(finding.move)
+        event = self.look_up(finding.recorded)
         action = self.fault.action
         if not all(self.has_waited(self.look_up(each), event) for each in finding.released):
             return False

@@ -1,7 +1,7 @@
-"""Checks what `why` says of a replay without a fault, by really playing the moves without it.
+"""Checks what `why` says of a replay without a fault, by really playing the commands without it.
 
-`run live N` in a student's moves stands for N presses of `enter`, which act on the selected message
-as on the screen. Nothing of the replay in `playground.why` takes part.
+`run live N` in a student's commands stands for N presses of `enter`, which act on the selected
+message as on the screen. Nothing of the replay in `playground.why` takes part.
 """
 
 import re
@@ -17,25 +17,27 @@ from playground.text.errors import BadInput
 from playground.views.selection import Selection
 from tests.why.checker import Claim
 from tests.why.first_faults import list_fates
-from tests.why.student_runs import FAULT_PATTERN, play_moves, press
+from tests.why.student_runs import FAULT_PATTERN, play_commands, press
 
 SETTLING_STEPS = 500
 
 
 class Keyboard:
-    """A session after these moves. `faults` has the index of the move behind each fault's step."""
+    """A session after these commands. `faults` has the index of the command behind each fault's
+    step.
+    """
 
-    def __init__(self, name, moves):
-        self.session = play_moves(name, ())
+    def __init__(self, name, commands):
+        self.session = play_commands(name, ())
         self.selection = Selection(self.session.state)
         self.faults = {}
-        for index, move in enumerate(moves):
+        for index, line in enumerate(commands):
             before = self.session.state.step
-            presses = re.fullmatch(r"run live (\d+)", move)
-            for key in ["enter"] * int(presses[1]) if presses else [move]:
+            presses = re.fullmatch(r"run live (\d+)", line)
+            for key in ["enter"] * int(presses[1]) if presses else [line]:
                 with suppress(BadInput):
                     self._press(key)
-            if re.match(FAULT_PATTERN, move) and self.session.state.step == before + 1:
+            if re.match(FAULT_PATTERN, line) and self.session.state.step == before + 1:
                 self.faults[before + 1] = index
 
     def _press(self, key):
@@ -67,16 +69,16 @@ class Keyboard:
         return Counter(each for each in told if not isinstance(each[1], reports))
 
 
-def check_comparisons(name, moves):
+def check_comparisons(name, commands):
     """Yield a claim for each fault of which `why` compares a replay."""
-    played = Keyboard(name, moves)
+    played = Keyboard(name, commands)
     if played.session.state.list_alarms():
         return
     for fate in list_fates(played.session):
-        index = played.faults.get(fate.fault.move.step)
+        index = played.faults.get(fate.fault.step.number)
         if fate.comparison and index is not None:
-            twin = Keyboard(name, [*moves[:index], *moves[index + 1 :]])
-            yield check_comparison(fate.comparison, played, twin)._replace(detail=(name, moves))
+            twin = Keyboard(name, [*commands[:index], *commands[index + 1 :]])
+            yield check_comparison(fate.comparison, played, twin)._replace(detail=(name, commands))
 
 
 def check_comparison(found, played, twin):

@@ -1,7 +1,7 @@
 """Seeded random runs as a student makes them on the screen: a fault, a repair, and on with the run.
 
 Requests are those that the form proposes, and crashed nodes recover whether or not the model allows
-it. Each run has a *twin*, with the same moves but without the faults.
+it. Each run has a *twin*, with the same commands but without the faults.
 """
 
 import re
@@ -23,21 +23,21 @@ FAULT_PATTERN = r"crash|cut|drop|duplicate|ask \w+ Accuse"
 MAX_STEPS = 250
 
 
-def play_moves(name: str, moves: Iterable[str]) -> Session:
-    """Open a protocol as the screen does, and make those moves that are possible."""
+def play_commands(name: str, commands: Iterable[str]) -> Session:
+    """Open a protocol as the screen does, and run those commands that are possible."""
     session = start_free_play(load(name), {})
-    for move in (*workload(session), *moves):
-        press(session, move)
+    for line in (*workload(session), *commands):
+        press(session, line)
     return session
 
 
-def play_twin(name: str, moves: Iterable[str]) -> Session:
-    return play_moves(name, (move for move in moves if not re.match(FAULT_PATTERN, move)))
+def play_twin(name: str, commands: Iterable[str]) -> Session:
+    return play_commands(name, (line for line in commands if not re.match(FAULT_PATTERN, line)))
 
 
-def draw_moves(name: str, seed: int) -> list[str]:
+def draw_commands(name: str, seed: int) -> list[str]:
     """Return commands, and `F` for that key. They end at the first violation."""
-    student = _Student(play_moves(name, ()), Random(f"{name} {seed}"))
+    student = _Student(play_commands(name, ()), Random(f"{name} {seed}"))
     for _ in range(student.random.randint(1, 3)):
         student.go_on()
         student.make_fault()
@@ -45,13 +45,13 @@ def draw_moves(name: str, seed: int) -> list[str]:
         student.repair()
     student.go_on()
     if student.random.random() < 0.6:
-        student.move("F")
-    return student.moves
+        student.enter("F")
+    return student.commands
 
 
-def press(session: Session, move: str) -> None:
+def press(session: Session, line: str) -> None:
     with suppress(BadInput):
-        for command in run_to_end(spell_settling(session)) if move == "F" else [move]:
+        for command in run_to_end(spell_settling(session)) if line == "F" else [line]:
             session.execute(command)
 
 
@@ -60,31 +60,31 @@ class _Student:
         self.session = session
         self.random = random
         self.victim = random.choice(session.world.rules.pids)  # students repeat their faults
-        self.moves: list[str] = []
+        self.commands: list[str] = []
 
-    def move(self, move: str) -> None:
+    def enter(self, line: str) -> None:
         before = self.session.state
         if before.list_alarms() or before.step > MAX_STEPS:
             return
-        press(self.session, move)
+        press(self.session, line)
         steps = self.session.state.step - before.step
-        if steps and move.startswith(("drop", "duplicate")):
+        if steps and line.startswith(("drop", "duplicate")):
             # The script names the message by its link, which is easier to read than its number.
-            self.moves.append([*script_lines(self.session)][-1])
-        elif steps:  # a press of `enter` that does nothing is no move
-            self.moves.append(f"run live {steps}" if move.startswith("run") else move)
+            self.commands.append([*script_lines(self.session)][-1])
+        elif steps:  # a press of `enter` that does nothing is no command
+            self.commands.append(f"run live {steps}" if line.startswith("run") else line)
 
     def go_on(self) -> None:
         for key in self.random.choices(["a", "enter", "F"], [2, 3, 1], k=self.random.randint(0, 2)):
             if key == "a":
                 self._ask()
             else:
-                self.move("F" if key == "F" else f"run live {self.random.choice([1, 2, 4, 9])}")
+                self.enter("F" if key == "F" else f"run live {self.random.choice([1, 2, 4, 9])}")
 
     def _ask(self) -> None:
         with suppress(BadInput):  # no node takes a request
             form = ask_form(self.session, {})
-            self.move(form.spell(form.values()))
+            self.enter(form.spell(form.values()))
 
     def make_fault(self) -> None:
         pids = self.session.world.rules.pids
@@ -94,11 +94,11 @@ class _Student:
         if flights := self.session.state.in_flight():
             message = self.random.choice(flights).name
             faults += [f"drop {message}", f"drop {message}", f"duplicate {message}"]
-        self.move(self.random.choice(faults))
+        self.enter(self.random.choice(faults))
 
     def repair(self) -> None:
         world = self.session.world
         repairs = [f"recover {pid}" for pid in sorted(world.down)]
         for repair in [*repairs, "heal"] if world.cuts else repairs:
             if self.random.random() < 0.8:
-                self.move(repair)
+                self.enter(repair)

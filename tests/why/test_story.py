@@ -96,8 +96,8 @@ def test_a_split_of_pbft_names_the_quorum(ending):
 
 
 def test_the_end_of_a_long_run_is_told_although_many_reasons_precede_it():
-    moves = "ask p2 Submit command=B; ask p3 Submit command=C; cut {p2} | {p1,p3}; run live 60"
-    session = play("raft", f"{moves}; heal; finish")
+    commands = "ask p2 Submit command=B; ask p3 Submit command=C; cut {p2} | {p1,p3}; run live 60"
+    session = play("raft", f"{commands}; heal; finish")
     [leader] = (node for node in session.world.nodes.values() if node.state == "leader")
     lines = read(session).splitlines()
     assert find(lines, f"{leader.pid} wins term {leader.term} ") < find(lines, "commits B")
@@ -105,8 +105,8 @@ def test_the_end_of_a_long_run_is_told_although_many_reasons_precede_it():
 
 
 def test_a_layer_speaks():
-    moves = "leader * p1; ask p1 Propose value=A; crash p3; finish"
-    assert find(tell("omega_consensus", moves), "p1 announces A")
+    commands = "leader * p1; ask p1 Propose value=A; crash p3; finish"
+    assert find(tell("omega_consensus", commands), "p1 announces A")
 
 
 def test_a_known_bug_has_its_decisive_event_instead():
@@ -125,9 +125,9 @@ def test_a_lasting_wait_has_the_tally_at_which_it_would_be_stuck():
 
 
 def test_an_answer_after_a_forgery_is_not_credited_to_its_request():
-    moves = "ask p1 Submit command=A; fire p1 ElectionTimeout; run live 30; "
-    moves += "ask p2 Submit command=B; drop Forward p2>p1; forge Forward p2>p1 command=B; finish"
-    lines = tell("raft", moves)
+    commands = "ask p1 Submit command=A; fire p1 ElectionTimeout; run live 30; "
+    commands += "ask p2 Submit command=B; drop Forward p2>p1; forge Forward p2>p1 command=B; finish"
+    lines = tell("raft", commands)
     assert "the forgery of event 35 has the same command" in lines[find(lines, "p2's Submit B")]
 
 
@@ -219,8 +219,8 @@ def test_a_livelock_that_faults_cause_has_the_nodes_reasons():
 
 
 def test_no_partition_is_said_to_last_after_it_has_healed():
-    moves = "ask c Command value=ATTACK; tick; cut {l3} | {c,l1,l2}; run live 20; heal; finish"
-    answer = read(play("om", moves))
+    commands = "ask c Command value=ATTACK; tick; cut {l3} | {c,l1,l2}; run live 20; heal; finish"
+    answer = read(play("om", commands))
     assert "is violated" in answer and "still cut" not in answer
 
 
@@ -278,8 +278,8 @@ def test_a_crash_point_is_told_where_it_is_reached():
 
 
 def test_a_wait_that_outlasts_a_repair_is_not_put_down_to_the_fault():
-    moves = "ask A Start plan=dawn; finish; cut {A} | {B}; crash B; recover B; heal"
-    answer = read(play("two_generals", moves))
+    commands = "ask A Start plan=dawn; finish; cut {A} | {B}; crash B; recover B; heal"
+    answer = read(play("two_generals", commands))
     assert "B lacks message 3" in answer and "meanwhile" not in answer
 
 
@@ -288,6 +288,6 @@ def test_a_first_election_is_no_change_of_leader():
 
 
 def test_a_forecast_repeats_a_rule_that_only_the_time_before_the_fault_has_seen():
-    moves = "leader * p1; ask p1 Submit command=A; finish; crash p2; ask p1 Submit command=B"
-    lines = tell("multi_paxos", moves)
+    commands = "leader * p1; ask p1 Submit command=A; finish; crash p2; ask p1 Submit command=B"
+    lines = tell("multi_paxos", commands)
     assert find(lines, "goes on live:$") < find(lines, "decides B .* p1 and p3, a majority")

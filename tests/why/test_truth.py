@@ -15,7 +15,7 @@ from tests.why.explanations import lesson
 from tests.why.first_faults import list_fates
 from tests.why.random_runs import list_runs, make_duel
 from tests.why.replay_claims import Keyboard, check_comparison, check_comparisons
-from tests.why.student_runs import draw_moves, play_moves, play_twin
+from tests.why.student_runs import draw_commands, play_commands, play_twin
 
 
 def assert_explained_truthfully(label, session):
@@ -50,29 +50,29 @@ def test_claims_about_runs_with_steady_timeouts_are_true(name):
         assert_explained_truthfully(seed, make_duel(load(name), seed))
 
 
-def assert_answered_truthfully(name, moves):
-    session = play_moves(name, moves)
+def assert_answered_truthfully(name, commands):
+    session = play_commands(name, commands)
     answer = run_to_end(answer_why(session))
-    assert list_false_answers(session, answer, play_twin(name, moves)) == [], moves
+    assert list_false_answers(session, answer, play_twin(name, commands)) == [], commands
     if answer.found:
-        assert list_false_claims(session, answer.found) == [], moves
+        assert list_false_claims(session, answer.found) == [], commands
 
 
 @pytest.mark.parametrize("name", sweep(names(), also="bully reliable_broadcast token_mutex"))
 def test_the_answers_to_a_few_students_are_true(name):
     for seed in range(8):
-        assert_answered_truthfully(name, draw_moves(name, seed))
+        assert_answered_truthfully(name, draw_commands(name, seed))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_the_answers_to_many_students_are_true(name):
     for seed in range(8, 40 if is_core(name) else 16):
-        assert_answered_truthfully(name, draw_moves(name, seed))
+        assert_answered_truthfully(name, draw_commands(name, seed))
 
 
 @pytest.mark.parametrize(
-    ("name", "moves"),
+    ("name", "commands"),
     [
         ("two_phase_commit", "cut {p2} | {c,p1,p3}; heal; drop Prepare c>p3; F"),
         ("two_phase_commit", "run live 3; crash c; recover c; F"),
@@ -81,13 +81,13 @@ def test_the_answers_to_many_students_are_true(name):
         ("reliable_broadcast", "drop RB p1>p2; ask p2 Broadcast m=b; F"),
     ],
 )
-def test_the_answer_is_true_after_a_repair_or_an_idle_fault(name, moves):
-    assert_answered_truthfully(name, moves.split("; "))
+def test_the_answer_is_true_after_a_repair_or_an_idle_fault(name, commands):
+    assert_answered_truthfully(name, commands.split("; "))
 
 
 def assert_replays_are_real(protocols, seeds, least):
     """The keys are inferred, and `enter` need not take the oldest message, so a few differ."""
-    runs = ((name, draw_moves(name, seed)) for name in protocols for seed in seeds)
+    runs = ((name, draw_commands(name, seed)) for name in protocols for seed in seeds)
     claims = [claim for run in runs for claim in check_comparisons(*run)]
     false = [claim for claim in claims if not claim.is_true]
     assert {claim.kind for claim in claims} == {"same results", "other results"}
@@ -157,13 +157,13 @@ def test_the_checker_notices_a_false_claim(name, falsify, kind):
 
 
 @pytest.mark.parametrize(
-    ("name", "moves", "kind"),
+    ("name", "commands", "kind"),
     [
         ("two_phase_commit", "cut {p2} | {c,p1,p3}; heal; drop Prepare c>p3; F", "fault count"),
         ("two_phase_commit", "run live 3; crash c; recover c; F", "changed decision"),
     ],
 )
-def test_the_checker_notices_an_answer_that_stops_at_an_ended_block(name, moves, kind):
-    session, twin = play_moves(name, moves.split("; ")), play_twin(name, moves.split("; "))
+def test_the_checker_notices_an_answer_that_stops_at_an_ended_block(name, commands, kind):
+    session, twin = play_commands(name, commands.split("; ")), play_twin(name, commands.split("; "))
     claims = list_false_answers(session, Answer(explain(session)), twin)
     assert kind in {claim.kind for claim in claims}

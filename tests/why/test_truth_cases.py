@@ -16,7 +16,7 @@ def explain_truthfully(session):
 
 
 def list_kinds(found):
-    return [(fault.move.step, fault.kind) for fault in found.faults]
+    return [(fault.step.number, fault.kind) for fault in found.faults]
 
 
 def test_a_crash_point_that_only_the_continuation_reaches_is_a_needed_fault():

@@ -150,7 +150,7 @@ def assert_no_finished_node_is_named(stalled, found):
     finished = {pid for pid, rule in rules.items() if rule and rule.final}
     finished -= {request.pid for request in state.requests if request.pending}
     finished -= {pid for wait in found.waits for pid in wait.senders}
-    finished -= {fault.move.action.pid for fault in found.faults if fault.kind == "crash"}
+    finished -= {fault.step.action.pid for fault in found.faults if fault.kind == "crash"}
     assert finished.isdisjoint(pid for wait in found.waits for pid in wait.pids)
 
 
@@ -171,7 +171,7 @@ def assert_blocked_without_faults(session, found, actions):
     """The replay only proposes a schedule. A session shows that it has no fault and is stuck."""
     replayer = Replayer(found.run, found.failed, blocked=True)
     steps = run_to_end(replayer.replay(undo_others(found.faults, []))).steps
-    shared = steps[0].before.step if steps else found.faults[0].move.step - 1
+    shared = steps[0].before.step if steps else found.faults[0].step.number - 1
     fresh = repeat(session, actions[:shared] + [taken.action for taken in steps])
     assert not any(map(is_fault, fresh.history.actions()))
     assert not reaches(fresh, found.failed.name)

@@ -1,17 +1,15 @@
 """A replay in the other order of a race: what a node does differently, and how to play it.
 
-In the run, a *late* message arrives after a move, its *rival*, or never. In the other order it
+In the run, a *late* message arrives after a step, its *rival*, or never. In the other order it
 arrives just before the rival. To tell the reader what that changes, one node is compared between
-the run and the replay, first at the two racing moves and then ever further from them. The first
+the run and the replay, first at the two racing steps and then ever further from them. The first
 difference is reported: in what the node sends or outputs, in its fields, or in the order of its
 effects.
 
 The replay is also written as commands. They are offered only if a copy of the session, after
 executing them, is in the same world as the replay.
 
-A *move* is a step of the recorded run, given by its index. The moves from `end` on were added to
-continue a blocked run. Each step of the replay knows the `move` at which it was taken, and the move
-that it `repeats`, if any. An *effect* is a message that a node sends, or an output.
+A step of the run is given by its index. Those from `end` on were added to continue a blocked run.
 """
 
 from collections.abc import Iterator, Sequence
@@ -28,7 +26,7 @@ from playground.text.errors import BadInput
 from playground.why.change import Flip
 from playground.why.facts import Variable, list_changes
 from playground.why.replay import Rerun
-from playground.why.run import Move, ReplayedStep
+from playground.why.run import RecordedStep, ReplayedStep
 
 
 class Effect(NamedTuple):
@@ -86,7 +84,7 @@ class OtherOrder(NamedTuple):
     def hastened(self) -> list[ReplayedStep]:
         """The steps that are taken ahead of the rival."""
         rival = self.flip.before
-        at_rival = (taken for taken in self.outcome.steps if taken.move == rival)
+        at_rival = (taken for taken in self.outcome.steps if taken.step_index == rival)
         return [*takewhile(lambda taken: taken.repeats != rival, at_rival)]
 
     @property
@@ -108,31 +106,31 @@ class OtherOrder(NamedTuple):
         return any((each.src, each.dst, each.message) == wanted for each in self.arrived)
 
     def compare(
-        self, moves: Sequence[Move], end: int, pid: Pid, arrival: int | None
+        self, steps: Sequence[RecordedStep], end: int, pid: Pid, arrival: int | None
     ) -> Difference | None:
         """Return the difference that is nearest to the race, or None if the node shows none.
 
-        `arrival` is the move that delivers the late message. Those from `end` on only continue the
+        `arrival` is the step that delivers the late message. Those from `end` on only continue the
         run, so they cannot be cited. The first of these that differs is taken:
 
         1. the effects of the rival
         2. the effects of the arrival, and then the fields after it
         3. the order of the effects of these two
-        4. the effects of each later move
+        4. the effects of each later step
         5. the fields after the rival
-        6. the effects of any step of the replay, also one that repeats no move
+        6. the effects of any step of the replay, also one that repeats no step
         """
         rival = self.flip.before
-        node = _NodeComparison(moves, self._list_shown(end), self.outcome.steps, rival, pid)
+        node = _NodeComparison(steps, self._list_shown(end), self.outcome.steps, rival, pid)
 
         def list_differences() -> Iterator[Difference | None]:
-            yield node.compare_move(rival)
+            yield node.compare_step(rival)
             if arrival is not None and arrival < end:
-                yield node.compare_move(arrival)
+                yield node.compare_step(arrival)
                 yield node.compare_fields(arrival)
             if arrival is not None:
                 yield node.compare_order(arrival)
-            yield from map(node.compare_move, range(rival + 1, end))
+            yield from map(node.compare_step, range(rival + 1, end))
             yield node.compare_fields(rival)
             yield from (node.compare_effects([], [taken]) for taken in node.shown)
 
@@ -141,14 +139,14 @@ class OtherOrder(NamedTuple):
     def _list_shown(self, end: int) -> list[ReplayedStep]:
         """Return the steps of the replay that are compared and written as commands.
 
-        For a violation, they stop at the first timeout after the run's own moves, since later ones
+        For a violation, they stop at the first timeout after the run's own steps, since later ones
         say nothing about the race. For a goal, all steps on the way to it count.
         """
 
         def is_shown(taken: ReplayedStep) -> bool:
             action = taken.action
             is_timeout = isinstance(action, Fire | Tick | Elapse) and not is_choice(action)
-            return self.blocked or taken.move < end or not is_timeout
+            return self.blocked or taken.step_index < end or not is_timeout
 
         return [*takewhile(is_shown, self.outcome.steps)]
 
@@ -167,7 +165,7 @@ class OtherOrder(NamedTuple):
 
 
 class _NodeComparison:
-    """Compares what one node does in the run (`moves`) and in the replay, from the rival on.
+    """Compares what one node does in the run (`steps`) and in the replay, from the rival on.
 
     A difference is sought in the `shown` steps of the replay. But an effect counts only if the
     other side lacks it altogether, in all its `steps`, so that "would not send" is not true of one
@@ -176,43 +174,45 @@ class _NodeComparison:
 
     def __init__(
         self,
-        moves: Sequence[Move],
+        recorded_steps: Sequence[RecordedStep],
         shown: list[ReplayedStep],
         steps: list[ReplayedStep],
         rival: int,
         pid: Pid,
     ) -> None:
-        self._moves = moves
+        self._recorded = recorded_steps
         self._rival = rival
         self._pid = pid
-        self.shown = [taken for taken in shown if taken.move >= rival]
+        self.shown = [taken for taken in shown if taken.step_index >= rival]
         self._repeated = {taken.repeats: taken for taken in self.shown}
-        self._in_run = {*list_effects(moves[rival:], pid)}
-        self._in_replay = {*list_effects([t for t in steps if t.move >= rival], pid)}
+        self._in_run = {*list_effects(recorded_steps[rival:], pid)}
+        self._in_replay = {*list_effects([t for t in steps if t.step_index >= rival], pid)}
 
     def compare_effects(
-        self, moves: Sequence[Move], steps: Sequence[ReplayedStep]
+        self, recorded_steps: Sequence[RecordedStep], steps: Sequence[ReplayedStep]
     ) -> Difference | None:
-        """Find the effects of `moves` that the replay lacks, and of `steps` that the run lacks."""
+        """Find the effects of `recorded_steps` that the replay lacks, and of `steps` that the run
+        lacks.
+        """
         replayed = list_effects(steps, self._pid)
-        actual = list_effects(moves, self._pid)
+        actual = list_effects(recorded_steps, self._pid)
         gained = dict.fromkeys(effect for effect in replayed if effect not in self._in_run)
         spared = dict.fromkeys(effect for effect in actual if effect not in self._in_replay)
         return Difference(self._pid, (*gained,), (*spared,)) if gained or spared else None
 
-    def compare_move(self, index: int) -> Difference | None:
-        """Compare the effects of a move with those of the step that repeats it, if any."""
-        return self.compare_effects([self._moves[index]], self._list_repeats(index))
+    def compare_step(self, index: int) -> Difference | None:
+        """Compare the effects of a step with those of the step that repeats it, if any."""
+        return self.compare_effects([self._recorded[index]], self._list_repeats(index))
 
     def compare_order(self, arrival: int) -> Difference | None:
         """Find an effect of the late message's `arrival` and one of the rival that swap places.
 
         That is the only difference at a node that merely passes the two messages on.
         """
-        actual = [*list_effects(self._moves[self._rival :], self._pid)]
+        actual = [*list_effects(self._recorded[self._rival :], self._pid)]
         other = [*list_effects(self.shown, self._pid)]
-        of_arrival = list_effects([self._moves[arrival]], self._pid)
-        of_rival = list_effects([self._moves[self._rival]], self._pid)
+        of_arrival = list_effects([self._recorded[arrival]], self._pid)
+        of_rival = list_effects([self._recorded[self._rival]], self._pid)
         for first, second in product(of_arrival, of_rival):
             if _is_ordered(other, first, second) and _is_ordered(actual, second, first):
                 return Difference(self._pid, order=(first, second))
@@ -222,22 +222,22 @@ class _NodeComparison:
         return [self._repeated[index]] if index in self._repeated else []
 
     def compare_fields(self, index: int) -> Difference | None:
-        """Compare the node after a move. The variables that the rival sets come first."""
-        move = self._moves[index]
-        steps_so_far = [taken for taken in self.shown if taken.move <= index]
+        """Compare the node after a step. The variables that the rival sets come first."""
+        step = self._recorded[index]
+        steps_so_far = [taken for taken in self.shown if taken.step_index <= index]
         replayed = steps_so_far[-1].result.state.world
         fields = [
             Contrast(variable, other, actual)
-            for variable, other, actual in list_changes(replayed, move.after.world)
+            for variable, other, actual in list_changes(replayed, step.after.world)
             if variable.pid == self._pid
         ]
         set_by_rival = self._list_set_by_rival()
         fields.sort(key=lambda contrast: contrast.variable not in set_by_rival)
-        return Difference(self._pid, fields=tuple(fields), step=move.step) if fields else None
+        return Difference(self._pid, fields=tuple(fields), step=step.number) if fields else None
 
     def _list_set_by_rival(self) -> set[Variable]:
         """Return the variables that the rival changes, in the run or in the replay."""
-        steps: list[Move | ReplayedStep] = [self._moves[self._rival]]
+        steps: list[RecordedStep | ReplayedStep] = [self._recorded[self._rival]]
         steps += self._list_repeats(self._rival)
         return {
             variable
@@ -246,7 +246,7 @@ class _NodeComparison:
         }
 
 
-def list_effects(steps: Sequence[Move | ReplayedStep], pid: Pid) -> Iterator[Effect]:
+def list_effects(steps: Sequence[RecordedStep | ReplayedStep], pid: Pid) -> Iterator[Effect]:
     """Yield a node's outputs, and its messages to other nodes."""
     handled = (each for step in steps for each in step.result.step.node_steps if each.pid == pid)
     for effect in (effect for each in handled for effect in each.effects):

@@ -1,11 +1,11 @@
-"""A confirmed race, as it is presented: with step numbers instead of indices of moves.
+"""A confirmed race, as it is presented: with step numbers instead of indices.
 
-A race is a late message and its rival, the move that it had to precede. `search` confirms it with a
+A race is a late message and its rival, the step that it had to precede. `search` confirms it with a
 replay in the other order, and this module reads from that replay what the reader needs.
 
-A *move* is a step of the recorded run. `order` is the happened-before relation on the moves, and
-knows which of them deliver and drop each message. The moves from `end` on were added to continue a
-blocked run, so the reader has no number for them.
+`order` is the happened-before relation on the steps, and knows which of them deliver and drop each
+message. The steps from `end` on were added to continue a blocked run, so the reader has no number
+for them.
 """
 
 from typing import NamedTuple
@@ -16,7 +16,7 @@ from playground.session.transitions import MessageAction
 from playground.why.races.causal_order import CausalOrder, find_node
 from playground.why.races.other_order import Difference, OtherOrder, OtherScript
 from playground.why.races.ranking import find_suspect, is_timeout
-from playground.why.run import START, Lineage, Move
+from playground.why.run import START, Lineage, RecordedStep
 
 
 class LateMessage(NamedTuple):
@@ -50,10 +50,10 @@ class Race(NamedTuple):
     """
 
     late: tuple[LateMessage, ...]
-    rival: Move
+    rival: RecordedStep
     answers: tuple[Envelope, ...]
-    overtaker: Move | None
-    meanwhile: Move | None
+    overtaker: RecordedStep | None
+    meanwhile: RecordedStep | None
     difference: Difference
     script: OtherScript
     is_missing: bool
@@ -68,27 +68,27 @@ class Race(NamedTuple):
     def steps(self) -> set[int]:
         """The steps of the run that the description cites."""
         first = self.late[0]
-        moves = self.rival, self.overtaker, self.meanwhile
-        steps = {first.sent, first.arrives, first.lost, self.difference.step}
+        steps = self.rival, self.overtaker, self.meanwhile
+        numbers = {first.sent, first.arrives, first.lost, self.difference.step}
         # This drops None, and also 0: the start is no step that could be cited.
-        return {step for step in steps if step} | {move.step for move in moves if move}
+        return {number for number in numbers if number} | {step.number for step in steps if step}
 
 
 def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int) -> Race | None:
     """Return the race of a replay, or None if it makes no visible difference or no session can play
-    it. The run's own moves are those before `end`.
+    it. The run's own steps are those before `end`.
     """
-    # The change that the replay made: `messages` arrive just before the move at index `before`. If
+    # The change that the replay made: `messages` arrive just before the step at index `before`. If
     # it is `relayed`, so do the messages that follow from them.
     flip = other.flip
     message = flip.messages[0]
-    rival = order.moves[flip.before]
-    # A move of the network or of time has no node. The message's receiver is compared instead.
+    rival = order.steps[flip.before]
+    # A step of the network or of time has no node. The message's receiver is compared instead.
     node = find_node(rival) or message.route.dst
     # In a relayed flip, the message may go to another node, and act on this one only through those
     # that follow from it. So its own arrival is not compared.
     arrival = None if flip.relayed else order.arrival.get(message)
-    difference = other.compare(order.moves, end, node, arrival)
+    difference = other.compare(order.steps, end, node, arrival)
     if difference is None:
         return None
     script = other.write_script(session, end)
@@ -99,7 +99,7 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
         late=tuple(_read_late(order, each, end) for each in flip.messages),
         rival=rival,
         answers=tuple(e for e in other.followed if e.dst == node),
-        overtaker=None if overtaker is None else order.moves[overtaker],
+        overtaker=None if overtaker is None else order.steps[overtaker],
         meanwhile=_find_meanwhile(order, message, flip.before),
         difference=difference,
         script=script,
@@ -113,29 +113,29 @@ def _read_late(order: CausalOrder, message: Lineage, end: int) -> LateMessage:
     def find_step(index: int | None) -> int | None:
         if index is None or index >= end:
             return None
-        return 0 if index == START else order.moves[index].step
+        return 0 if index == START else order.steps[index].number
 
-    sending = None if message.move == START else order.moves[message.move].action
+    sending = None if message.sent_at == START else order.steps[message.sent_at].action
     return LateMessage(
         order.sent[message],
-        sent=find_step(message.move),
+        sent=find_step(message.sent_at),
         arrives=find_step(order.arrival.get(message)),
         lost=find_step(order.loss.get(message)),
         is_duplicate=isinstance(sending, MessageAction) and sending.verb == "duplicate",
     )
 
 
-def _find_meanwhile(order: CausalOrder, message: Lineage, rival: int) -> Move | None:
-    """Return the first notable move while a message was on its way and before the rival.
+def _find_meanwhile(order: CausalOrder, message: Lineage, rival: int) -> RecordedStep | None:
+    """Return the first notable step while a message was on its way and before the rival.
 
     That is a crash of its sender or receiver, or a timeout, crash or suspicion that led to the
     rival.
     """
     past = order.past(rival)
-    for index in range(message.move + 1, min(rival, order.loss.get(message, rival))):
-        move = order.moves[index]
-        if isinstance(move.action, Crash) and move.action.pid in message.route.link:
-            return move
-        if index in past and (is_timeout(move) or find_suspect(move)):
-            return move
+    for index in range(message.sent_at + 1, min(rival, order.loss.get(message, rival))):
+        step = order.steps[index]
+        if isinstance(step.action, Crash) and step.action.pid in message.route.link:
+            return step
+        if index in past and (is_timeout(step) or find_suspect(step)):
+            return step
     return None

@@ -1,5 +1,5 @@
 """Finds a race that a failing schedule needs: a message that came late or never, and its *rival*,
-the move that it had to precede.
+the step that it had to precede.
 
 The candidates come from `ranking`. Each is *flipped*: the run is replayed with the message just
 before the rival. One message is often not enough, as when a quorum is needed, so a flip may take
@@ -17,9 +17,7 @@ and no other order does the same work without harm.
 For example, p1's timer fires while the reply that would cancel it is in flight. The flip delivers
 the reply just before the timeout. If the replay then keeps the property, that is the race.
 
-A *move* is a step of the recorded run, given by its index. A message is given by its `Lineage`,
-whose `move` sent it. An `OtherOrder`, called `flipped` here, is a flip with the outcome of its
-replay. The generators yield the number of replayed steps, and return their result.
+A step is given by its index, and a message by its `Lineage`.
 """
 
 from collections.abc import Iterator
@@ -36,7 +34,7 @@ from playground.why.replay import Replayer
 from playground.why.run import Lineage, add_deliveries
 
 MAX_RIVALS = 200
-"""The number of moves, at the end of a run, among which a rival is sought."""
+"""The number of steps, at the end of a run, among which a rival is sought."""
 
 MAX_RACE_STEPS = 4_000
 """The number of replayed steps after which no further candidate is tried."""
@@ -56,7 +54,7 @@ ATTACKS = frozenset({"forge", "edit", "replay", "corrupt"})
 
 def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race | None]:
     """Return the most telling race that replays confirm, or None. Raises OutOfSteps."""
-    if not replayer.run.moves or any(fault.kind in ATTACKS for fault in clues.needed):
+    if not replayer.run.steps or any(fault.kind in ATTACKS for fault in clues.needed):
         return None
     search = _RaceSearch(session, replayer, clues)
     candidates = search.list_candidates()
@@ -103,10 +101,10 @@ class _RaceSearch:
     """Replays the flips of one run, each at most once.
 
     _blocked   the failure is a goal out of reach, rather than a violation
-    _rivals    the moves that may be a rival
+    _rivals    the steps that may be a rival
     _broken    the properties that the run violates, and that a flip may therefore violate too
     _breached  likewise the assumptions of the model
-    _order     the happened-before relation on the moves
+    _order     the happened-before relation on the steps
     _tried     the replay of each flip so far, or None if it does not confirm a race
     """
 
@@ -117,7 +115,7 @@ class _RaceSearch:
         self._session = session
         self._clues = clues
         self._blocked = blocked
-        self._rivals = range(max(len(run.moves) - MAX_RIVALS, 0), len(run.moves))
+        self._rivals = range(max(len(run.steps) - MAX_RIVALS, 0), len(run.steps))
         self._broken = {b.property for b in session.state.broken if b.step <= run.last.step}
         self._breached = {each.breach.assumption for each in run.last.outside}
         self._other_properties = [p for p in session.properties if p.name != failed.name]
@@ -137,9 +135,9 @@ class _RaceSearch:
         """Check whether a flip would only show the obvious: that a goal is reached without a loss,
         or that all goes well if the nodes get further before a crash.
         """
-        if isinstance(self._order.moves[candidate.rival].action, Crash):
+        if isinstance(self._order.steps[candidate.rival].action, Crash):
             # Such a message, like a relayed one, needs further steps of the nodes before the crash.
-            is_sent_after_crash = candidate.message.move > candidate.rival
+            is_sent_after_crash = candidate.message.sent_at > candidate.rival
             return self._blocked or candidate.relayed or is_sent_after_crash
         return self._blocked and candidate.message in self._order.loss
 
@@ -149,7 +147,7 @@ class _RaceSearch:
 
     def fails_promptly(self) -> Slices[bool]:
         """Check whether the run also fails if every message arrives at once, the oldest first."""
-        # For a violation, the moves that drop a message are left out, so that it arrives too.
+        # For a violation, the steps that drop a message are left out, so that it arrives too.
         drops = frozenset(() if self._blocked else self._order.loss.values())
         outcome = yield from self._replayer.replay(
             ReplayChange(omitted=drops, prompt=self._rivals.start)
@@ -157,14 +155,14 @@ class _RaceSearch:
         return outcome.fails
 
     def is_triangle(self, candidate: Candidate) -> bool:
-        """Check whether two messages to one node follow from one move, by different paths.
+        """Check whether two messages to one node follow from one step, by different paths.
 
         They race even if neither is delayed, since the one with the shorter path then wins. For
         example, p1 writes to p2 and to p3, and p2 reacts by writing to p3 as well.
         """
         late = candidate.message
-        rival = self._order.moves[candidate.rival].message
-        if rival is None or candidate.relayed or rival.move == late.move:
+        rival = self._order.steps[candidate.rival].message
+        if rival is None or candidate.relayed or rival.sent_at == late.sent_at:
             return False
         return not {*self._order.trace_back(late)}.isdisjoint(self._order.trace_back(rival))
 
@@ -195,7 +193,7 @@ class _RaceSearch:
         message = candidate.message
         others = self._list_others_in_time(message, candidate.rival)
         same_kind = [other for other in others if other.route.kind == message.route.kind]
-        same_broadcast = [other for other in same_kind if other.move == message.move]
+        same_broadcast = [other for other in same_kind if other.sent_at == message.sent_at]
         groups = [same_broadcast, same_kind]
         if candidate.rank.overtaken:
             groups.append([other for other in others if other.route.dst == message.route.dst])
@@ -205,11 +203,11 @@ class _RaceSearch:
         """Return the other messages that could precede the rival, and are sent before it or no
         later than this one.
         """
-        latest = max(rival - 1, message.move)
+        latest = max(rival - 1, message.sent_at)
         return [
             other
             for other in self._order.sent
-            if other.move <= latest and other != message
+            if other.sent_at <= latest and other != message
             if could_precede(self._order, other, rival)
         ]
 
@@ -226,8 +224,8 @@ class _RaceSearch:
         """Replay with these messages before the rival. Return None unless that confirms a race."""
         order = self._order
         rival = candidate.rival
-        # The moves after the rival that lead to these messages, and must be taken first.
-        causes = {index for m in messages for index in order.past(m.move) if index > rival}
+        # The steps after the rival that lead to these messages, and must be taken first.
+        causes = {index for m in messages for index in order.past(m.sent_at) if index > rival}
         flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
         if flip not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
@@ -253,7 +251,7 @@ class _RaceSearch:
         A stale message, which was overtaken or is older than the rival's, is exempt: to be ignored
         if it comes in time is just what avoids the failure.
         """
-        node = find_node(self._order.moves[candidate.rival]) or candidate.message.route.dst
+        node = find_node(self._order.steps[candidate.rival]) or candidate.message.route.dst
         # The deliveries to that node which the flip has moved ahead of the rival.
         steps = [t for t in flipped.hastened if t.delivered and t.delivered.dst == node]
         if not steps:
@@ -280,8 +278,8 @@ class _RaceSearch:
         """Check whether the other order spares a message or output of a step that establishes a
         clashing fact, or the message that such a step receives.
         """
-        facts = [move for move in self._order.moves if move.step in self._clues.clashing]
+        facts = [step for step in self._order.steps if step.number in self._clues.clashing]
         harm = {*list_effects(facts, difference.pid)}
-        received = (move.delivered for move in facts if move.delivered)
+        received = (step.delivered for step in facts if step.delivered)
         harm |= {Effect(each.message, each.dst) for each in received if each.src == difference.pid}
         return not harm.isdisjoint(difference.spared)

@@ -22,7 +22,7 @@ from playground.why.races.other_order import Contrast, Difference, Effect
 from playground.why.races.race import LateMessage, Race
 from playground.why.races.ranking import is_timeout
 from playground.why.rows import MAX_DIFFERENCES, Row, cite, make_heading
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 
 
 def describe_race(race: Race, blocked: bool, last: int) -> Iterator[Row]:
@@ -40,15 +40,15 @@ def describe_race(race: Race, blocked: bool, last: int) -> Iterator[Row]:
     row = cite(first.sent, (_name_messages([first.envelope]), "warn"), fate)
     yield row._replace(also=tuple(sorted(race.steps - {first.sent})))
     outcome = "the goal is reached" if blocked else "the violation is avoided"
-    condition = f"{_describe_arrival(race)} just before {_describe_move(race.rival)}"
-    yield cite(race.rival.step, f"{outcome} if {condition}")
+    condition = f"{_describe_arrival(race)} just before {_describe_step(race.rival)}"
+    yield cite(race.rival.number, f"{outcome} if {condition}")
     yield cite(race.difference.step, describe_difference(race.difference, race.rival.after.world))
 
 
-def _describe_move(move: Move) -> str:
-    if isinstance(move.action, Fire) and is_timeout(move):
-        return f"{move.action.pid}'s timer {format_value(move.action.timer.bare)} fires"
-    return phrases.describe_move(move)
+def _describe_step(step: RecordedStep) -> str:
+    if isinstance(step.action, Fire) and is_timeout(step):
+        return f"{step.action.pid}'s timer {format_value(step.action.timer.bare)} fires"
+    return phrases.describe_step(step)
 
 
 def _name_messages(envelopes: Sequence[Envelope]) -> str:
@@ -78,11 +78,11 @@ def _describe_context(race: Race) -> str:
     """Say what happens while the message is late, as in "; meanwhile p2 crashes at event 5"."""
     clauses = {}
     if race.meanwhile:
-        clauses[race.meanwhile.step] = _describe_move(race.meanwhile)
+        clauses[race.meanwhile.number] = _describe_step(race.meanwhile)
     if race.overtaker and race.overtaker.delivered:
         kind = type(race.overtaker.delivered.message).__name__
-        clauses[race.overtaker.step] = f"a later {kind} overtakes it"
-    listed = [f"{clause} at event {step}" for step, clause in sorted(clauses.items())]
+        clauses[race.overtaker.number] = f"a later {kind} overtakes it"
+    listed = [f"{clause} at event {number}" for number, clause in sorted(clauses.items())]
     return f"; meanwhile {', and '.join(listed)}" if listed else ""
 
 
@@ -97,7 +97,7 @@ def _describe_arrival(race: Race) -> str:
         names = join_words([*dict.fromkeys(type(e.message).__name__ for e in race.answers)])
         subjects.append(f"the messages that follow ({names} to {race.answers[0].dst})")
     is_plural = len(subjects) > 1
-    if first.sent is None or first.sent > race.rival.step:
+    if first.sent is None or first.sent > race.rival.number:
         verbs = "are sent and arrive" if is_plural else "is sent and arrives"
     else:
         verbs = "arrive" if is_plural else "arrives"

@@ -13,7 +13,7 @@ from playground.why.facts import list_changes
 from playground.why.faults import Fault
 from playground.why.phrases import describe_cause, format_value, name_nodes
 from playground.why.rows import MAX_DIFFERENCES
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import list_outputs, read_envelope
 
@@ -54,8 +54,8 @@ def describe_aftermath(fate: f.Fate, finding: f.AnyFinding) -> Aftermath | None:
         case f.OthersAnswered(absent=absent, heard=heard):
             return Aftermath(step, _describe_stand_ins(heard), f"without {absent}, ")
         case f.OthersSent(heard=heard):
-            assert fault.move.flight is not None
-            lost = fault.move.flight.envelope
+            assert fault.step.flight is not None
+            lost = fault.step.flight.envelope
             opening = f"without {lost.src}'s {name_kinds([lost])}, "
             return Aftermath(step, _describe_stand_ins(heard), opening)
         case f.NodeReaction():
@@ -69,7 +69,7 @@ def describe_aftermath(fate: f.Fate, finding: f.AnyFinding) -> Aftermath | None:
             is_news = blocked and finding is fate.findings[0]  # not after the nodes that stood in
             return Aftermath(step, _describe_active(fault, blocked)) if is_news else None
         case f.NeverTriggered(pid=pid):
-            if isinstance(fault.move.action, Crash):
+            if isinstance(fault.step.action, Crash):
                 return Aftermath(step, f"{pid} has not reached this crash point")
             return Aftermath(step, f"{pid} keeps its code, but the adversary may send in its name")
         case _:
@@ -84,12 +84,12 @@ def count_kinds(envelopes: Iterable[Envelope]) -> int:
     return len({type(each.message) for each in envelopes})
 
 
-def describe_effects(move: Move) -> str:
+def describe_effects(step: RecordedStep) -> str:
     """Say, for example, "sends Accept to a1 and a2, and outputs Decided A", or return ""."""
-    sent = move.result.step.sent
+    sent = step.result.step.sent
     receivers = f" to {name_nodes(each.dst for each in sent)}" if count_kinds(sent) == 1 else ""
     effects = [f"sends {name_kinds(sent)}{receivers}"] if sent else []
-    effects += [f"outputs {format_value(output)}" for _, output in list_outputs(move)[:1]]
+    effects += [f"outputs {format_value(output)}" for _, output in list_outputs(step)[:1]]
     return ", and ".join(effects)
 
 
@@ -105,7 +105,7 @@ def _describe_replacement(finding: f.SentAgain | f.Relayed) -> str:
     return f"{src} sends a later {format_value(envelope.message)}, which {dst} receives"
 
 
-def _describe_stand_ins(heard: tuple[Move, ...]) -> str:
+def _describe_stand_ins(heard: tuple[RecordedStep, ...]) -> str:
     envelopes = [*map(read_envelope, heard)]
     senders = name_nodes(each.src for each in envelopes)
     got = f"{envelopes[0].dst} has {name_kinds(envelopes)} from {senders}"
@@ -113,22 +113,22 @@ def _describe_stand_ins(heard: tuple[Move, ...]) -> str:
 
 
 def _describe_reaction(reaction: f.NodeReaction) -> str:
-    pid, move = reaction.pid, reaction.move
-    if pid in move.after.world.down:
+    pid, step = reaction.pid, reaction.recorded
+    if pid in step.after.world.down:
         return f"{pid} crashes"
-    if effects := describe_effects(move):
+    if effects := describe_effects(step):
         return f"{pid} {effects}"
     if reaction.is_changed is not False:  # the state of a program is unknown
-        return f"{pid} {_describe_changes(move, pid) or 'sends nothing'}"
+        return f"{pid} {_describe_changes(step, pid) or 'sends nothing'}"
     return f"{pid} only updates its timers" if reaction.has_set_timers else f"{pid} does nothing"
 
 
-def _describe_changes(move: Move, pid: Pid) -> str:
-    """Name the first variables that a move has set, as in "sets promised to 2", or return ""."""
-    world = move.after.world
+def _describe_changes(step: RecordedStep, pid: Pid) -> str:
+    """Name the first variables that a step has set, as in "sets promised to 2", or return ""."""
+    world = step.after.world
     changes = join_words(
         f'"{name_variable(world.nodes[pid], each.dotted)}" to {format_value(value)}'
-        for each, _, value in islice(list_changes(move.before.world, world), MAX_DIFFERENCES)
+        for each, _, value in islice(list_changes(step.before.world, world), MAX_DIFFERENCES)
     )
     return f"sets {changes}" if changes else ""
 
@@ -157,6 +157,6 @@ def _sum_up(envelopes: tuple[Envelope, ...]) -> str:
 
 def _describe_active(fault: Fault, blocked: tuple[Envelope, ...]) -> str:
     what = _sum_up(blocked)
-    if isinstance(action := fault.move.action, Crash):
+    if isinstance(action := fault.step.action, Crash):
         return f"{action.pid} is still down, with {what} waiting for it"
     return f"links are still cut, and hold up {what}"

@@ -21,7 +21,7 @@ def describe_contrast(fates: Fates) -> list[Row]:
         return [make_row(f"Without {without}, {nodes} would get the same results{until}.")]
     for request, twin in found.answers:
         if _is_news(request, twin):
-            name = date_request(request, fates.each[0].fault.move.step)
+            name = date_request(request, fates.each[0].fault.step.number)
             answer = format_first_reply(twin)
             return [make_row(f"Without {without}, the answer to {name} would be: {answer}.")]
     return []
@@ -48,5 +48,5 @@ def _choose_replay(fates: Fates) -> tuple[str, ReplayComparison | None]:
     if len(compared) != 1:
         return "", None
     [fate] = compared
-    which = f" at event {fate.fault.move.step}" if fates.each[1:] else ""
+    which = f" at event {fate.fault.step.number}" if fates.each[1:] else ""
     return f"the fault{which}", fate.comparison

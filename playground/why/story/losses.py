@@ -5,19 +5,19 @@ from typing import NamedTuple
 from playground.core.requests import ClientRequest
 from playground.session.state import State
 from playground.views.requests import is_carried_by, is_held_by_node, request_outcome
-from playground.why.run import Move, RecordedRun
+from playground.why.run import RecordedRun, RecordedStep
 
 
 class Loss(NamedTuple):
     """No node holds the command of a request.
 
-    given_up  the last move before which a node held it, if one did
-    end       the move that has lost it, unless a message in flight still holds it
+    given_up  the last step before which a node held it, if one did
+    end       the step that has lost it, unless a message in flight still holds it
     """
 
     request: ClientRequest
-    given_up: Move | None
-    end: Move | None
+    given_up: RecordedStep | None
+    end: RecordedStep | None
 
     def describe_end(self) -> str:
         assert self.end is not None
@@ -38,11 +38,11 @@ def list_losses(run: RecordedRun) -> list[Loss]:
 
 
 def _find_loss(run: RecordedRun, request: ClientRequest) -> Loss:
-    later = (move for move in reversed(run.moves) if move.step > request.step)
-    given_up = next((move for move in later if is_held_by_node(request, move.before.world)), None)
+    later = (step for step in reversed(run.steps) if step.number > request.step)
+    given_up = next((step for step in later if is_held_by_node(request, step.before.world)), None)
     if not _is_lost(request, run.last):
         return Loss(request, given_up, None)
-    end = next(move for move in reversed(run.moves) if not _is_lost(request, move.before))
+    end = next(step for step in reversed(run.steps) if not _is_lost(request, step.before))
     # An old message may outlast the nodes' copies. Its arrival is not what has lost the command.
     is_old = given_up and end.delivered and end.flight and end.flight.key < given_up.before.keys
     return Loss(request, given_up, given_up if is_old else end)

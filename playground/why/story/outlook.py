@@ -15,7 +15,7 @@ from playground.views.grouping import group_by
 from playground.why.analysis import has_program
 from playground.why.phrases import name_nodes
 from playground.why.rows import MAX_NODES, Row, cite, limit_rows, make_heading
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 from playground.why.story.quotes import choose_quotes, list_quotes
 from playground.why.survival.run_index import list_outputs
 from playground.why.survival.settling import SETTLING_STEPS
@@ -31,12 +31,12 @@ class Forecast(NamedTuple):
     """
 
     first: State
-    moves: list[Move]
+    steps: list[RecordedStep]
     is_final: bool = False
 
     @property
     def last(self) -> State:
-        return self.moves[-1].after if self.moves else self.first
+        return self.steps[-1].after if self.steps else self.first
 
 
 def state_premise(world: World) -> str:
@@ -46,16 +46,16 @@ def state_premise(world: World) -> str:
 
 def look_ahead(session: Session, state: State) -> Slices[Forecast]:
     """Go on until the nodes settle, unless that would release a held message, or run a program."""
-    moves: list[Move] = []
+    steps: list[RecordedStep] = []
 
     def record(before: State, action: SessionAction, result: Transition) -> None:
-        moves.append(Move(result.state.step, action, None, before, result))
+        steps.append(RecordedStep(result.state.step, action, None, before, result))
 
     if has_program(session) or any(each.held for each in state.flights.values()):
-        return Forecast(state, moves)
+        return Forecast(state, steps)
     live = SettlingSchedule(session.properties, lambda _: False, session.seed)
     yield from (0 for _ in run_schedule(live, state, session.monitor, SETTLING_STEPS, record))
-    return Forecast(state, moves, is_final=len(moves) < SETTLING_STEPS)
+    return Forecast(state, steps, is_final=len(steps) < SETTLING_STEPS)
 
 
 def list_lasting_waits(forecast: Forecast) -> list[Reason]:
@@ -64,9 +64,9 @@ def list_lasting_waits(forecast: Forecast) -> list[Reason]:
     asked = {each.pid for each in state.requests if each.pending}
     pids = sorted(state.world.rules.pids, key=lambda pid: pid not in asked)
     waits = {pid: wait for pid in pids if (wait := find_wait(state.world, pid))}
-    for move in forecast.moves:
-        for pid in waits.keys() & {each.pid for each in move.result.step.node_steps}:
-            if find_wait(move.after.world, pid) is None:
+    for step in forecast.steps:
+        for pid in waits.keys() & {each.pid for each in step.result.step.node_steps}:
+            if find_wait(step.after.world, pid) is None:
                 del waits[pid]
     return [*waits.values()]
 
@@ -102,8 +102,8 @@ def describe_outlook(forecast: Forecast, quoted: Iterable[Reason]) -> Slices[lis
     settle only those for outputs.
     """
     is_open = any(each.pending for each in forecast.first.requests)
-    moves = forecast.moves if is_open or forecast.is_final else filter(list_outputs, forecast.moves)
-    quotes = yield from list_quotes(moves)
+    steps = forecast.steps if is_open or forecast.is_final else filter(list_outputs, forecast.steps)
+    quotes = yield from list_quotes(steps)
     known = {each.kind for each in quoted}
     quotes = [each for each in quotes if is_open or each.is_decisive]
     news = [each for each in quotes if each.reason.kind not in known or each.is_answer]

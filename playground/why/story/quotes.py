@@ -9,40 +9,42 @@ from typing import NamedTuple
 from playground.session.long_run import Slices
 from playground.session.reasons import Reason, list_reasons
 from playground.views.event_text import is_refusal
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 from playground.why.story.turns import takes_over
 from playground.why.survival.run_index import list_outputs
 
 
 class Quote(NamedTuple):
-    move: Move
+    recorded: RecordedStep
     reason: Reason
 
     @property
     def step(self) -> int:
-        return self.move.step
+        return self.recorded.number
 
     @property
     def is_decisive(self) -> bool:
         """Whether its node changes or refuses, unlike one that only resends or ignores."""
-        before, after = self.move.before.world, self.move.after.world
+        before, after = self.recorded.before.world, self.recorded.after.world
         has_changed = before.nodes[self.reason.pid] != after.nodes[self.reason.pid]
-        return has_changed or any(is_refusal(each.message) for each in self.move.result.step.sent)
+        return has_changed or any(
+            is_refusal(each.message) for each in self.recorded.result.step.sent
+        )
 
     @property
     def is_answer(self) -> bool:
         """Whether its step answers a request."""
-        pending = {each.identity for each in self.move.before.requests if each.pending}
-        answered = (each for each in self.move.after.requests if each.reply is not None)
+        pending = {each.identity for each in self.recorded.before.requests if each.pending}
+        answered = (each for each in self.recorded.after.requests if each.reply is not None)
         return any(each.identity in pending for each in answered)
 
 
-def list_quotes(moves: Iterable[Move]) -> Slices[list[Quote]]:
+def list_quotes(steps: Iterable[RecordedStep]) -> Slices[list[Quote]]:
     quotes = []
-    for move in moves:
+    for step in steps:
         yield 0
-        if move.result.step.node_steps:
-            quotes += [Quote(move, each) for each in list_reasons(move.before, move.action)]
+        if step.result.step.node_steps:
+            quotes += [Quote(step, each) for each in list_reasons(step.before, step.action)]
     return quotes
 
 
@@ -55,7 +57,7 @@ def choose_quotes(quotes: Sequence[Quote], required: Collection[int], most: int)
     """
     chosen = {each.reason: each for each in reversed(quotes) if each.step in required}
     answer = next((q for q in reversed(quotes) if q.is_answer), None)
-    takeover = next((q for q in reversed(quotes) if takes_over(q.move, q.reason.pid)), None)
+    takeover = next((q for q in reversed(quotes) if takes_over(q.recorded, q.reason.pid)), None)
     chosen |= {each.reason: each for each in (answer, takeover) if each}
     kinds = {reason.kind for reason in chosen}
     for quote in sorted(quotes, key=lambda each: not each.is_decisive):
@@ -64,6 +66,6 @@ def choose_quotes(quotes: Sequence[Quote], required: Collection[int], most: int)
             kinds.add(quote.reason.kind)
     for quote in reversed(quotes):  # the same rule may have led to another result later
         is_new = all(quote.reason.text != each.text for each in chosen)
-        if len(chosen) < most and is_new and list_outputs(quote.move):
+        if len(chosen) < most and is_new and list_outputs(quote.recorded):
             chosen[quote.reason] = quote
     return [each for each in quotes if chosen.get(each.reason) is each]

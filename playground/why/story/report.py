@@ -44,7 +44,7 @@ class Survival(NamedTuple):
     def list_fates_as_json(self) -> list[dict[str, Any]]:
         return [
             {
-                "step": fate.fault.move.step,
+                "step": fate.fault.step.number,
                 "kind": fate.fault.kind,
                 "text": describe_faults([fate.fault]),
                 "outcome": fate.outcome,
@@ -73,7 +73,7 @@ def explain_survival(
         return Survival([*describe_requests(forecast, (), ()), limit, *earlier, ending])
     run = yield from read_run(session, state.step)
     fates = yield from find_fates(session, run)
-    quotes = yield from list_quotes(run.moves)
+    quotes = yield from list_quotes(run.steps)
     losses = list_losses(run)
     timeline = StoryTimeline(session, run, quotes, fates.each, list_final_waits(forecast))
     is_harmless = forecast.last.broken == state.broken  # else the results are not what matters
@@ -110,8 +110,8 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
             forecast = yield from look_ahead(session, session.state)
         found.stated_waits = describe_final_waits(forecast)
         final_waits = list_final_waits(forecast)
-    quotes = yield from list_quotes(found.run.moves)
+    quotes = yield from list_quotes(found.run.steps)
     _, fates = yield from follow_faults(session, found.run)
     timeline = StoryTimeline(session, found.run, quotes, fates, final_waits)
-    needed = {fault.move.step for fault in found.culprits}
+    needed = {fault.step.number for fault in found.culprits}
     found.story = yield from timeline.tell(list_losses(found.run), needed)

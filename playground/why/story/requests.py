@@ -34,10 +34,10 @@ def describe_requests(
     forecast: Forecast, fates: Sequence[Fate], losses: Sequence[Loss]
 ) -> list[Row]:
     state = forecast.first
-    first_fault = min((fate.fault.move.step for fate in fates), default=state.step + 1)
+    first_fault = min((fate.fault.step.number for fate in fates), default=state.step + 1)
     requests = [each for each in state.requests if request_outcome(each, state).fate != "no reply"]
     label, shared = _choose_shared(requests, state, first_fault)
-    lost_at = {each.request.identity: each.end.step for each in losses if each.end}
+    lost_at = {each.request.identity: each.end.number for each in losses if each.end}
     rows = []
     for request in (each for each in requests if each not in shared):
         outcome = _describe_outcome(request, forecast, fates)
@@ -112,9 +112,9 @@ def _describe_silence(forecast: Forecast) -> str:
         return f"no answer yet; {owed[0].pid}'s user still owes {format_value(owed[0].input)}"
     if forecast.is_final:
         return "no answer"
-    if not forecast.moves:
+    if not forecast.steps:
         return "no answer yet"
-    return f"no answer, nor within {len(forecast.moves)} more events"
+    return f"no answer, nor within {len(forecast.steps)} more events"
 
 
 def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:
@@ -122,9 +122,9 @@ def _describe_answer(request: ClientRequest, fates: Sequence[Fate]) -> Cell:
     answer = format_first_reply(request)
     for fault in (fate.fault for fate in fates if fate.fault.kind in ("forge", "edit")):
         forgery = find_envelope(fault)
-        is_earlier = fault.move.step < _find_answer_step(request)
+        is_earlier = fault.step.number < _find_answer_step(request)
         if forgery and is_earlier and is_carried_by(request, forgery.message):
-            return f"{answer}; the forgery of event {fault.move.step} has the same command", ""
+            return f"{answer}; the forgery of event {fault.step.number} has the same command", ""
     if _is_answered_elsewhere(request):
         return f"{answer} at another node, but not at {request.pid}", ""
     return answer, "good"

@@ -15,9 +15,9 @@ from playground.session.reasons import Reason, find_wait
 from playground.session.session import Session
 from playground.text.layer_names import name_field
 from playground.text.styled_text import plain_text
-from playground.why.phrases import describe_faults, describe_move, name_nodes
+from playground.why.phrases import describe_faults, describe_step, name_nodes
 from playground.why.rows import Row, cite, make_heading
-from playground.why.run import Move, RecordedRun
+from playground.why.run import RecordedRun, RecordedStep
 from playground.why.story.aftermath import count_kinds, describe_aftermath, name_kinds
 from playground.why.story.losses import Loss
 from playground.why.story.outlook import (
@@ -61,7 +61,7 @@ class StoryTimeline:
         self._first_quotes = {each.step: each for each in reversed(quotes)}
         self._released = defaultdict[int, list[Envelope]](list)  # by the step of their repair
         for end in (each for fate in fates for each in _list_repairs(fate)):
-            self._released[end.move.step] += map(read_envelope, end.released)
+            self._released[end.recorded.number] += map(read_envelope, end.released)
         self._entries: dict[tuple[int, int], list[Row]] = {}
         self._required: set[int] = set()  # the steps whose reasons are quoted in any case
         self.quoted: set[Reason] = set()  # the waits and the reasons that have a row
@@ -71,7 +71,7 @@ class StoryTimeline:
         their steps, all of them are told, and only they are followed up.
         """
         fates, gap = self._choose_fates(needed)
-        followed = [fate for fate in fates if fate.fault.move.step in needed or not needed]
+        followed = [fate for fate in fates if fate.fault.step.number in needed or not needed]
         for fate in fates:
             self._add_fault(fate)
         for fate in followed:
@@ -79,13 +79,13 @@ class StoryTimeline:
         for fate in followed:
             self._add_result(fate)
         ends = {each.step for fate in fates for each in _list_repairs(fate)}
-        for move in self._run.moves:
-            is_repair = isinstance(move.action, Heal | Recover) and move.step not in gap
-            if is_repair or move.step in ends:
-                yield from self._add_repair(move)
+        for step in self._run.steps:
+            is_repair = isinstance(step.action, Heal | Recover) and step.number not in gap
+            if is_repair or step.number in ends:
+                yield from self._add_repair(step)
         for loss in losses:
             self._add_loss(loss)
-        first_fault = min((fate.fault.move.step for fate in self._fates), default=0)
+        first_fault = min((fate.fault.step.number for fate in self._fates), default=0)
         self._add_reasons(first_fault)
         if self._fates:
             yield from self._add_turns(first_fault)
@@ -95,7 +95,7 @@ class StoryTimeline:
 
     def sum_up(self, fate: f.Fate) -> str:
         """Return the first line that follows from a fault, or else that of the fault itself."""
-        repairs = [self._describe_repair(each.move) for each in _list_repairs(fate)]
+        repairs = [self._describe_repair(each.recorded) for each in _list_repairs(fate)]
         rows = [*self._list_aftermath(fate), *repairs, self._describe_fault(fate)]
         return plain_text(rows[0].text[1:])  # without the margin
 
@@ -106,21 +106,21 @@ class StoryTimeline:
 
     def _choose_fates(self, needed: Collection[int]) -> tuple[Sequence[f.Fate], range]:
         """Return the faults to tell, and the steps over which a row only counts the others."""
-        inner = (fate.fault.move.step for fate in self._fates[EDGE_FAULTS:-EDGE_FAULTS])
+        inner = (fate.fault.step.number for fate in self._fates[EDGE_FAULTS:-EDGE_FAULTS])
         omitted = {step for step in inner if step not in needed}
         if len(omitted) < 2:  # the count would take the place of a single fault
             return self._fates, range(0)
         text = f"… {len(omitted):,} more faults, up to event {max(omitted)}"
         self._add(min(omitted), EVENT, cite(min(omitted), (text, "dim")))
-        told = [fate for fate in self._fates if fate.fault.move.step not in omitted]
-        return told, range(min(omitted), self._fates[-EDGE_FAULTS].fault.move.step)
+        told = [fate for fate in self._fates if fate.fault.step.number not in omitted]
+        return told, range(min(omitted), self._fates[-EDGE_FAULTS].fault.step.number)
 
     def _add_fault(self, fate: f.Fate) -> None:
         """A crash in the middle of an event is placed at that event, whenever it was ordered."""
-        self._add(find_downfall(self._run, fate.fault).step, EVENT, self._describe_fault(fate))
+        self._add(find_downfall(self._run, fate.fault).number, EVENT, self._describe_fault(fate))
 
     def _add_aftermath(self, fate: f.Fate) -> None:
-        step = find_downfall(self._run, fate.fault).step
+        step = find_downfall(self._run, fate.fault).number
         is_whole = self._run.last.step == self._session.state.step
         for row in self._list_aftermath(fate):
             if row.step or is_whole:  # else "still down" may no longer be true
@@ -146,24 +146,24 @@ class StoryTimeline:
             self._add(step, REASON, cite(step, text))
 
     def _describe_fault(self, fate: f.Fate) -> Row:
-        move = fate.fault.move
-        if isinstance(move.action, Recover):
-            return self._describe_repair(move)
-        if (downfall := find_downfall(self._run, fate.fault)).step > move.step:
-            text = describe_move(move), "warn"
-            return cite(downfall.step, text, f", as set at event {move.step}")._replace(
-                also=(move.step,)
+        step = fate.fault.step
+        if isinstance(step.action, Recover):
+            return self._describe_repair(step)
+        if (downfall := find_downfall(self._run, fate.fault)).number > step.number:
+            text = describe_step(step), "warn"
+            return cite(downfall.number, text, f", as set at event {step.number}")._replace(
+                also=(step.number,)
             )
         setting = _describe_setting(fate)
-        if not setting and fate is self._fates[0] and self._is_finished_before(move):
+        if not setting and fate is self._fates[0] and self._is_finished_before(step):
             setting = ", when every request so far has its answer"
-        return cite(move.step, (describe_faults([fate.fault]), "warn"), setting)
+        return cite(step.number, (describe_faults([fate.fault]), "warn"), setting)
 
-    def _is_finished_before(self, move: Move) -> bool:
+    def _is_finished_before(self, step: RecordedStep) -> bool:
         """Check whether a crash or a partition comes after all answers and all goals."""
-        if not (isinstance(move.action, Crash | Cut) and move.before.requests):
+        if not (isinstance(step.action, Crash | Cut) and step.before.requests):
             return False
-        state = self._session.history.at(move.step - 1)  # a move's own states check no goals
+        state = self._session.history.at(step.number - 1)  # a step's own states check no goals
         is_answered = all(each.reply is not None for each in state.requests)
         return is_answered and self._session.reached(state)
 
@@ -174,14 +174,14 @@ class StoryTimeline:
                 text = str(quote.reason) if quote else after.text
                 yield cite(after.step, (after.opening, "dim"), text)
 
-    def _add_repair(self, move: Move) -> Slices[None]:
+    def _add_repair(self, step: RecordedStep) -> Slices[None]:
         """Add a repair, and before it the waits that end with it, but not without it."""
-        self._add(move.step, EVENT, self._describe_repair(move))
-        self._required.add(move.step)
-        before = move.before.world
+        self._add(step.number, EVENT, self._describe_repair(step))
+        self._required.add(step.number)
+        before = step.before.world
         if not any(find_wait(before, pid) for pid in before.rules.pids):
             return
-        forecast = yield from look_ahead(self._session, self._session.history.at(move.step - 1))
+        forecast = yield from look_ahead(self._session, self._session.history.at(step.number - 1))
         final = {(each.pid, each.kind): each for each in list_final_waits(forecast)}
         present = list_lasting_waits(forecast)
         # A tally that would still grow says less than the one at which the node would be stuck.
@@ -192,18 +192,18 @@ class StoryTimeline:
         self.quoted.update(waits)
         opening = "meanwhile, " if set(waits) <= set(present) else "had this lasted, in the end "
         for row in describe_waits(waits, opening):  # it leads to the state before the repair
-            self._add(move.step, BEFORE, row._replace(step=move.step - 1))
+            self._add(step.number, BEFORE, row._replace(step=step.number - 1))
 
-    def _describe_repair(self, move: Move) -> Row:
-        details = _describe_memory(move) + _describe_release(move, self._released[move.step])
-        tag = "warn" if isinstance(move.action, Recover) and move.action.amnesia else "good"
-        return cite(move.step, (describe_move(move), tag), details)
+    def _describe_repair(self, step: RecordedStep) -> Row:
+        details = _describe_memory(step) + _describe_release(step, self._released[step.number])
+        tag = "warn" if isinstance(step.action, Recover) and step.action.amnesia else "good"
+        return cite(step.number, (describe_step(step), tag), details)
 
     def _add_loss(self, loss: Loss) -> None:
-        self._required.update(move.step for move in (loss.given_up, loss.end) if move)
+        self._required.update(step.number for step in (loss.given_up, loss.end) if step)
         if loss.end:
             text = f"{name_request(loss.request)} is lost: {loss.describe_end()}"
-            self._add(loss.end.step, RESULT, cite(loss.end.step, (text, "bad")))
+            self._add(loss.end.number, RESULT, cite(loss.end.number, (text, "bad")))
 
     def _add_reasons(self, first_fault: int) -> None:
         """The last reason before the faults says how far the protocol had come."""
@@ -213,19 +213,19 @@ class StoryTimeline:
         last = next((each for each in reversed(earlier) if each.is_decisive), None)
         if last and len(chosen) < MAX_QUOTES:
             chosen.append(next(each for each in earlier if each.step == last.step))
-        for move, reason in chosen:
+        for step, reason in chosen:
             if reason not in self.quoted:
                 self.quoted.add(reason)
-                self._add(move.step, REASON, cite(move.step, str(reason)))
+                self._add(step.number, REASON, cite(step.number, str(reason)))
 
     def _add_turns(self, first_fault: int) -> Slices[None]:
-        moves = self._run.moves
-        timeouts = list_timeouts(moves, first_fault, {each.reason.pid for each in self._quotes})
+        steps = self._run.steps
+        timeouts = list_timeouts(steps, first_fault, {each.reason.pid for each in self._quotes})
         told = {step for step, _ in self._entries}
         for step, text, _ in timeouts:
             if step and step not in told:
                 self._add(step, REASON, cite(step, text))
-        for step, text, _ in (yield from find_new_leader(moves, first_fault)):
+        for step, text, _ in (yield from find_new_leader(steps, first_fault)):
             if step and step not in self._first_quotes:
                 self._add(step, RESULT, cite(step, text))
 
@@ -238,17 +238,17 @@ def _describe_setting(fate: f.Fate) -> str:
     """Say what a crash interrupts, or that a loss lasts."""
     if fate.findings and isinstance(lost := fate.findings[0], f.NotReceived):
         return f", and no equal {name_kinds([lost.envelope])} has reached {lost.envelope.dst}"
-    move = fate.fault.move
-    if isinstance(move.action, Crash) and fate.fault.kind != "crash point":
-        wait = find_wait(move.before.world, move.action.pid)
+    step = fate.fault.step
+    if isinstance(step.action, Crash) and fate.fault.kind != "crash point":
+        wait = find_wait(step.before.world, step.action.pid)
         return f" while it {wait.text}" if wait else ""
     return ""
 
 
-def _describe_memory(move: Move) -> str:
-    if not isinstance(move.action, Recover) or move.action.amnesia:
+def _describe_memory(step: RecordedStep) -> str:
+    if not isinstance(step.action, Recover) or step.action.amnesia:
         return ""
-    node = move.after.world.nodes[move.action.pid]
+    node = step.after.world.nodes[step.action.pid]
     if node._is_program:
         return ""
     fields = [*variables(node, hidden=True)]
@@ -261,10 +261,10 @@ def _describe_memory(move: Move) -> str:
     return f" with only its disk{listed}"
 
 
-def _describe_release(move: Move, envelopes: Sequence[Envelope]) -> str:
+def _describe_release(step: RecordedStep, envelopes: Sequence[Envelope]) -> str:
     """Name the messages that had waited for a repair, and that have changed a node since."""
-    links = {(each.envelope.src, each.envelope.dst) for each in move.before.flights.values()}
-    if isinstance(move.action, Heal) and links.isdisjoint(move.before.world.cuts):
+    links = {(each.envelope.src, each.envelope.dst) for each in step.before.flights.values()}
+    if isinstance(step.action, Heal) and links.isdisjoint(step.before.world.cuts):
         return "; no message was waiting for that"
     if not envelopes:
         return ""

@@ -1,6 +1,6 @@
 """Says what a known bug is, and what it makes a node do at the decisive event.
 
-The *decisive* event is the step (`move`) at which the correct code would have avoided the failure.
+The *decisive* event is the step (`step`) at which the correct code would have avoided the failure.
 Its two results, `wrong` with the bug and `right` without it, are compared. A `Point` is one
 statement for a slide, in several wordings from which the first that fits is taken.
 """
@@ -14,7 +14,7 @@ from playground.session.transitions import Transition
 from playground.views.node_view import node_view
 from playground.why.known_bug import Decisive
 from playground.why.phrases import name_nodes
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 from playground.why.summary.events import describe_event, find_subject, name_apart, name_in_full
 from playground.why.summary.point import Point, make_point
 
@@ -28,7 +28,7 @@ Effects = dict[tuple[Pid, Event], set[Pid]]
 """What each node sends or outputs, with the receivers. An output has none."""
 
 
-def describe_bug(bug: Decisive, doc: str, move: Move | None) -> Point:
+def describe_bug(bug: Decisive, doc: str, step: RecordedStep | None) -> Point:
     """Quote the first two sentences of the bug's docstring, or else the first."""
     sentences = SENTENCE_BREAK.split(" ".join(doc.replace("`", "").split()))
     # The quotation follows a colon, so an ordinary first word loses its capital. A name such as S1
@@ -37,21 +37,21 @@ def describe_bug(bug: Decisive, doc: str, move: Move | None) -> Point:
         sentences[0] = sentences[0][0].lower() + sentences[0][1:]
     clauses = [" ".join(sentences[:2]), sentences[0]] if doc else []
     heading = "The change" if bug.is_change else "The bug"
-    return make_point(heading, clauses, [move.step] if move else [])
+    return make_point(heading, clauses, [step.number] if step else [])
 
 
-def describe_decision(bug: Decisive, move: Move) -> Point:
+def describe_decision(bug: Decisive, step: RecordedStep) -> Point:
     """Say what the decisive event does with the bug, and not with the correct code."""
-    event = describe_event(move)
+    event = describe_event(step)
     code = "original" if bug.is_change else "correct"
     differences = _list_differences(*bug.results, code) if bug.results else ()
-    subject = find_subject(move)
+    subject = find_subject(step)
     clauses = [
         f"{event} and {predicate}" if pid == subject else f"{event}; {pid} {predicate}"
         for pid, predicate in differences
     ]
     clauses.append(f"{event}, where the {code} code acts differently")
-    return make_point("The decisive event", clauses, [move.step])
+    return make_point("The decisive event", clauses, [step.number])
 
 
 def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterator[Difference]:

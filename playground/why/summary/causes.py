@@ -25,7 +25,7 @@ from playground.why.explanation import Explanation
 from playground.why.lost_state import LostState
 from playground.why.phrases import name_nodes, name_sent
 from playground.why.races.race import Race
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 from playground.why.summary.assumptions import describe_excuse
 from playground.why.summary.bugs import describe_bug, describe_decision
 from playground.why.summary.events import (
@@ -69,11 +69,11 @@ def list_causes(found: Explanation, bug_doc: str) -> list[Point]:
 def _describe_mechanism(found: Explanation, bug_doc: str) -> Iterator[Point]:
     """Yield the known bug, and the most specific account of why the run is stuck."""
     if found.bug and found.bug.steps:
-        move = _find_decisive(found)
+        step = _find_decisive(found)
         if bug_doc:
-            yield describe_bug(found.bug, bug_doc, move)
-        elif move:
-            yield describe_decision(found.bug, move)
+            yield describe_bug(found.bug, bug_doc, step)
+        elif step:
+            yield describe_decision(found.bug, step)
     if found.deadlock:
         yield _describe_deadlock(found.deadlock)
     elif found.waits:
@@ -82,7 +82,7 @@ def _describe_mechanism(found: Explanation, bug_doc: str) -> Iterator[Point]:
         yield _describe_preemptions(found.preemptions)
     elif found.cycle and (kinds := name_sent(found.cycle)):
         clauses = [f"the nodes keep sending {kinds}", "the nodes repeat the same exchange"]
-        yield make_point("The cycle", clauses, [found.cycle[0].step, found.cycle[-1].step])
+        yield make_point("The cycle", clauses, [found.cycle[0].number, found.cycle[-1].number])
     elif found.standstill and not found.bug:
         yield _describe_standstill(found.standstill)
 
@@ -112,17 +112,17 @@ def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
     if found.race:
         dropped_at = found.race.late[0].lost  # None unless the run drops the late message
         # If that drop is a needed fault, the race would only repeat it.
-        if dropped_at not in {fault.move.step for fault in needed}:
+        if dropped_at not in {fault.step.number for fault in needed}:
             yield _describe_race(found.race, found)
     # Without `bug_doc`, the decisive event has already been given as the mechanism.
-    if found.bug and bug_doc and (move := _find_decisive(found)):
-        yield describe_decision(found.bug, move)
+    if found.bug and bug_doc and (step := _find_decisive(found)):
+        yield describe_decision(found.bug, step)
 
 
-def _find_decisive(found: Explanation) -> Move | None:
-    """Return the first move at which the bug matters, unless that is before or after the run."""
+def _find_decisive(found: Explanation) -> RecordedStep | None:
+    """Return the first step at which the bug matters, unless that is before or after the run."""
     steps = found.bug.steps[:1] if found.bug else ()
-    return next((move for move in found.run.moves if move.step in steps), None)
+    return next((step for step in found.run.steps if step.number in steps), None)
 
 
 def _describe_innocence(found: Explanation) -> Iterator[Point]:
@@ -163,13 +163,13 @@ def _describe_preemptions(preemptions: list[Preemption]) -> Point:
     """Say which nodes keep interrupting each other's attempts in a livelock."""
     detailed = []
     for each in preemptions:
-        kinds = name_sent([each.move])
+        kinds = name_sent([each.step])
         subject = f"{each.pid}'s {kinds}" if kinds else each.pid
         detailed.append(f"{subject} preempts {each.victim}")
     brief = [f"{each.pid} preempts {each.victim}" for each in preemptions]
     clauses = [f"{', then '.join(parts)}, again and again" for parts in (detailed, brief)]
-    moves = (move for each in preemptions for move in (each.move, *each.turned))
-    return make_point("The cycle", clauses, (move.step for move in moves))
+    steps = (step for each in preemptions for step in (each.step, *each.turned))
+    return make_point("The cycle", clauses, (step.number for step in steps))
 
 
 def _describe_lost_state(lost: LostState, found: Explanation) -> Point:
@@ -177,7 +177,7 @@ def _describe_lost_state(lost: LostState, found: Explanation) -> Point:
     fields = lost.fields if lost.together else lost.fields[:1]
     node = found.run.last.world.nodes[lost.pid]
     names = join_words([f"“{name_variable(node, name)}”" for name, _ in fields])
-    is_amnesia = any(f.kind == "amnesia" and f.move.step == lost.step for f in found.faults)
+    is_amnesia = any(f.kind == "amnesia" and f.step.number == lost.step for f in found.faults)
     fault = "loses its disk" if is_amnesia else inflect(StepVerb.CRASH).present
     loss = f"{lost.pid} {fault} and forgets {names}"
     pronoun = "them" if len(fields) > 1 else "it"
@@ -194,7 +194,7 @@ def _describe_needed(found: Explanation) -> Point:
     counts = reversed(range(1, len(clauses)))
     shorter = ["; ".join([*clauses[:count], "and others"]) for count in counts]
     heading = "The faults behind it" if len(needed) > 1 else "The fault behind it"
-    steps = (fault.move.step for fault in needed)
+    steps = (fault.step.number for fault in needed)
     return make_point(heading, ["; ".join(clauses), *shorter], steps)
 
 
@@ -221,7 +221,7 @@ def _describe_race(race: Race, found: Explanation) -> Point:
         order = f"{message} reaches {envelope.dst} just before {event}"
     outcome = "the run succeeds" if found.stalled else "no violation"
     clauses = [f"{outcome} if {order}", f"{message} has not reached {envelope.dst} when {event}"]
-    steps = [late.sent, late.arrives, late.lost, race.rival.step]
+    steps = [late.sent, late.arrives, late.lost, race.rival.number]
     if late.is_lost:
         return make_point("A lost message", clauses, steps)
     return make_point("A race", clauses, steps)._replace(is_late=True)

@@ -1,6 +1,6 @@
 """Names events, faults and messages with as few details as tell them apart in a diagram.
 
-A *move* is a step of the recorded run. The *details* of an event are the parts of its label, such
+The details of an event are the parts of its label, such
 as a ballot and a value.
 """
 
@@ -18,7 +18,7 @@ from playground.why import phrases
 from playground.why.faults import Fault
 from playground.why.phrases import name_nodes
 from playground.why.races.ranking import is_timeout
-from playground.why.run import Move
+from playground.why.run import RecordedStep
 
 
 def name_kind(event: Event) -> str:
@@ -39,32 +39,32 @@ def name_in_full(event: Event) -> str:
     return f"{name_kind(event)} {', '.join(split_label(event)[1])}".strip()
 
 
-def describe_event(move: Move, others: Collection[Event] = ()) -> str:
-    """Say what happens in a move, as in "p1 receives Promise from a3"."""
-    does = phrases.find_present_tense(move)
-    match move.result.action:
+def describe_event(step: RecordedStep, others: Collection[Event] = ()) -> str:
+    """Say what happens in a step, as in "p1 receives Promise from a3"."""
+    does = phrases.find_present_tense(step)
+    match step.result.action:
         case Deliver(envelope):
             what = name_apart(envelope.message, others)
             return f"{envelope.dst} {does} {what} from {envelope.src}"
-        case Fire(pid, timer) if is_timeout(move):
+        case Fire(pid, timer) if is_timeout(step):
             return f"{pid}'s {name_kind(timer.bare)} timer fires"
         case Fire(pid, timer):
             return f"{pid} handles {name_kind(timer.bare)}"
         case Ask(pid, asked) if not isinstance(asked, Oracle):
             return f"{pid} {does} {name_kind(asked)}"
-    return phrases.describe_move(move)
+    return phrases.describe_step(step)
 
 
-def find_subject(move: Move) -> Pid | None:
+def find_subject(step: RecordedStep) -> Pid | None:
     """Return the node that receives a message or an input, with which the event's clause begins."""
-    if move.delivered:
-        return move.delivered.dst
-    return move.action.pid if isinstance(move.action, Ask) else None
+    if step.delivered:
+        return step.delivered.dst
+    return step.action.pid if isinstance(step.action, Ask) else None
 
 
 def find_victim(fault: Fault) -> Pid | None:
     """Return the node that crashes or loses its disk."""
-    action = fault.move.action
+    action = fault.step.action
     return action.pid if isinstance(action, Crash | Recover) else None
 
 
@@ -80,7 +80,7 @@ def _find_group(fault: Fault) -> object:
         return fault.kind, envelope.src, type(envelope.message)
     if fault.kind in ("crash", "corrupt", "timing"):
         return fault.kind
-    return fault.position
+    return fault.step_index
 
 
 def _describe_group(faults: Sequence[Fault]) -> str:
@@ -97,19 +97,19 @@ def _describe_group(faults: Sequence[Fault]) -> str:
         return _describe_faulty_nodes(faults, singular="is a traitor", plural="are traitors")
     if first.kind == "timing":
         return _describe_timing(faults)
-    if isinstance(cut := first.move.result.action, Cut):
-        return _describe_cut(first.move, cut)
+    if isinstance(cut := first.step.result.action, Cut):
+        return _describe_cut(first.step, cut)
     return phrases.describe_faults(faults)
 
 
 def _describe_faulty_nodes(faults: Sequence[Fault], singular: str, plural: str) -> str:
-    actions = [each.move.action for each in faults]
+    actions = [each.step.action for each in faults]
     pids = {action.pid for action in actions if isinstance(action, Crash | Corrupt)}
     return f"{name_nodes(pids)} {plural if len(pids) > 1 else singular}"
 
 
 def _describe_timing(faults: Sequence[Fault]) -> str:
-    nouns = name_breaches([breach for each in faults for breach in each.move.breaches])
+    nouns = name_breaches([breach for each in faults for breach in each.step.breaches])
     return nouns[0] if len(nouns) == 1 else "the timing assumptions are broken"
 
 
@@ -120,10 +120,10 @@ def _describe_fate(envelopes: Sequence[Envelope], fate: str) -> str:
     return f"{what} {fate}{' more than once' if len(envelopes) > len(receivers) else ''}"
 
 
-def _describe_cut(move: Move, cut: Cut) -> str:
+def _describe_cut(step: RecordedStep, cut: Cut) -> str:
     """Describe the partition that a cut leads to, or else the links that it cuts."""
-    sides = partition_of(move.after.world).sides
-    if len(sides) == 2 and sides != partition_of(move.before.world).sides:
+    sides = partition_of(step.after.world).sides
+    if len(sides) == 2 and sides != partition_of(step.before.world).sides:
         smaller, larger = sorted(sides, key=len)
         return f"a partition separates {name_nodes(smaller)} from {name_nodes(larger)}"
     if len(sides) > 2:

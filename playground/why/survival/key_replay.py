@@ -2,9 +2,9 @@
 
 A run records steps, not keys: `enter` is the delivery of a message or the firing of a timer, and
 `F` is a number of steps. To repeat those would repeat the very timeout that a fault has caused.
-So the key behind each move is inferred, and the replay takes whatever step that key then takes:
+So the key behind each step is inferred, and the replay takes whatever step that key then takes:
 
-    own     no key would have made the move, so the user chose it. It is repeated if possible
+    own     no key would have made the step, so the user chose it. It is repeated if possible
     enter   a single step: the oldest message, or else the step of the live schedule
     live    one of several steps that one command took under the live schedule
     finish  likewise, but they end where `F` does. The replay goes on until it settles
@@ -12,7 +12,7 @@ So the key behind each move is inferred, and the replay takes whatever step that
 Two things cannot be inferred. After a single step that leaves nothing to do, the user may have gone
 on pressing keys in vain. And a script, or a user who picks messages and timers, may pick just what
 `enter` would take. So such a run has two *readings*. In the first, that single step is `finish`. In
-the second it is not, and all moves up to the last picked one are the user's own.
+the second it is not, and all steps up to the last picked one are the user's own.
 """
 
 from collections.abc import Sequence
@@ -32,7 +32,7 @@ from playground.values import replace
 from playground.why.change import combine
 from playground.why.faults import Fault, find_hidden_fault
 from playground.why.races.ranking import is_timeout
-from playground.why.run import Move, RecordedRun, ReplayedStep, route_of
+from playground.why.run import RecordedRun, RecordedStep, ReplayedStep, route_of
 
 FINISHING_STEPS = 400
 """How many steps `F` may take in a replay."""
@@ -41,26 +41,26 @@ Key = Literal["own", "enter", "live", "finish"]
 
 
 def list_readings(session: Session, run: RecordedRun) -> Slices[list[list[Key]]]:
-    """Return the key behind each move, in each reading."""
+    """Return the key behind each step, in each reading."""
     keys = yield from _infer_keys(session, run)
     live = LiveSchedule(session.properties, session.seed)
     named = {entry.end.step for entry in session.transcript if _names_delivery(entry.command)}
     first = [*keys]
-    picked = 0  # the number of moves up to the last picked one
-    for index, move in enumerate(run.moves):
+    picked = 0  # the number of steps up to the last picked one
+    for index, step in enumerate(run.steps):
         yield 0
-        if keys[index] == "enter" and live.next(move.after) is None:
+        if keys[index] == "enter" and live.next(step.after) is None:
             first[index] = "finish"
-        is_scheduling = isinstance(move.result.action, Deliver | Fire | Tick | Elapse)
-        if is_scheduling and (keys[index] == "own" or move.step in named):
+        is_scheduling = isinstance(step.result.action, Deliver | Fire | Tick | Elapse)
+        if is_scheduling and (keys[index] == "own" or step.number in named):
             picked = index + 1
     second: list[Key] = ["own" if index < picked else key for index, key in enumerate(keys)]
     return [first] if first == second else [first, second]
 
 
 def has_picked_timeout(run: RecordedRun, keys: Sequence[Key], since: int) -> bool:
-    """Check whether the user has fired a timer by hand, from the move `since` on."""
-    return any(keys[i] == "own" and is_timeout(run.moves[i]) for i in range(since, len(keys)))
+    """Check whether the user has fired a timer by hand, from the step `since` on."""
+    return any(keys[i] == "own" and is_timeout(run.steps[i]) for i in range(since, len(keys)))
 
 
 def _names_delivery(command: Command) -> bool:
@@ -74,21 +74,21 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
     live = LiveSchedule(session.properties, session.seed)
     ends = {*session.ends(), session.state.step}
     keys: list[Key] = []
-    batch: list[Move] = []  # the last moves of the current command, as far as they are live
+    batch: list[RecordedStep] = []  # the last steps of the current command, as far as they are live
     reached = set()  # a recorded run checks no property, but `F` stops once the goals are reached
     for step, state in session.history.list_states(0):
         yield 0
         if session.reached(state):
             reached.add(step)
-    for move in run.moves:
+    for recorded in run.steps:
         yield 0
-        if live.next(move.before) == move.action:
+        if live.next(recorded.before) == recorded.action:
             keys.append("enter")
-            batch.append(move)
+            batch.append(recorded)
         else:
-            keys.append("enter" if move.action == _deliver_oldest(move.before) else "own")
+            keys.append("enter" if recorded.action == _deliver_oldest(recorded.before) else "own")
             batch = []
-        if move.step in ends:
+        if recorded.number in ends:
             if len(batch) > 1:
                 key: Key = "finish" if _is_finish(session, batch, reached) else "live"
                 keys[-len(batch) :] = [key] * len(batch)
@@ -96,10 +96,10 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
     return keys
 
 
-def _is_finish(session: Session, moves: list[Move], reached: set[int]) -> bool:
-    """Check whether `F` takes these moves. `reached` has the steps at which all goals hold."""
+def _is_finish(session: Session, steps: list[RecordedStep], reached: set[int]) -> bool:
+    """Check whether `F` takes these steps. `reached` has the steps at which all goals hold."""
     settling = SettlingSchedule(session.properties, lambda now: now.step in reached, session.seed)
-    return all(settling.next(move.before) for move in moves) and not settling.next(moves[-1].after)
+    return all(settling.next(step.before) for step in steps) and not settling.next(steps[-1].after)
 
 
 def _deliver_oldest(state: State) -> MessageAction | None:
@@ -119,28 +119,30 @@ class KeyReplay:
         undone: Sequence[Fault],
     ) -> None:
         self._session = session
-        self._moves = run.moves
+        self._recorded = run.steps
         self._monitor = monitor
         self._undone = undone
         undo = combine(fault.undo for fault in undone)
         self._steppers = undo.steppers
-        self._omitted = undo.omitted | ({f.position for f in undone} - undo.steppers.keys())
-        self._kept = {fault.position for fault in faults} - self._omitted
-        start = undone[0].move.before
+        self._omitted = undo.omitted | ({f.step_index for f in undone} - undo.steppers.keys())
+        self._kept = {fault.step_index for fault in faults} - self._omitted
+        start = undone[0].step.before
         self.state = replace(start, goals=session.history.at(start.step).goals)
         self.steps: list[ReplayedStep] = []
 
     def play(self, keys: Sequence[Key]) -> Slices[bool]:
-        """Play from the first undone fault to the user's last own move.
+        """Play from the first undone fault to the user's last own step.
 
-        Return False if that is not the same run without those faults: one of them was no move of
-        the user's, another fault is impossible, a move turns into a fault, or the code raises.
+        Return False if that is not the same run without those faults: one of them was no step of
+        the user's, another fault is impossible, a step turns into a fault, or the code raises.
         """
-        if any(keys[fault.position] != "own" for fault in self._undone):
+        if any(keys[fault.step_index] != "own" for fault in self._undone):
             return False
         last = max(index for index, key in enumerate(keys) if key == "own")
         try:
-            for key, group in groupby(range(self._undone[0].position, last + 1), keys.__getitem__):
+            for key, group in groupby(
+                range(self._undone[0].step_index, last + 1), keys.__getitem__
+            ):
                 if key != "own":
                     yield from self._press(key, [*group])
                     continue
@@ -153,7 +155,7 @@ class KeyReplay:
         return True
 
     def _press(self, key: Key, indices: list[int]) -> Slices[None]:
-        """Take the steps of a key, in place of these moves."""
+        """Take the steps of a key, in place of these steps."""
         session = self._session
         live = LiveSchedule(session.properties, session.seed)
         if key == "finish":
@@ -168,8 +170,8 @@ class KeyReplay:
             self._take(step)
 
     def _repeat(self, index: int) -> bool:
-        """Repeat a move of the user's, or skip it. Return whether the replay can go on."""
-        action = _adapt(self._moves[index], self.state)
+        """Repeat a step of the user's, or skip it. Return whether the replay can go on."""
+        action = _adapt(self._recorded[index], self.state)
         if any(_overtakes(action, self.state, fault) for fault in self._undone):
             return False
         step = self._try(index, action)
@@ -192,24 +194,24 @@ class KeyReplay:
         self.state = step.result.state
 
 
-def _adapt(move: Move, state: State) -> SessionAction | None:
-    """Return a move's action for this state. Of the messages of its kind and link, it takes an
+def _adapt(step: RecordedStep, state: State) -> SessionAction | None:
+    """Return a step's action for this state. Of the messages of its kind and link, it takes an
     equal one, or else the oldest.
     """
-    if not isinstance(move.action, MessageAction | EditInFlight):
-        return move.action
-    meant = move.before.flights[move.action.key].envelope
+    if not isinstance(step.action, MessageAction | EditInFlight):
+        return step.action
+    meant = step.before.flights[step.action.key].envelope
     alike = [each for each in state.in_flight() if route_of(each.envelope) == route_of(meant)]
     found = min(alike, key=lambda each: each.envelope.message != meant.message, default=None)
-    return replace(move.action, key=found.key) if found else None
+    return replace(step.action, key=found.key) if found else None
 
 
 def _overtakes(action: SessionAction | None, state: State, fault: Fault) -> bool:
     """Check whether a message that was sent after an undone drop arrives ahead of the restored one,
     which would then be as good as lost.
     """
-    lost = fault.move.flight
+    lost = fault.step.flight
     if not (fault.kind == "drop" and lost and isinstance(action, MessageAction)):
         return False
-    is_newer = action.key >= fault.move.before.keys
+    is_newer = action.key >= fault.step.before.keys
     return action.verb == "deliver" and is_newer and lost.key in state.flights

@@ -1,11 +1,11 @@
 """An index of a recorded run: who sent each message and why, and where it arrived.
 
-Moves are given by their index (see `run`). A message is given by its *number*, which its duplicates
-share. An *arrival* is a move that delivers a message. A message is *sent* if a node has sent it, as
-opposed to an adversary. The *root* of a move is the one that began its chain of messages, such as a
+Steps are given by their index (see `run`). A message is given by its *number*, which its duplicates
+share. An *arrival* is a step that delivers a message. A message is *sent* if a node has sent it, as
+opposed to an adversary. The *root* of a step is the one that began its chain of messages, such as a
 request or a timeout.
 
-All lists of moves are in ascending order, so that a question about a fault takes a binary search.
+All lists of steps are in ascending order, so that a question about a fault takes a binary search.
 """
 
 from bisect import bisect_right
@@ -19,7 +19,15 @@ from playground.protocol.detector import Clear
 from playground.protocol.events import Emit, Path
 from playground.session.long_run import Slices
 from playground.session.state import InFlightMessage
-from playground.why.run import START, Move, RecordedRun, ReplayedStep, Route, route_of, trace_causes
+from playground.why.run import (
+    START,
+    RecordedRun,
+    RecordedStep,
+    ReplayedStep,
+    Route,
+    route_of,
+    trace_causes,
+)
 
 MAX_SCANNED = 200
 """How many entries of a list are examined for one fault. It keeps the time linear in the run."""
@@ -58,36 +66,36 @@ def read_content(envelope: Envelope) -> Content:
     return Content(envelope.dst, envelope.message, envelope.path)
 
 
-def read_envelope(arrival: Move) -> Envelope:
+def read_envelope(arrival: RecordedStep) -> Envelope:
     assert arrival.delivered is not None
     return arrival.delivered
 
 
-def list_outputs(move: Move | ReplayedStep) -> list[tuple[Pid, Output]]:
-    steps = move.result.step.node_steps
+def list_outputs(step: RecordedStep | ReplayedStep) -> list[tuple[Pid, Output]]:
+    steps = step.result.step.node_steps
     return [(s.pid, each.output) for s in steps for each in s.effects if isinstance(each, Emit)]
 
 
 def list_after(indices: Sequence[int], index: int) -> Sequence[int]:
-    """Return the first of these moves that come after the move `index`."""
+    """Return the first of these steps that come after the step `index`."""
     first = bisect_right(indices, index)
     return indices[first : first + MAX_SCANNED]
 
 
 def list_until(indices: Sequence[int], index: int) -> Sequence[int]:
-    """Return the last of these moves up to the move `index`."""
+    """Return the last of these steps up to the step `index`."""
     end = bisect_right(indices, index)
     return indices[max(0, end - MAX_SCANNED) : end]
 
 
-def _is_retraction(move: Move) -> bool:
-    return isinstance(move.action, Ask) and isinstance(move.action.input, Clear)
+def _is_retraction(step: RecordedStep) -> bool:
+    return isinstance(step.action, Ask) and isinstance(step.action.input, Clear)
 
 
 class RunIndex:
     """The index of a run. `index_run` fills it.
 
-    sent_at     by number, the move in which a node sent the message; START for the initial state
+    sent_at     by number, the step in which a node sent the message; START for the initial state
     deliveries  by number, the arrivals of a message and its duplicates
     intakes     by intake, the arrivals that were handled, whether or not a node had sent them
     repeats     by sender and content, the arrivals of sent messages
@@ -102,9 +110,9 @@ class RunIndex:
     def __init__(self, run: RecordedRun, programs: Collection[Pid]) -> None:
         self.run = run
         self.programs = programs
-        self.moves = run.moves
-        self.end = len(run.moves)
-        self._roots = trace_causes(run.moves)
+        self.steps = run.steps
+        self.end = len(run.steps)
+        self._roots = trace_causes(run.steps)
         self.sent_at = {flight.number: START for flight in run.first.flights.values()}
         self.deliveries: dict[int, list[int]] = defaultdict(list)
         self.intakes: dict[Intake, list[int]] = defaultdict(list)
@@ -119,8 +127,8 @@ class RunIndex:
         return START if index == START else self._roots[index]
 
     def find_sender(self, arrival: int) -> int:
-        """Return the move that sent the message of an arrival. A node must have sent it."""
-        flight = self.moves[arrival].flight
+        """Return the step that sent the message of an arrival. A node must have sent it."""
+        flight = self.steps[arrival].flight
         assert flight is not None
         return self.sent_at[flight.number]
 
@@ -131,23 +139,23 @@ class RunIndex:
         return Gathering(root, envelope.dst, type(envelope.message), envelope.path)
 
     def list_sent(self, index: int) -> Iterator[InFlightMessage]:
-        """Yield the messages that a move has put in flight."""
-        first_key = 0 if index == START else self.moves[index].before.keys
-        state = self.run.first if index == START else self.moves[index].after
+        """Yield the messages that a step has put in flight."""
+        first_key = 0 if index == START else self.steps[index].before.keys
+        state = self.run.first if index == START else self.steps[index].after
         return (state.flights[key] for key in range(first_key, state.keys) if key in state.flights)
 
     def add(self, index: int) -> None:
-        move = self.moves[index]
-        if move.result.step.node_steps:
+        step = self.steps[index]
+        if step.result.step.node_steps:
             self.sent_at |= {flight.number: index for flight in self.list_sent(index)}
-        if move.delivered and move.flight:
-            self._add_arrival(index, move.flight)
-        if isinstance(move.action, Recover | Heal) or _is_retraction(move):
+        if step.delivered and step.flight:
+            self._add_arrival(index, step.flight)
+        if isinstance(step.action, Recover | Heal) or _is_retraction(step):
             self.repairs.append(index)
 
     def _add_arrival(self, index: int, flight: InFlightMessage) -> None:
         self.deliveries[flight.number].append(index)
-        step = self.moves[index].result.step
+        step = self.steps[index].result.step
         if step.rejected or step.discarded:
             return
         envelope = flight.envelope
@@ -160,14 +168,14 @@ class RunIndex:
         self.routes[route_of(envelope)].append(index)
         self.gatherings[self.find_gathering(flight)].append(index)
         sender = self.sent_at[flight.number]
-        trigger = None if sender == START else self.moves[sender].delivered
+        trigger = None if sender == START else self.steps[sender].delivered
         if trigger and trigger.message == envelope.message:
             self.relays[content].append(index)
 
 
 def index_run(run: RecordedRun, programs: Collection[Pid]) -> Slices[RunIndex]:
     run_index = RunIndex(run, programs)
-    for index in range(len(run.moves)):
+    for index in range(len(run.steps)):
         yield 0  # a pause, in which the screen can respond
         run_index.add(index)
     return run_index

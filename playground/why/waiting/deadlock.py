@@ -128,7 +128,7 @@ def _omit_requests(run: RecordedRun, clients: list[Pid]) -> ReplayChange:
             return False
         return action.pid in clients and not isinstance(action.input, Oracle)
 
-    return ReplayChange(frozenset(i for i, move in enumerate(run.moves) if is_omitted(move.action)))
+    return ReplayChange(frozenset(i for i, step in enumerate(run.steps) if is_omitted(step.action)))
 
 
 def _find_freed(

@@ -65,11 +65,11 @@ def list_repairs(
     lasting = [fault for fault in faults if _lasts(fault, standstill)]
     for actions in _list_late_repairs(standstill.world, release):
         if late := (yield from continue_after(replayer, standstill, actions)):
-            ended = tuple(fault.move.step for fault in lasting if not _lasts(fault, late.last))
+            ended = tuple(fault.step.number for fault in lasting if not _lasts(fault, late.last))
             repairs.append(late._replace(faults=ended))
     for kept in _list_kept_faults(needed):
         rerun = yield from replayer.replay(undo_others(faults, kept))
-        undone = {fault.move.step for fault in needed} - {fault.move.step for fault in kept}
+        undone = {fault.step.number for fault in needed} - {fault.step.number for fault in kept}
         repairs.append(Repair(rerun.steps, rerun.last, tuple(sorted(undone))))
     return repairs
 
@@ -99,18 +99,20 @@ def continue_after(
     replayer: Replayer, state: State, actions: Sequence[SessionAction]
 ) -> Slices[Repair | None]:
     """Take some actions and continue fairly. Return None if there are none, or one is refused."""
-    move = len(replayer.run.moves)
+    step_index = len(replayer.run.steps)
     steps = []
     for action in actions:
         try:
             result = advance(state, action, replayer.monitor)
         except CannotStep:
             return None
-        steps.append(ReplayedStep(move, state, action, result))
+        steps.append(ReplayedStep(step_index, state, action, result))
         state = result.state
     if not steps:
         return None
-    end = yield from continue_fairly(state, replayer.property, move, replayer.spend, LATE_WORK)
+    end = yield from continue_fairly(
+        state, replayer.property, step_index, replayer.spend, LATE_WORK
+    )
     return Repair(steps + end.steps, end.last, is_late=True)
 
 
@@ -146,7 +148,7 @@ def _subtract(messages: list[Envelope], others: list[Envelope]) -> list[Envelope
 
 def _lasts(fault: Fault, state: State) -> bool:
     """Check whether a fault has crashed a node that is down, or cut a link that is cut."""
-    match fault.move.action:
+    match fault.step.action:
         case Crash(pid):
             return pid in state.world.down
         case Cut(links):
