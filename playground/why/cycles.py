@@ -17,7 +17,7 @@ from playground.core.cycles import CycleDetector
 from playground.protocol import Message, Pid
 from playground.session.long_run import Slices
 from playground.session.verdicts import is_progress
-from playground.why.change import ReplayChange
+from playground.why.deviation import Deviation
 from playground.why.replay import Replayer
 from playground.why.run import RecordedStep, ReplayedStep, trace_causes
 
@@ -53,16 +53,16 @@ def find_cycle(steps: list[RecordedStep]) -> Slices[list[RecordedStep]]:
     """Return the last steps that change a node and lead back to their first state, or []."""
     detector = CycleDetector()
     cycle = slice(0)
-    last_change = 0
+    last_changed_at = 0
     for index, step in enumerate(steps):
         yield 0  # a pause, in which the screen can respond
         world = step.after.world
         if world.nodes != step.before.world.nodes:
-            last_change = index
+            last_changed_at = index
         if not is_progress(step.action):  # a fault or a random choice need not recur
             detector.clear()
         since = detector.visit(index, world).since  # the earlier step that led to this state too
-        if since is not None and since < last_change:  # some node has changed in between
+        if since is not None and since < last_changed_at:  # some node has changed in between
             cycle = slice(since + 1, index + 1)
     return steps[cycle]
 
@@ -96,7 +96,7 @@ def _find_gains(
 
     Return what each node's attempt gains, and the replayed steps.
     """
-    outcome = yield from replayer.replay(ReplayChange(omitted))
+    outcome = yield from replayer.replay(Deviation(omitted))
     steps = [*takewhile(lambda taken: not isinstance(taken.action, Fire | Ask), outcome.steps)]
     # The replay begins at the first omitted step, but a chain of messages may begin earlier.
     shared = replayer.run.steps[: min(omitted, default=None)]

@@ -90,7 +90,7 @@ class Assignment(NamedTuple):
     new: Any
 
 
-def list_changes(before: World, after: World) -> Iterator[tuple[Variable, Any, Any]]:
+def list_changed_variables(before: World, after: World) -> Iterator[tuple[Variable, Any, Any]]:
     """Yield each visible variable that differs between two worlds, with both values."""
     if after.nodes is before.nodes:
         return
@@ -147,7 +147,7 @@ def _is_established(fact: Fact, before: World, after: World) -> bool:
     if fact.kind == "field":
         return any(
             (variable.pid, variable.dotted, new) == (fact.pid, fact.name, fact.value)
-            for variable, _, new in list_changes(before, after)
+            for variable, _, new in list_changed_variables(before, after)
         )
     if fact.kind == "observation":
         return _count_entries(after, fact) > _count_entries(before, fact)
@@ -319,7 +319,7 @@ def _find_fields(run: RecordedRun, probe: _Probe) -> Slices[list[Fact]]:
     histories: dict[Variable, list[Assignment]] = defaultdict(list)
     for step, before, after in run.worlds():
         yield 0
-        for variable, old, new in list_changes(before, after):
+        for variable, old, new in list_changed_variables(before, after):
             histories[variable].append(Assignment(step, old, new))
     facts = []
     for variable in sorted(histories, key=lambda variable: histories[variable][-1].step):
@@ -395,13 +395,13 @@ def _find_clocks(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
     if not run.first.world.time:
         return
     for pid in run.first.world.rules.pids:
-        changes = [
+        assignments = [
             Assignment(step, before.local_time(pid), after.local_time(pid))
             for step, before, after in run.worlds()
             if before.time is not after.time and before.local_time(pid) != after.local_time(pid)
         ]
-        if changes and probe.matters(partial(_set_clock, pid, changes[-1].old)):
-            yield Fact(changes[-1].step, "clock", pid, (), changes[-1].new)
+        if assignments and probe.matters(partial(_set_clock, pid, assignments[-1].old)):
+            yield Fact(assignments[-1].step, "clock", pid, (), assignments[-1].new)
 
 
 def _set_clock(pid: Pid, local_time: Any, world: World) -> World:

@@ -27,7 +27,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance
 from playground.values import replace
-from playground.why.change import ReplayChange, combine
+from playground.why.deviation import Deviation, combine
 from playground.why.replay import Replayer
 from playground.why.rules import Rule, find_rule
 from playground.why.run import START, UNWATCHED, RecordedRun, ReplayedStep
@@ -110,7 +110,7 @@ class _Correction(NamedTuple):
     """
 
     step_index: int
-    change: ReplayChange
+    deviation: Deviation
     step: ReplayedStep | None
 
 
@@ -126,7 +126,7 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     corrections = yield from _list_corrections(replayer, converter, correct_start)
 
     def suffices(kept: list[int]) -> Slices[bool]:
-        return replayer.is_remedy(combine(corrections[i].change for i in kept))
+        return replayer.is_remedy(combine(corrections[i].deviation for i in kept))
 
     # `remedies` index `corrections`. Each avoids the failure alone, or only all `together` do.
     remedies, together = yield from find_remedies(len(corrections), suffices)
@@ -136,7 +136,7 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
         indices = [corrections[i].step_index for i in remedies]
         shown = corrections[remedies[0]].step
     else:
-        all_correct = yield from replayer.replay(ReplayChange(first=correct_start))
+        all_correct = yield from replayer.replay(Deviation(first=correct_start))
         if all_correct.fails or all_correct.error:
             return found._replace(error=all_correct.error)
         switch = yield from _find_last_switch(replayer, converter)
@@ -159,18 +159,18 @@ def _list_corrections(
     corrections = []
     first = converter.make_faulty(correct_start)
     if first.world != run.first.world:
-        corrections.append(_Correction(START, ReplayChange(first=first), None))
+        corrections.append(_Correction(START, Deviation(first=first), None))
     for index in range(len(run.steps)):
         yield replayer.spend()
         step = _as_replayed(run, index)
         if converter.compare(step):
-            change = ReplayChange(steppers={index: converter.step_correctly})
-            corrections.append(_Correction(index, change, step))
+            deviation = Deviation(steppers={index: converter.step_correctly})
+            corrections.append(_Correction(index, deviation, step))
     if replayer.blocked:
-        unchanged = yield from replayer.replay(ReplayChange())
+        unchanged = yield from replayer.replay(Deviation())
         if differing := next(filter(converter.compare, unchanged.steps), None):
             corrections.append(
-                _Correction(len(run.steps), ReplayChange(at_end=converter.correct), differing)
+                _Correction(len(run.steps), Deviation(at_end=converter.correct), differing)
             )
     return corrections
 
@@ -189,7 +189,7 @@ def _find_last_switch(replayer: Replayer, converter: _Converter) -> Slices[int]:
     low, high = START, len(replayer.run.steps)
     while high - low > 1:
         middle = (low + high) // 2
-        if (yield from replayer.is_remedy(ReplayChange(steppers={middle: converter.switch}))):
+        if (yield from replayer.is_remedy(Deviation(steppers={middle: converter.switch}))):
             low = middle
         else:
             high = middle

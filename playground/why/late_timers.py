@@ -9,7 +9,7 @@ from playground.protocol import Instant
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance
-from playground.why.change import ReplayChange
+from playground.why.deviation import Deviation
 from playground.why.replay import Replayer
 from playground.why.subsets import shrink
 
@@ -46,7 +46,7 @@ def find_late_timers(replayer: Replayer) -> Slices[dict[Timeout, int]]:
                 state = advance(state, Elapse(left) if left > 0 else first.fire, monitor).state
             return advance(state, Elapse(end - time_of(state.world).now), monitor)
 
-        return (yield from replayer.replay(ReplayChange(steppers=dict.fromkeys(waits, wait)))).fails
+        return (yield from replayer.replay(Deviation(steppers=dict.fromkeys(waits, wait)))).fails
 
     return {late[index]: numbers[late[index]] for index in (yield from shrink(len(late), suffices))}
 

@@ -22,8 +22,8 @@ from playground.session.outlook import Stall
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
 from playground.values import replace
-from playground.why.change import ReplayChange
-from playground.why.facts import Variable, list_changes
+from playground.why.deviation import Deviation
+from playground.why.facts import Variable, list_changed_variables
 from playground.why.faults import Fault
 from playground.why.replay import Replayer
 from playground.why.run import UNWATCHED, RecordedRun, RecordedStep
@@ -76,7 +76,7 @@ def find_lost_state(
         # The replay calls this in place of its usual step function, for that one step.
         stepper = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
         at_end = partial(_end_faults, replayer.monitor) if repaired else None
-        return replayer.is_remedy(ReplayChange(steppers={loss.step_index: stepper}, at_end=at_end))
+        return replayer.is_remedy(Deviation(steppers={loss.step_index: stepper}, at_end=at_end))
 
     # Few failures depend on the fields of a node that stays down, which one replay shows.
     if stays_down and not (yield from suffices([*range(len(loss.values))])):
@@ -126,7 +126,7 @@ def _without_crash(recorded: RecordedStep, pid: Pid) -> World:
 
 
 def _list_lost_values(pid: Pid, before: World, after: World) -> Values:
-    return [(v, old) for v, old, _ in list_changes(before, after) if v.pid == pid]
+    return [(v, old) for v, old, _ in list_changed_variables(before, after) if v.pid == pid]
 
 
 def _erase(world: World, pid: Pid) -> World:

@@ -23,8 +23,8 @@ from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.transitions import is_choice
 from playground.text.errors import BadInput
-from playground.why.change import Flip
-from playground.why.facts import Variable, list_changes
+from playground.why.deviation import Flip
+from playground.why.facts import Variable, list_changed_variables
 from playground.why.replay import Rerun
 from playground.why.run import RecordedStep, ReplayedStep
 
@@ -228,7 +228,7 @@ class _NodeComparison:
         replayed = steps_so_far[-1].result.state.world
         fields = [
             Contrast(variable, other, actual)
-            for variable, other, actual in list_changes(replayed, step.after.world)
+            for variable, other, actual in list_changed_variables(replayed, step.after.world)
             if variable.pid == self._pid
         ]
         set_by_rival = self._list_set_by_rival()
@@ -242,7 +242,7 @@ class _NodeComparison:
         return {
             variable
             for step in steps
-            for variable, _, _ in list_changes(step.before.world, step.result.state.world)
+            for variable, _, _ in list_changed_variables(step.before.world, step.result.state.world)
         }
 
 

@@ -25,7 +25,7 @@ from collections.abc import Iterator
 from playground.core import Crash
 from playground.session.long_run import Slices
 from playground.session.session import Session
-from playground.why.change import Flip, ReplayChange
+from playground.why.deviation import Deviation, Flip
 from playground.why.races.causal_order import CausalOrder, find_node
 from playground.why.races.other_order import Difference, Effect, OtherOrder, list_effects
 from playground.why.races.race import Race, read_race
@@ -143,14 +143,14 @@ class _RaceSearch:
 
     def fails_unchanged(self) -> Slices[bool]:
         """Check that the added deliveries have not reached a blocked goal."""
-        return not self._blocked or (yield from self._replayer.replay(ReplayChange())).fails
+        return not self._blocked or (yield from self._replayer.replay(Deviation())).fails
 
     def fails_promptly(self) -> Slices[bool]:
         """Check whether the run also fails if every message arrives at once, the oldest first."""
         # For a violation, the steps that drop a message are left out, so that it arrives too.
         drops = frozenset(() if self._blocked else self._order.loss.values())
         outcome = yield from self._replayer.replay(
-            ReplayChange(omitted=drops, prompt=self._rivals.start)
+            Deviation(omitted=drops, prompt=self._rivals.start)
         )
         return outcome.fails
 
@@ -229,7 +229,7 @@ class _RaceSearch:
         flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
         if flip not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
-            outcome = yield from self._replayer.replay(ReplayChange(omitted=drops, flip=flip))
+            outcome = yield from self._replayer.replay(Deviation(omitted=drops, flip=flip))
             flipped = OtherOrder(flip, outcome, self._blocked)
             self._tried[flip] = flipped if self._avoids_failure(flipped) else None
         return self._tried[flip]

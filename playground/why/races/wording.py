@@ -143,7 +143,7 @@ def _describe_replacement(gained: Sequence[Effect], spared: Effect) -> str:
     """Show only the fields that differ, which shortening the whole might cut off."""
     new, old = gained[0].event, spared.event
     values = ((name, getattr(new, name), getattr(old, name)) for name in new.names())
-    changes = [
+    contrasts = [
         f"{name_field(name)} {phrases.contrast_values(value, was)}"
         for name, value, was in values
         if value != was
@@ -151,7 +151,7 @@ def _describe_replacement(gained: Sequence[Effect], spared: Effect) -> str:
     receivers = name_nodes(effect.to for effect in gained if effect.to)
     kind = type(new).__name__
     action = f"send {kind} to {receivers}" if receivers else f"output {kind}"
-    return f"{action}, in which {join_words(changes)}"
+    return f"{action}, in which {join_words(contrasts)}"
 
 
 def _name_effects(effects: Iterable[Effect]) -> list[str]:

@@ -9,7 +9,7 @@ from playground.protocol import Pid
 from playground.session.step_record import describe_rejection
 from playground.text.english import join_words
 from playground.text.layer_names import name_variable
-from playground.why.facts import list_changes
+from playground.why.facts import list_changed_variables
 from playground.why.faults import Fault
 from playground.why.phrases import describe_cause, format_value, name_nodes
 from playground.why.rows import MAX_DIFFERENCES
@@ -119,18 +119,20 @@ def _describe_reaction(reaction: f.NodeReaction) -> str:
     if effects := describe_effects(step):
         return f"{pid} {effects}"
     if reaction.is_changed is not False:  # the state of a program is unknown
-        return f"{pid} {_describe_changes(step, pid) or 'sends nothing'}"
+        return f"{pid} {_describe_assignments(step, pid) or 'sends nothing'}"
     return f"{pid} only updates its timers" if reaction.has_set_timers else f"{pid} does nothing"
 
 
-def _describe_changes(step: RecordedStep, pid: Pid) -> str:
+def _describe_assignments(step: RecordedStep, pid: Pid) -> str:
     """Name the first variables that a step has set, as in "sets promised to 2", or return ""."""
     world = step.after.world
-    changes = join_words(
+    assignments = join_words(
         f'"{name_variable(world.nodes[pid], each.dotted)}" to {format_value(value)}'
-        for each, _, value in islice(list_changes(step.before.world, world), MAX_DIFFERENCES)
+        for each, _, value in islice(
+            list_changed_variables(step.before.world, world), MAX_DIFFERENCES
+        )
     )
-    return f"sets {changes}" if changes else ""
+    return f"sets {assignments}" if assignments else ""
 
 
 def _describe_miss(fault: Fault, finding: f.Rejected | f.InFlight | f.Vanished) -> str:

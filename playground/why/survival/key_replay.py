@@ -29,7 +29,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import EditInFlight, MessageAction, SessionAction, advance
 from playground.values import replace
-from playground.why.change import combine
+from playground.why.deviation import combine
 from playground.why.faults import Fault, find_hidden_fault
 from playground.why.races.ranking import is_timeout
 from playground.why.run import RecordedRun, RecordedStep, ReplayedStep, route_of

@@ -31,8 +31,8 @@ from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
 from playground.session.transitions import SessionAction
 from playground.values import naturally, replace, text
-from playground.why.change import ReplayChange
-from playground.why.facts import list_changes
+from playground.why.deviation import Deviation
+from playground.why.facts import list_changed_variables
 from playground.why.replay import Replayer
 from playground.why.run import RecordedRun, route_of
 from playground.why.waiting.repairs import Repair, list_missing
@@ -116,11 +116,11 @@ def _is_on_record(pid: Pid, run: RecordedRun, standstill: Standstill) -> bool:
     A protocol may keep the name in a value of any shape, so the value's notation is searched.
     """
     name = re.compile(rf"(?<!\w){re.escape(pid)}(?!\w)")
-    changes = list_changes(run.first.world, standstill.state.world)
-    return any(variable.pid != pid and name.search(text(now)) for variable, _, now in changes)
+    changed = list_changed_variables(run.first.world, standstill.state.world)
+    return any(variable.pid != pid and name.search(text(now)) for variable, _, now in changed)
 
 
-def _omit_requests(run: RecordedRun, clients: list[Pid]) -> ReplayChange:
+def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Deviation:
     """Return the change that leaves out all inputs of these clients, except detector reports."""
 
     def is_omitted(action: SessionAction) -> bool:
@@ -128,7 +128,7 @@ def _omit_requests(run: RecordedRun, clients: list[Pid]) -> ReplayChange:
             return False
         return action.pid in clients and not isinstance(action.input, Oracle)
 
-    return ReplayChange(frozenset(i for i, step in enumerate(run.steps) if is_omitted(step.action)))
+    return Deviation(frozenset(i for i, step in enumerate(run.steps) if is_omitted(step.action)))
 
 
 def _find_freed(

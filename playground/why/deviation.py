@@ -1,10 +1,10 @@
-"""Describes how a replay differs from the recorded run. `replay` applies such a change.
+"""Describes how a replay differs from the recorded run. `replay` applies such a deviation.
 
 A step of the recorded run is given by its index. A message is given by its
 `Lineage`, the step that sent it and its route, because its id and contents may be different in the
 replay.
 
-For example, to undo the loss of a message in step 7, a change omits step 7, and says that the
+For example, to undo the loss of a message in step 7, a deviation omits step 7, and says that the
 message is *owed* from then on: the replay must deliver it, although no step of the run does.
 """
 
@@ -48,7 +48,7 @@ class Flip(NamedTuple):
 
 
 @dataclass(frozen=True)
-class ReplayChange:
+class Deviation:
     """How a replay differs from the run. Steps are given by index.
 
     omitted   steps that are left out
@@ -75,10 +75,10 @@ class ReplayChange:
         return self.prompt is not None or self.flip is not None
 
 
-def combine(changes: Iterable[ReplayChange]) -> ReplayChange:
+def combine(deviations: Iterable[Deviation]) -> Deviation:
     """Merge changes into one. Changes of order (`flip` and `prompt`) are not carried over."""
-    parts = list(changes)
-    return ReplayChange(
+    parts = list(deviations)
+    return Deviation(
         omitted=frozenset(index for part in parts for index in part.omitted),
         steppers={index: stepper for part in parts for index, stepper in part.steppers.items()},
         owed=tuple(owed for part in parts for owed in part.owed),
