@@ -1,6 +1,6 @@
 """Runs the analyses of a run that a fair continuation does not bring to its goal.
 
-The state in which that continuation ends is the *standstill*. It is compared with *repaired* runs,
+The state in which that continuation ends is the *standstill*. It is compared with *unblocked* runs,
 which lack some faults or requests: what a node receives only there is what it may be waiting for
 (see the package `waiting`). A deadlock is sought only if no fault is needed, since otherwise the
 fault is the cause. The weakest finding is which nodes are *stuck*: the goal would hold without
@@ -22,8 +22,8 @@ from playground.why.faults import Fault
 from playground.why.replay import Replayer, Rerun
 from playground.why.subsets import shrink
 from playground.why.waiting.deadlock import find_deadlock
-from playground.why.waiting.repairs import continue_after, list_repairs
 from playground.why.waiting.standstill import observe_standstill
+from playground.why.waiting.unblocked_runs import continue_after, list_unblocked_runs
 from playground.why.waiting.waits import MessageWait, find_waits, list_usual_kinds
 
 
@@ -43,14 +43,18 @@ def explain_stall(
     found.standstill = standstill
     if found.verdict == "blocked" and not needed:
         found.deadlock = yield from find_deadlock(replayer, standstill)
-    repairs = yield from list_repairs(replayer, stalled.last, found.faults, needed, found.release)
+    unblocked_runs = yield from list_unblocked_runs(
+        replayer, stalled.last, found.faults, needed, found.release
+    )
     if found.deadlock:
-        repairs = [*found.deadlock.repairs, *repairs]
-    kinds = list_usual_kinds(standstill, repairs, len(needed))
-    waits = yield from find_waits(replayer, standstill, repairs, kinds)
+        unblocked_runs = [*found.deadlock.unblocked_runs, *unblocked_runs]
+    kinds = list_usual_kinds(standstill, unblocked_runs, len(needed))
+    waits = yield from find_waits(replayer, standstill, unblocked_runs, kinds)
     row = found.row
     cut_off = {*list_cut_off(stalled.last)}
-    holds_for_others = bool(standstill.stuck) and cut_off.issuperset(standstill.stuck)
+    holds_for_others = bool(standstill.blocking_nodes) and cut_off.issuperset(
+        standstill.blocking_nodes
+    )
     if row.cut_off and (row.is_local or holds_for_others or found.advises_request):
         waits = [wait for wait in waits if not cut_off.isdisjoint(wait.pids)]
     if _lacks_only_requests(found):
@@ -58,7 +62,7 @@ def explain_stall(
         waits = [wait for wait in waits if wait.is_answer or not down.issuperset(wait.senders)]
     found.waits = [wait for wait in waits if not _is_bypassed(wait, found.release)]
     if not (found.waits or found.deadlock):
-        found.stuck = standstill.stuck
+        found.blocking_nodes = standstill.blocking_nodes
     found.missing_inputs = yield from _find_missing_inputs(replayer, stalled, workload)
 
 

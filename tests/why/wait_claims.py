@@ -161,9 +161,11 @@ def assert_standstill_is_as_described(stalled, found):
             assert not kinds
         if "continuation, the nodes keep sending" in line:
             assert kinds and all(kind in line for kind in kinds)
-    if found.stuck:
+    if found.blocking_nodes:
         rules = stalled.world.rules
-        rest = replace(rules, pids=tuple(pid for pid in rules.pids if pid not in found.stuck))
+        rest = replace(
+            rules, pids=tuple(pid for pid in rules.pids if pid not in found.blocking_nodes)
+        )
         assert found.failed(replace(stalled.world, rules=rest))
 
 

@@ -9,9 +9,9 @@ On links with a capacity, a node also waits for the receiver of the full link on
 send. A deadlock is a cycle of either kind.
 
 The *standstill* is the state in which the blocked run ends. A replay without some requests is a
-`Repair`, and a `DeliveryProbe` delivers its messages to a client at the standstill. For example, c1
-holds lock A and wants B, and c2 holds B and wants A. Without c2's requests, c1 is granted B, so c1
-waits for c2; and the other way round.
+`UnblockedRun`, and a `DeliveryProbe` delivers its messages to a client at the standstill. For
+example, c1 holds lock A and wants B, and c2 holds B and wants A. Without c2's requests, c1 is
+granted B, so c1 waits for c2; and the other way round.
 
 A function that returns `Slices[T]` is a generator that yields its progress, so that it can be run a
 little at a time. `yield from` calls it, and gives its result of type T.
@@ -35,9 +35,9 @@ from playground.why.deviation import Deviation
 from playground.why.facts import list_changed_variables
 from playground.why.replay import Replayer
 from playground.why.run import RecordedRun, route_of
-from playground.why.waiting.repairs import Repair, list_missing
+from playground.why.waiting.probe import DeliveryProbe
 from playground.why.waiting.standstill import Standstill
-from playground.why.waiting.trial import DeliveryProbe
+from playground.why.waiting.unblocked_runs import UnblockedRun, list_missing
 
 Queue = tuple[Pid, Pid, str]
 """A link's sender and receiver, and a kind of message. The capacity applies to each queue."""
@@ -46,12 +46,12 @@ Queue = tuple[Pid, Pid, str]
 class Deadlock(NamedTuple):
     """Nodes that each wait for the next, and the last for the first.
 
-    repairs     for each node, the replay without the requests of the next; () if links are full
-    bystanders  other waiting clients, whose requests these replays leave out as well
+    unblocked_runs  for each node, the replay without the requests of the next; () if links are full
+    bystanders      other waiting clients, whose requests these replays leave out as well
     """
 
     cycle: tuple[Pid, ...]
-    repairs: tuple[Repair, ...] = ()
+    unblocked_runs: tuple[UnblockedRun, ...] = ()
     bystanders: tuple[Pid, ...] = ()
 
     @property
@@ -76,13 +76,17 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
     clients = naturally(standstill.clients)
     bystanders: list[Pid] = []
     while len(clients) > 1:
-        repairs: dict[Pid, Repair] = {}  # for each client, the replay without its requests
+        unblocked_runs: dict[
+            Pid, UnblockedRun
+        ] = {}  # for each client, the replay without its requests
         freed: dict[Pid, Pid] = {}  # and the client that waits for it, if any
         for blocker in clients:
             rerun = yield from replayer.replay(_omit_requests(replayer.run, [blocker, *bystanders]))
-            repairs[blocker] = Repair(rerun.steps, rerun.last)
+            unblocked_runs[blocker] = UnblockedRun(rerun.steps, rerun.last)
             others = set(clients) - {blocker}
-            if waiting := (yield from _find_freed(replayer, standstill, repairs[blocker], others)):
+            if waiting := (
+                yield from _find_freed(replayer, standstill, unblocked_runs[blocker], others)
+            ):
                 freed[blocker] = waiting
         if blockers := _find_cycle(freed):
             # `freed` leads from a client to the one that waits for it, so reverse the cycle.
@@ -90,9 +94,9 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
             cycle = (blockers[0], *reversed(blockers[1:]))
             if not all(_is_on_record(pid, replayer.run, standstill) for pid in cycle):
                 return None
-            without_next = tuple(repairs[blocker] for blocker in reversed(blockers))
+            without_next = tuple(unblocked_runs[blocker] for blocker in reversed(blockers))
             return Deadlock(cycle, without_next, tuple(bystanders))
-        bystander = _find_bystander(standstill, repairs, freed)
+        bystander = _find_bystander(standstill, unblocked_runs, freed)
         if bystander is None:
             break
         bystanders.append(bystander)
@@ -101,11 +105,13 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
 
 
 def _find_bystander(
-    standstill: Standstill, repairs: Mapping[Pid, Repair], freed: Mapping[Pid, Pid]
+    standstill: Standstill, unblocked_runs: Mapping[Pid, UnblockedRun], freed: Mapping[Pid, Pid]
 ) -> Pid | None:
     """Return the first client without whose requests nothing changes for the other clients."""
-    for pid, repair in repairs.items():
-        if pid not in freed and _are_unchanged(repairs.keys() - {pid}, repair, standstill):
+    for pid, unblocked in unblocked_runs.items():
+        if pid not in freed and _are_unchanged(
+            unblocked_runs.keys() - {pid}, unblocked, standstill
+        ):
             return pid
     return None
 
@@ -132,19 +138,19 @@ def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Deviation:
 
 
 def _find_freed(
-    replayer: Replayer, standstill: Standstill, repair: Repair, clients: set[Pid]
+    replayer: Replayer, standstill: Standstill, unblocked: UnblockedRun, clients: set[Pid]
 ) -> Slices[Pid | None]:
     """Return the first of these clients that receives something that it lacks at the standstill."""
-    trials = {pid: DeliveryProbe(replayer, standstill, repair, pid) for pid in clients}
-    for envelope in list_missing(repair, standstill):
-        if envelope.dst in trials and (yield from trials[envelope.dst].lacks(envelope)):
+    probes = {pid: DeliveryProbe(replayer, standstill, unblocked, pid) for pid in clients}
+    for envelope in list_missing(unblocked, standstill):
+        if envelope.dst in probes and (yield from probes[envelope.dst].lacks(envelope)):
             return envelope.dst
     return None
 
 
-def _are_unchanged(pids: set[Pid], repair: Repair, standstill: Standstill) -> bool:
+def _are_unchanged(pids: set[Pid], unblocked: UnblockedRun, standstill: Standstill) -> bool:
     """Check whether these nodes end a replay in the same state as they do the blocked run."""
-    return all(repair.last.world.nodes[pid] == standstill.state.world.nodes[pid] for pid in pids)
+    return all(unblocked.last.world.nodes[pid] == standstill.state.world.nodes[pid] for pid in pids)
 
 
 def _list_full_links(world: World) -> dict[Queue, Queue]:

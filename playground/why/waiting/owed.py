@@ -1,7 +1,7 @@
-"""Keeps those messages of a repaired run that their senders owe in the blocked one.
+"""Keeps those messages of an unblocked run that their senders owe in the blocked one.
 
-A repaired run soon goes its own way. If it elects another leader, that leader's messages would let
-a node go on, although nobody waits for them now. So a sender *owes* a message only if
+An unblocked run soon goes its own way. If it elects another leader, that leader's messages would
+let a node go on, although nobody waits for them now. So a sender *owes* a message only if
 
 - it has sent that message in the blocked run, where it is held up or lost;
 - it sends the message before it receives any *news*, which is a message that the blocked run does
@@ -20,38 +20,38 @@ from playground.core import Envelope, World
 from playground.protocol import Message, Pid
 from playground.values import replace
 from playground.why.run import route_of
-from playground.why.waiting.repairs import Repair, list_missing
 from playground.why.waiting.standstill import Standstill
+from playground.why.waiting.unblocked_runs import UnblockedRun, list_missing
 
 
 def is_absent(other: Pid, pid: Pid, world: World) -> bool:
     return other in world.down or not world.cuts.isdisjoint({(other, pid), (pid, other)})
 
 
-def list_owed(repair: Repair, standstill: Standstill) -> list[Envelope]:
-    """Return the owed messages that arrive in a repaired run, but not in the blocked one."""
+def list_owed(unblocked: UnblockedRun, standstill: Standstill) -> list[Envelope]:
+    """Return the owed messages that arrive in an unblocked run, but not in the blocked one."""
     world = standstill.state.world
     owed = {*standstill.sent}
-    broadcasts = {*_list_broadcast_kinds(repair)}
-    has_news = set[Pid]()
-    for taken in repair.steps:
+    broadcasts = {*_list_broadcast_kinds(unblocked)}
+    diverged = set[Pid]()
+    for taken in unblocked.steps:
         cause = taken.delivered
         if cause and cause not in standstill.sent:
-            has_news.add(cause.dst)
+            diverged.add(cause.dst)
         asker = cause.src if cause and cause in standstill.sent else None
         for sent in taken.result.step.sent:
             is_away = sent.src in world.corrupt or is_absent(sent.src, sent.dst, world)
             is_asked = sent.dst == asker or (sent.dst, sent.src) in standstill.unanswered
             is_answer = is_asked and type(sent.message) not in broadcasts
-            if is_answer or (is_away and sent.src not in has_news):
+            if is_answer or (is_away and sent.src not in diverged):
                 owed.add(sent)
-    missing = list_missing(repair, standstill)
+    missing = list_missing(unblocked, standstill)
     found = (each if each in owed else _renew_held_up(each, standstill) for each in missing)
     return [*filter(None, found)]
 
 
-def _list_broadcast_kinds(repair: Repair) -> Iterator[type[Message]]:
-    for taken in repair.steps:
+def _list_broadcast_kinds(unblocked: UnblockedRun) -> Iterator[type[Message]]:
+    for taken in unblocked.steps:
         copies = Counter((each.src, each.message) for each in taken.result.step.sent)
         yield from (type(message) for (_, message), count in copies.items() if count > 1)
 
@@ -60,7 +60,7 @@ def _renew_held_up(envelope: Envelope, standstill: Standstill) -> Envelope | Non
     """Return a message for a stuck node in the name of the last sender whose message of that kind
     is held up, if any. The held-up one will not do: a node that is cut off keeps raising its term.
     """
-    if envelope.dst not in standstill.stuck:
+    if envelope.dst not in standstill.blocking_nodes:
         return None
     for flight in reversed(standstill.state.in_flight()):
         renewed = replace(envelope, src=flight.envelope.src)

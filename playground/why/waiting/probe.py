@@ -1,13 +1,14 @@
-"""Tries whether the messages of a repaired run let a node go on at the standstill of a blocked one.
+"""Tries whether the messages of an unblocked run let a node go on at the standstill of a blocked
+one.
 
-The standstill is the state in which the blocked run ends, and a repaired run is one without the
-cause of the block. A trial puts messages of the repaired run into the standstill, with all links
+The standstill is the state in which the blocked run ends, and an unblocked run is one without the
+cause of the block. A trial puts messages of the unblocked run into the standstill, with all links
 healed, and delivers them to one node. Only that node's handlers run, and the result is discarded.
 
-A node is *in the goal's way* if the repaired run would not end in the goal with this node left as
+A node is *in the goal's way* if the unblocked run would not end in the goal with this node left as
 it is. It is *unfinished* if it is in the goal's way, or lacks an answer or an output that it has in
-the repaired run. It has *asked for* a kind of message if, in the repaired run, that kind answers a
-message which it has sent in the blocked one.
+the unblocked run. It has *asked for* a kind of message if, in the unblocked run, that kind answers
+a message which it has sent in the blocked one.
 
 Messages let a node *go on* if it
 
@@ -16,7 +17,7 @@ Messages let a node *go on* if it
 - is unfinished and starts a timer, or stops one because it has its answer.
 
 For example, a proposer at the standstill has one Promise and needs two. The Promise that it
-receives in the repaired run makes it send Accept, so it goes on.
+receives in the unblocked run makes it send Accept, so it goes on.
 
 Merely serving others is not going on, so there are two exceptions. A reply to the sender does not
 count as sending, unless a client replies to an answer: an acceptor that would reply to a Prepare is
@@ -38,15 +39,15 @@ from playground.session.long_run import Slices
 from playground.values import replace
 from playground.why.replay import Replayer
 from playground.why.run import route_of
-from playground.why.waiting.repairs import Repair
 from playground.why.waiting.standstill import Standstill, holds_in, list_outputs
+from playground.why.waiting.unblocked_runs import UnblockedRun
 
 MAX_MESSAGES = 8
 """The most messages of one kind and sender that are kept. Each trial delivers them all again."""
 
 
 class DeliveryProbe:
-    """Tries the messages of one repaired run on one node. Each delivery counts as a replayed step.
+    """Tries the messages of one unblocked run on one node. Each delivery counts as a replayed step.
 
     _clients    the nodes that wait for the answer to a request
     _world      the standstill without its partitions, from which every try begins
@@ -54,11 +55,11 @@ class DeliveryProbe:
     """
 
     def __init__(
-        self, replayer: Replayer, standstill: Standstill, repair: Repair, pid: Pid
+        self, replayer: Replayer, standstill: Standstill, unblocked: UnblockedRun, pid: Pid
     ) -> None:
         self._replayer = replayer
         self._standstill = standstill
-        self._repair = repair
+        self._unblocked = unblocked
         self._pid = pid
         self._clients = standstill.clients
         self._world = replace(standstill.state.world, cuts=frozenset())
@@ -194,37 +195,37 @@ class DeliveryProbe:
         return False
 
     def _lacks_result(self) -> bool:
-        """Check whether the repaired run answers a request of the node that is pending, or gives
+        """Check whether the unblocked run answers a request of the node that is pending, or gives
         it a new output.
         """
         standstill = self._standstill
-        repair = self._repair
+        unblocked = self._unblocked
         pending = [r for r in standstill.state.requests if r.may_be_pending and not r.crashed]
-        answered = [(r.pid, r.input) for r in repair.last.requests if r.replies]
+        answered = [(r.pid, r.input) for r in unblocked.last.requests if r.replies]
         if any(r.pid == self._pid and (r.pid, r.input) in answered for r in pending):
             return True
-        return self._has_new_output(taken.result.step for taken in repair.steps)
+        return self._has_new_output(taken.result.step for taken in unblocked.steps)
 
     def _would_spoil_goal(self) -> bool:
-        """Check whether the repaired run would miss the goal with the node as it is now.
+        """Check whether the unblocked run would miss the goal with the node as it is now.
 
-        A node that the goal accepts at the standstill is exempt, even if the repaired run has moved
-        on to a later term. So is every node if the repaired run misses the goal anyway.
+        A node that the goal accepts at the standstill is exempt, even if the unblocked run has
+        moved on to a later term. So is every node if the unblocked run misses the goal anyway.
         """
-        is_reached = self._replayer.property.name in self._repair.last.goals
+        is_reached = self._replayer.property.name in self._unblocked.last.goals
         if not is_reached or self._pid in self._standstill.accepted:
             return False
         return not self._goal_holds_with(self._world.nodes[self._pid])
 
     def _goal_holds_with(self, node: Role) -> bool:
-        """Check whether the goal holds at the end of the repaired run, with this node put in."""
-        world = self._repair.last.world
+        """Check whether the goal holds at the end of the unblocked run, with this node put in."""
+        world = self._unblocked.last.world
         changed = replace(world, nodes=world.nodes | {self._pid: node})
         return holds_in(self._replayer.property, changed)
 
     def _list_answers(self) -> Iterator[Envelope]:
-        """Yield the repaired run's answers to what the node has sent in the blocked one."""
-        for taken in self._repair.steps:
+        """Yield the unblocked run's answers to what the node has sent in the blocked one."""
+        for taken in self._unblocked.steps:
             request = taken.delivered
             if request and request.src == self._pid and request in self._standstill.sent:
                 yield from (e for e in taken.result.step.sent if e.dst == self._pid)

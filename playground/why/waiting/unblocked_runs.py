@@ -1,4 +1,4 @@
-"""Repaired runs, which supply the messages that the nodes of a blocked run may be waiting for.
+"""Unblocked runs, which supply the messages that the nodes of a blocked run may be waiting for.
 
 A protocol does not say what a node waits for. But a run without the cause of the block shows it:
 there, the node receives messages that it lacks at the *standstill*, the state in which the blocked
@@ -9,7 +9,7 @@ run ends. There are two kinds of repair:
 - That cannot bring back a lost message or lost state. For those, the whole run is replayed without
   its faults, and without each needed one.
 
-Every repair is a real run of the protocol. Its missing messages are only candidates: `trial` tests
+Every repair is a real run of the protocol. Its missing messages are only candidates: `probe` tests
 whether they would let a node go on.
 """
 
@@ -29,49 +29,51 @@ from playground.why.replay import Replayer
 from playground.why.run import ReplayedStep, route_of
 from playground.why.waiting.standstill import Standstill
 
-LATE_WORK = LOOKAHEAD_WORK // 2
+CONTINUATION_WORK = LOOKAHEAD_WORK // 2
 """The budget of the run after a late repair, which only supplies messages and need not end."""
 
-MAX_SINGLE_REPAIRS = 4
+MAX_UNDONE_SINGLY = 4
 """The number of needed faults that are also undone one at a time, at a replay each."""
 
 
-class Repair(NamedTuple):
-    """The steps of a repaired run from its first change on, and its last state.
+class UnblockedRun(NamedTuple):
+    """The steps of an unblocked run from its first change on, and its last state.
 
-    faults   the steps of the faults that it undoes or ends
-    is_late  whether it begins at the standstill
+    faults                the steps of the faults that it undoes or ends
+    starts_at_standstill  whether it begins at the standstill
     """
 
     steps: list[ReplayedStep]
     last: State
     faults: tuple[int, ...] = ()
-    is_late: bool = False
+    starts_at_standstill: bool = False
 
 
-def list_repairs(
+def list_unblocked_runs(
     replayer: Replayer,
     standstill: State,
     faults: list[Fault],
     needed: list[Fault],
     release: Release | None,
-) -> Slices[list[Repair]]:
-    """Return repaired runs, those that stay closest to the blocked one first. Raises OutOfSteps.
+) -> Slices[list[UnblockedRun]]:
+    """Return unblocked runs, those that stay closest to the blocked one first. Raises OutOfSteps.
 
     `faults` are all faults of the run, and `needed` those without which it would not be blocked.
     `release` is the way out that the verdict names.
     """
-    repairs = []
+    unblocked_runs = []
     lasting = [fault for fault in faults if _lasts(fault, standstill)]
-    for actions in _list_late_repairs(standstill.world, release):
-        if late := (yield from continue_after(replayer, standstill, actions)):
-            ended = tuple(fault.step.number for fault in lasting if not _lasts(fault, late.last))
-            repairs.append(late._replace(faults=ended))
+    for actions in _list_repair_sets(standstill.world, release):
+        if continued := (yield from continue_after(replayer, standstill, actions)):
+            ended = tuple(
+                fault.step.number for fault in lasting if not _lasts(fault, continued.last)
+            )
+            unblocked_runs.append(continued._replace(faults=ended))
     for kept in _list_kept_faults(needed):
         rerun = yield from replayer.replay(undo_others(faults, kept))
         undone = {fault.step.number for fault in needed} - {fault.step.number for fault in kept}
-        repairs.append(Repair(rerun.steps, rerun.last, tuple(sorted(undone))))
-    return repairs
+        unblocked_runs.append(UnblockedRun(rerun.steps, rerun.last, tuple(sorted(undone))))
+    return unblocked_runs
 
 
 def _list_kept_faults(needed: list[Fault]) -> Iterator[list[Fault]]:
@@ -79,11 +81,11 @@ def _list_kept_faults(needed: list[Fault]) -> Iterator[list[Fault]]:
     if needed:
         yield []
     if len(needed) > 1:
-        for undone in needed[-MAX_SINGLE_REPAIRS:]:
+        for undone in needed[-MAX_UNDONE_SINGLY:]:
             yield [fault for fault in needed if fault is not undone]
 
 
-def _list_late_repairs(world: World, release: Release | None) -> list[Sequence[SessionAction]]:
+def _list_repair_sets(world: World, release: Release | None) -> list[Sequence[SessionAction]]:
     """Return the actions that end all faults, and then those that end only one kind of them.
 
     If the release ends only one kind, that comes first. Otherwise a node would be said to wait for
@@ -97,7 +99,7 @@ def _list_late_repairs(world: World, release: Release | None) -> list[Sequence[S
 
 def continue_after(
     replayer: Replayer, state: State, actions: Sequence[SessionAction]
-) -> Slices[Repair | None]:
+) -> Slices[UnblockedRun | None]:
     """Take some actions and continue fairly. Return None if there are none, or one is refused."""
     step_index = len(replayer.run.steps)
     steps = []
@@ -111,21 +113,21 @@ def continue_after(
     if not steps:
         return None
     end = yield from continue_fairly(
-        state, replayer.property, step_index, replayer.spend, LATE_WORK
+        state, replayer.property, step_index, replayer.spend, CONTINUATION_WORK
     )
-    return Repair(steps + end.steps, end.last, is_late=True)
+    return UnblockedRun(steps + end.steps, end.last, starts_at_standstill=True)
 
 
-def list_missing(repair: Repair, standstill: Standstill) -> list[Envelope]:
-    """Return the messages that arrive in a repaired run but not in the blocked one.
+def list_missing(unblocked: UnblockedRun, standstill: Standstill) -> list[Envelope]:
+    """Return the messages that arrive in an unblocked run but not in the blocked one.
 
     A message is not missing if others of its kind still arrive on its link at the standstill.
     """
-    if not repair.steps:
+    if not unblocked.steps:
         return []
-    last_shared = repair.steps[0].before.step
+    last_shared = unblocked.steps[0].before.step
     received = [envelope for step, envelope in standstill.received.items() if step > last_shared]
-    extra = _subtract([taken.delivered for taken in repair.steps if taken.delivered], received)
+    extra = _subtract([taken.delivered for taken in unblocked.steps if taken.delivered], received)
     return [e for e in extra if route_of(e) not in standstill.arriving]
 
 
