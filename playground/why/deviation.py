@@ -33,32 +33,32 @@ class Owed(NamedTuple):
     early: bool = False
 
 
-class Flip(NamedTuple):
+class EarlyDelivery(NamedTuple):
     """Messages that arrive just before a step, although in the run they arrive later or never.
 
-    before   the index of that step
-    causes   the later steps that they depend on, which are taken first
-    relayed  whether the messages that follow from them arrive before that step too
+    before           the index of that step
+    causes           the later steps that they depend on, which are taken first
+    with_follow_ups  whether the messages that follow from them arrive before that step too
     """
 
     before: int
     messages: tuple[Lineage, ...]
     causes: tuple[int, ...] = ()
-    relayed: bool = False
+    with_follow_ups: bool = False
 
 
 @dataclass(frozen=True)
 class Deviation:
     """How a replay differs from the run. Steps are given by index.
 
-    omitted   steps that are left out
-    steppers  steps that are taken in another way
-    owed      messages that a fault had kept from arriving
-    overdue   messages that arrive just before a step, which had made them late
-    first     another initial state
-    at_end    changes the last state, before the fair continuation
-    flip      puts a race into its other order
-    prompt    the step from which on every message arrives at once, unless a fault befalls it
+    omitted         steps that are left out
+    steppers        steps that are taken in another way
+    owed            messages that a fault had kept from arriving
+    overdue         messages that arrive just before a step, which had made them late
+    first           another initial state
+    at_end          changes the last state, before the fair continuation
+    early_delivery  puts a race into its other order
+    undelayed_from  the step from which on every message arrives at once, unless a fault befalls it
     """
 
     omitted: frozenset[int] = frozenset()
@@ -67,16 +67,18 @@ class Deviation:
     overdue: Mapping[int, frozenset[Lineage]] = field(default_factory=dict)
     first: State | None = None
     at_end: Callable[[State], State] | None = None
-    flip: Flip | None = None
-    prompt: int | None = None
+    early_delivery: EarlyDelivery | None = None
+    undelayed_from: int | None = None
 
     @property
     def reorders(self) -> bool:
-        return self.prompt is not None or self.flip is not None
+        return self.undelayed_from is not None or self.early_delivery is not None
 
 
 def combine(deviations: Iterable[Deviation]) -> Deviation:
-    """Merge changes into one. Changes of order (`flip` and `prompt`) are not carried over."""
+    """Merge changes into one. Changes of order (`early_delivery` and `undelayed_from`) are not
+    carried over.
+    """
     parts = list(deviations)
     return Deviation(
         omitted=frozenset(index for part in parts for index in part.omitted),

@@ -23,7 +23,7 @@ from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.transitions import is_choice
 from playground.text.errors import BadInput
-from playground.why.deviation import Flip
+from playground.why.deviation import EarlyDelivery
 from playground.why.facts import Variable, list_changed_variables
 from playground.why.replay import Rerun
 from playground.why.run import RecordedStep, ReplayedStep
@@ -47,15 +47,15 @@ class Contrast(NamedTuple):
 class Difference(NamedTuple):
     """How a node behaves in the other order, from the rival on.
 
-    gained  effects that it has there, and never in the run
-    spared  effects that it has in the run, and never there
-    fields  failing those, how its variables differ once the schedule has come to `step`
-    order   or else two effects that it has in this order, and in the run in the opposite one
+    added    effects that it has there, and never in the run
+    avoided  effects that it has in the run, and never there
+    fields   failing those, how its variables differ once the schedule has come to `step`
+    order    or else two effects that it has in this order, and in the run in the opposite one
     """
 
     pid: Pid
-    gained: tuple[Effect, ...] = ()
-    spared: tuple[Effect, ...] = ()
+    added: tuple[Effect, ...] = ()
+    avoided: tuple[Effect, ...] = ()
     fields: tuple[Contrast, ...] = ()
     step: int | None = None
     order: tuple[Effect, ...] = ()
@@ -71,33 +71,33 @@ class OtherScript(NamedTuple):
 class OtherOrder(NamedTuple):
     """The replay of a race in its other order.
 
-    flip     the late messages, and the rival, `flip.before`, ahead of which they now arrive
-    outcome  the steps and the result of the replay
-    blocked  the failure is a goal out of reach, rather than a violation
+    early_delivery  the late messages, and the rival, `early_delivery.before`, ahead of which they now arrive
+    outcome         the steps and the result of the replay
+    blocked         the failure is a goal out of reach, rather than a violation
     """
 
-    flip: Flip
+    early_delivery: EarlyDelivery
     outcome: Rerun
     blocked: bool
 
     @property
-    def hastened(self) -> list[ReplayedStep]:
+    def earlier_steps(self) -> list[ReplayedStep]:
         """The steps that are taken ahead of the rival."""
-        rival = self.flip.before
+        rival = self.early_delivery.before
         at_rival = (taken for taken in self.outcome.steps if taken.step_index == rival)
         return [*takewhile(lambda taken: taken.repeats != rival, at_rival)]
 
     @property
     def arrived(self) -> list[Envelope]:
         """The messages that are delivered ahead of the rival."""
-        return [taken.delivered for taken in self.hastened if taken.delivered]
+        return [taken.delivered for taken in self.earlier_steps if taken.delivered]
 
     @property
-    def followed(self) -> list[Envelope]:
+    def follow_ups(self) -> list[Envelope]:
         """The messages that follow from the late ones, and arrive ahead of the rival too."""
-        if not self.flip.relayed:
+        if not self.early_delivery.with_follow_ups:
             return []
-        sent = {envelope for taken in self.hastened for envelope in taken.result.step.sent}
+        sent = {envelope for taken in self.earlier_steps for envelope in taken.result.step.sent}
         return [envelope for envelope in self.arrived if envelope in sent]
 
     def has_arrived(self, sent: Envelope) -> bool:
@@ -120,7 +120,7 @@ class OtherOrder(NamedTuple):
         5. the fields after the rival
         6. the effects of any step of the replay, also one that repeats no step
         """
-        rival = self.flip.before
+        rival = self.early_delivery.before
         node = _NodeComparison(steps, self._list_shown(end), self.outcome.steps, rival, pid)
 
         def list_differences() -> Iterator[Difference | None]:
@@ -196,9 +196,9 @@ class _NodeComparison:
         """
         replayed = list_effects(steps, self._pid)
         actual = list_effects(recorded_steps, self._pid)
-        gained = dict.fromkeys(effect for effect in replayed if effect not in self._in_run)
-        spared = dict.fromkeys(effect for effect in actual if effect not in self._in_replay)
-        return Difference(self._pid, (*gained,), (*spared,)) if gained or spared else None
+        added = dict.fromkeys(effect for effect in replayed if effect not in self._in_run)
+        avoided = dict.fromkeys(effect for effect in actual if effect not in self._in_replay)
+        return Difference(self._pid, (*added,), (*avoided,)) if added or avoided else None
 
     def compare_step(self, index: int) -> Difference | None:
         """Compare the effects of a step with those of the step that repeats it, if any."""

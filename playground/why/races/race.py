@@ -61,8 +61,8 @@ class Race(NamedTuple):
     @property
     def skips_work(self) -> bool:
         """Whether the node would merely do less. A timeout that is spared is no work."""
-        only_spares = bool(self.difference.spared) and not self.difference.gained
-        return only_spares and not is_timeout(self.rival)
+        only_avoids = bool(self.difference.avoided) and not self.difference.added
+        return only_avoids and not is_timeout(self.rival)
 
     @property
     def steps(self) -> set[int]:
@@ -79,28 +79,28 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     it. The run's own steps are those before `end`.
     """
     # The change that the replay made: `messages` arrive just before the step at index `before`. If
-    # it is `relayed`, so do the messages that follow from them.
-    flip = other.flip
-    message = flip.messages[0]
-    rival = order.steps[flip.before]
+    # it is `with_follow_ups`, so do the messages that follow from them.
+    early_delivery = other.early_delivery
+    message = early_delivery.messages[0]
+    rival = order.steps[early_delivery.before]
     # A step of the network or of time has no node. The message's receiver is compared instead.
     node = find_node(rival) or message.route.dst
     # In a relayed flip, the message may go to another node, and act on this one only through those
     # that follow from it. So its own arrival is not compared.
-    arrival = None if flip.relayed else order.arrival.get(message)
+    arrival = None if early_delivery.with_follow_ups else order.arrival.get(message)
     difference = other.compare(order.steps, end, node, arrival)
     if difference is None:
         return None
     script = other.write_script(session, end)
     if script is None:
         return None
-    overtaker = order.find_overtaker(message, flip.before)
+    overtaker = order.find_overtaker(message, early_delivery.before)
     return Race(
-        late=tuple(_read_late(order, each, end) for each in flip.messages),
+        late=tuple(_read_late(order, each, end) for each in early_delivery.messages),
         rival=rival,
-        answers=tuple(e for e in other.followed if e.dst == node),
+        answers=tuple(e for e in other.follow_ups if e.dst == node),
         overtaker=None if overtaker is None else order.steps[overtaker],
-        meanwhile=_find_meanwhile(order, message, flip.before),
+        meanwhile=_find_meanwhile(order, message, early_delivery.before),
         difference=difference,
         script=script,
         is_missing=message not in order.arrival,

@@ -56,14 +56,14 @@ class RaceRank(NamedTuple):
 class Candidate(NamedTuple):
     """A race that may explain the failure: `message` could have arrived before the step `rival`.
 
-    relayed  the messages that follow from it must precede the rival too, as when it goes to another
+    with_follow_ups  the messages that follow from it must precede the rival too, as when it goes to another
              node than the rival's
     """
 
     rank: RaceRank
     message: Lineage
     rival: int
-    relayed: bool
+    with_follow_ups: bool
 
 
 class Clues(NamedTuple):
@@ -83,8 +83,8 @@ def list_candidates(order: CausalOrder, rivals: range, clues: Clues) -> list[Can
     """Return the races with a step in `rivals`, the best first, and on a tie the latest first."""
     ranker = _Ranker(order, rivals, clues)
     races = (ranker.rank(each, rival) for rival in rivals for each in _list_racing(order, rival))
-    telling = filter(ranker.adds_to_clues, races)
-    return sorted(telling, key=lambda each: (each.rank, each.rival), reverse=True)
+    worth_naming = filter(ranker.adds_to_clues, races)
+    return sorted(worth_naming, key=lambda each: (each.rank, each.rival), reverse=True)
 
 
 def could_precede(order: CausalOrder, message: Lineage, rival: int) -> bool:
@@ -191,7 +191,7 @@ class _Ranker:
             arrives=arrival < self._end,
             delay=rival - message.sent_at,
         )
-        return Candidate(rank, message, rival, relayed=not direct)
+        return Candidate(rank, message, rival, with_follow_ups=not direct)
 
     def _is_at_fault(self, message: Lineage, rival: int) -> bool:
         """Check whether a race involves a step where the known bug matters, or else a fault."""

@@ -25,7 +25,7 @@ from collections.abc import Iterator
 from playground.core import Crash
 from playground.session.long_run import Slices
 from playground.session.session import Session
-from playground.why.deviation import Deviation, Flip
+from playground.why.deviation import Deviation, EarlyDelivery
 from playground.why.races.causal_order import CausalOrder, find_node
 from playground.why.races.other_order import Difference, Effect, OtherOrder, list_effects
 from playground.why.races.race import Race, read_race
@@ -42,7 +42,7 @@ MAX_RACE_STEPS = 4_000
 MAX_ADDED_DELIVERIES = 30
 """How far a blocked run is continued, since it may end before the late message is even sent."""
 
-MAX_COMPANIONS = 8
+MAX_EXTRA_MESSAGES = 8
 """The most messages that are flipped along with one. Each costs a replay to see if it is needed."""
 
 MAX_LATE = 4
@@ -60,7 +60,9 @@ def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race
     candidates = search.list_candidates()
     if not candidates or not (yield from search.fails_unchanged()):
         return None
-    if (yield from search.fails_promptly()):  # then no delay is to blame, at most a longer path
+    if (
+        yield from search.fails_without_delays()
+    ):  # then no delay is to blame, at most a longer path
         candidates = [each for each in candidates if search.is_triangle(each)]
     race = yield from _find_first(search, candidates)
     if race and race.is_missing and race.skips_work:
@@ -78,8 +80,10 @@ def _find_first(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race
     """
     overtaken = [each for each in candidates if each.rank.overtaken]
     others = [each for each in candidates if not each.rank.overtaken]
-    relayed = [each._replace(relayed=True) for each in candidates if not each.relayed]
-    retried = [each for each in relayed if not search.only_escapes_a_fault(each)]
+    with_follow_ups = [
+        each._replace(with_follow_ups=True) for each in candidates if not each.with_follow_ups
+    ]
+    retried = [each for each in with_follow_ups if not search.only_escapes_a_fault(each)]
     for group in overtaken, others, retried:
         if race := (yield from _find_best(search, group)):
             return race
@@ -90,10 +94,10 @@ def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race 
     """Return the first confirmed race that is clear (see `is_clear`), or else the first of all."""
     unclear = None
     for candidate in candidates:
-        if flipped := (yield from search.confirm(candidate)):
-            if search.is_clear(flipped) and (race := search.read(flipped)):
+        if other_order := (yield from search.confirm(candidate)):
+            if search.is_clear(other_order) and (race := search.read(other_order)):
                 return race
-            unclear = unclear or search.read(flipped)
+            unclear = unclear or search.read(other_order)
     return unclear
 
 
@@ -125,7 +129,7 @@ class _RaceSearch:
         self._replayer = Replayer(run, failed, blocked, self._other_properties)
         self._replayer.spent = replayer.spent
         self._limit = replayer.spent + MAX_RACE_STEPS
-        self._tried: dict[Flip, OtherOrder | None] = {}
+        self._tried: dict[EarlyDelivery, OtherOrder | None] = {}
 
     def list_candidates(self) -> list[Candidate]:
         candidates = list_candidates(self._order, self._rivals, self._clues)
@@ -138,19 +142,19 @@ class _RaceSearch:
         if isinstance(self._order.steps[candidate.rival].action, Crash):
             # Such a message, like a relayed one, needs further steps of the nodes before the crash.
             is_sent_after_crash = candidate.message.sent_at > candidate.rival
-            return self._blocked or candidate.relayed or is_sent_after_crash
+            return self._blocked or candidate.with_follow_ups or is_sent_after_crash
         return self._blocked and candidate.message in self._order.loss
 
     def fails_unchanged(self) -> Slices[bool]:
         """Check that the added deliveries have not reached a blocked goal."""
         return not self._blocked or (yield from self._replayer.replay(Deviation())).fails
 
-    def fails_promptly(self) -> Slices[bool]:
+    def fails_without_delays(self) -> Slices[bool]:
         """Check whether the run also fails if every message arrives at once, the oldest first."""
         # For a violation, the steps that drop a message are left out, so that it arrives too.
         drops = frozenset(() if self._blocked else self._order.loss.values())
         outcome = yield from self._replayer.replay(
-            Deviation(omitted=drops, prompt=self._rivals.start)
+            Deviation(omitted=drops, undelayed_from=self._rivals.start)
         )
         return outcome.fails
 
@@ -162,7 +166,7 @@ class _RaceSearch:
         """
         late = candidate.message
         rival = self._order.steps[candidate.rival].message
-        if rival is None or candidate.relayed or rival.sent_at == late.sent_at:
+        if rival is None or candidate.with_follow_ups or rival.sent_at == late.sent_at:
             return False
         return not {*self._order.trace_back(late)}.isdisjoint(self._order.trace_back(rival))
 
@@ -170,20 +174,20 @@ class _RaceSearch:
         """Flip a message alone or, failing that, with as few others as will do."""
         if self._replayer.spent > self._limit:
             return None
-        for companions in self._list_companions(candidate):
-            flipped = yield from self._try(candidate, (candidate.message, *companions))
-            if flipped is None:
+        for extras in self._list_extra_messages(candidate):
+            other_order = yield from self._try(candidate, (candidate.message, *extras))
+            if other_order is None:
                 continue
-            flipped = yield from self._shrink(candidate, flipped)
-            if len(flipped.flip.messages) > MAX_LATE:
+            other_order = yield from self._shrink(candidate, other_order)
+            if len(other_order.early_delivery.messages) > MAX_LATE:
                 return None
-            needed = flipped.flip.messages[1:]  # the remaining companions
+            needed = other_order.early_delivery.messages[1:]  # the remaining companions
             if needed and (yield from self._try(candidate, needed)):
                 return None  # the companions will do alone, and are candidates themselves
-            return flipped if self._has_effect(candidate, flipped) else None
+            return other_order if self._has_effect(candidate, other_order) else None
         return None
 
-    def _list_companions(self, candidate: Candidate) -> Iterator[list[Lineage]]:
+    def _list_extra_messages(self, candidate: Candidate) -> Iterator[list[Lineage]]:
         """Yield the sets of messages to flip along with the candidate's, in the order to try.
 
         They are: none, the rest of its broadcast, all of its kind, and, if it was overtaken, all
@@ -197,7 +201,7 @@ class _RaceSearch:
         groups = [same_broadcast, same_kind]
         if candidate.rank.overtaken:
             groups.append([other for other in others if other.route.dst == message.route.dst])
-        yield from (group for group in groups if len(group) <= MAX_COMPANIONS)
+        yield from (group for group in groups if len(group) <= MAX_EXTRA_MESSAGES)
 
     def _list_others_in_time(self, message: Lineage, rival: int) -> list[Lineage]:
         """Return the other messages that could precede the rival, and are sent before it or no
@@ -211,12 +215,12 @@ class _RaceSearch:
             if could_precede(self._order, other, rival)
         ]
 
-    def _shrink(self, candidate: Candidate, flipped: OtherOrder) -> Slices[OtherOrder]:
+    def _shrink(self, candidate: Candidate, other_order: OtherOrder) -> Slices[OtherOrder]:
         """Leave out each companion without which the flip still avoids the failure."""
-        for companion in flipped.flip.messages[1:]:
-            fewer = tuple(each for each in flipped.flip.messages if each != companion)
-            flipped = (yield from self._try(candidate, fewer)) or flipped
-        return flipped
+        for extra in other_order.early_delivery.messages[1:]:
+            fewer = tuple(each for each in other_order.early_delivery.messages if each != extra)
+            other_order = (yield from self._try(candidate, fewer)) or other_order
+        return other_order
 
     def _try(
         self, candidate: Candidate, messages: tuple[Lineage, ...]
@@ -226,25 +230,32 @@ class _RaceSearch:
         rival = candidate.rival
         # The steps after the rival that lead to these messages, and must be taken first.
         causes = {index for m in messages for index in order.past(m.sent_at) if index > rival}
-        flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
-        if flip not in self._tried:
+        early_delivery = EarlyDelivery(
+            rival, messages, tuple(sorted(causes)), candidate.with_follow_ups
+        )
+        if early_delivery not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
-            outcome = yield from self._replayer.replay(Deviation(omitted=drops, flip=flip))
-            flipped = OtherOrder(flip, outcome, self._blocked)
-            self._tried[flip] = flipped if self._avoids_failure(flipped) else None
-        return self._tried[flip]
+            outcome = yield from self._replayer.replay(
+                Deviation(omitted=drops, early_delivery=early_delivery)
+            )
+            other_order = OtherOrder(early_delivery, outcome, self._blocked)
+            self._tried[early_delivery] = other_order if self._avoids_failure(other_order) else None
+        return self._tried[early_delivery]
 
-    def _avoids_failure(self, flipped: OtherOrder) -> bool:
+    def _avoids_failure(self, other_order: OtherOrder) -> bool:
         """Check that a flip has taken place, and avoids the failure without causing another."""
-        outcome = flipped.outcome
+        outcome = other_order.outcome
         if outcome.fails or outcome.error:
             return False
-        have_arrived = all(flipped.has_arrived(self._order.sent[m]) for m in flipped.flip.messages)
+        have_arrived = all(
+            other_order.has_arrived(self._order.sent[m])
+            for m in other_order.early_delivery.messages
+        )
         has_new_bug = any(b.bug and b.property not in self._broken for b in outcome.last.broken)
         breached = {each.breach.assumption for each in outcome.last.outside}
         return have_arrived and not has_new_bug and breached <= self._breached
 
-    def _has_effect(self, candidate: Candidate, flipped: OtherOrder) -> bool:
+    def _has_effect(self, candidate: Candidate, other_order: OtherOrder) -> bool:
         """Check that the rival's node acts on the flipped message, which may now come so early that
         it is ignored.
 
@@ -253,28 +264,33 @@ class _RaceSearch:
         """
         node = find_node(self._order.steps[candidate.rival]) or candidate.message.route.dst
         # The deliveries to that node which the flip has moved ahead of the rival.
-        steps = [t for t in flipped.hastened if t.delivered and t.delivered.dst == node]
+        steps = [t for t in other_order.earlier_steps if t.delivered and t.delivered.dst == node]
         if not steps:
             return False
-        is_stale = not candidate.relayed and (candidate.rank.overtaken or candidate.rank.older)
+        is_stale = not candidate.with_follow_ups and (
+            candidate.rank.overtaken or candidate.rank.older
+        )
         return is_stale or steps[-1].result.step.has_effect(steps[-1].before.world, node)
 
-    def is_clear(self, flipped: OtherOrder) -> bool:
+    def is_clear(self, other_order: OtherOrder) -> bool:
         """Check that a race makes a convincing explanation: only one kind of message is late, and
         the other order reaches the goals, rather than being safe because nothing happens.
         """
         goals = (p for p in self._other_properties if p.kind == "eventually")
-        completes = self._blocked or all(p.name in flipped.outcome.last.goals for p in goals)
-        return completes and len({message.route.kind for message in flipped.flip.messages}) == 1
+        completes = self._blocked or all(p.name in other_order.outcome.last.goals for p in goals)
+        return (
+            completes
+            and len({message.route.kind for message in other_order.early_delivery.messages}) == 1
+        )
 
-    def read(self, flipped: OtherOrder) -> Race | None:
+    def read(self, other_order: OtherOrder) -> Race | None:
         """Return the race for the reader, or None if it is irrelevant or cannot be shown."""
-        race = read_race(self._session, self._order, flipped, self._rivals.stop)
-        if race and race.is_missing and race.skips_work and not self._spares_harm(race.difference):
+        race = read_race(self._session, self._order, other_order, self._rivals.stop)
+        if race and race.is_missing and race.skips_work and not self._avoids_harm(race.difference):
             return None
         return race
 
-    def _spares_harm(self, difference: Difference) -> bool:
+    def _avoids_harm(self, difference: Difference) -> bool:
         """Check whether the other order spares a message or output of a step that establishes a
         clashing fact, or the message that such a step receives.
         """
@@ -282,4 +298,4 @@ class _RaceSearch:
         harm = {*list_effects(facts, difference.pid)}
         received = (step.delivered for step in facts if step.delivered)
         harm |= {Effect(each.message, each.dst) for each in received if each.src == difference.pid}
-        return not harm.isdisjoint(difference.spared)
+        return not harm.isdisjoint(difference.avoided)

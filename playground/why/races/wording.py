@@ -8,7 +8,7 @@ in three rows, such as:
        then p1 would not output Aborted
 
 The last row is the *difference*: the messages and outputs that a node has only in that other order
-(`gained`) or only in the run (`spared`), or else its fields, or the order of what it does.
+(`added`) or only in the run (`avoided`), or else its fields, or the order of what it does.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -31,13 +31,13 @@ def describe_race(race: Race, blocked: bool, last: int) -> Iterator[Row]:
     `last` is the last step of the run.
     """
     first = race.late[0]
-    fate = f" {_describe_fate(first, last)}"
+    account = f" {_describe_lateness(first, last)}"
     if first.is_lost:
         yield make_heading("What the lost message would change:")
     else:
         yield make_heading("A race that this schedule needs:")
-        fate += _describe_context(race)
-    row = cite(first.sent, (_name_messages([first.envelope]), "warn"), fate)
+        account += _describe_context(race)
+    row = cite(first.sent, (_name_messages([first.envelope]), "warn"), account)
     yield row._replace(also=tuple(sorted(race.steps - {first.sent})))
     outcome = "the goal is reached" if blocked else "the violation is avoided"
     condition = f"{_describe_arrival(race)} just before {_describe_step(race.rival)}"
@@ -62,7 +62,7 @@ def _name_messages(envelopes: Sequence[Envelope]) -> str:
     return f"{what} from {name_nodes(senders)} to {name_nodes(receivers)}"
 
 
-def _describe_fate(late: LateMessage, last: int) -> str:
+def _describe_lateness(late: LateMessage, last: int) -> str:
     """Say what becomes of a late message in the run."""
     if late.sent is None:
         return f"has not been sent by event {last}"
@@ -107,21 +107,21 @@ def _describe_arrival(race: Race) -> str:
 def describe_difference(difference: Difference, world: World) -> str:
     """Say what the node would do differently in the other order."""
     pid = difference.pid
-    gained = difference.gained
-    spared = difference.spared
+    added = difference.added
+    avoided = difference.avoided
     if difference.fields:
         contrasts = [_contrast(field, world) for field in difference.fields[:MAX_DIFFERENCES]]
         return f"then {join_words(contrasts)}"
     if difference.order:
         first, second = (_name_effects([effect])[0] for effect in difference.order)
         return f"then {pid} would first {first}, and only later {second}"
-    if _is_one_replacement(gained, spared):
-        return f"then {pid} would {_describe_replacement(gained, spared[0])}"
+    if _is_one_replacement(added, avoided):
+        return f"then {pid} would {_describe_replacement(added, avoided[0])}"
     parts = []
-    if gained:
-        parts.append(f"would {join_words(_name_effects(gained))}")
-    if spared:
-        parts.append(f"would not {join_words(_name_effects(spared), 'or')}")
+    if added:
+        parts.append(f"would {join_words(_name_effects(added))}")
+    if avoided:
+        parts.append(f"would not {join_words(_name_effects(avoided), 'or')}")
     return f"then {pid} {', and '.join(parts)}"
 
 
@@ -130,25 +130,25 @@ def _contrast(field: Contrast, world: World) -> str:
     return f"{name} {phrases.contrast_values(field.other, field.actual)}"
 
 
-def _is_one_replacement(gained: Sequence[Effect], spared: Sequence[Effect]) -> bool:
+def _is_one_replacement(added: Sequence[Effect], avoided: Sequence[Effect]) -> bool:
     """Check whether one event takes the place of another of its type, for the same receivers."""
-    new = {effect.event for effect in gained}
-    old = {effect.event for effect in spared}
+    new = {effect.event for effect in added}
+    old = {effect.event for effect in avoided}
     kinds = {type(event) for event in new | old}
-    same_receivers = {effect.to for effect in gained} == {effect.to for effect in spared}
+    same_receivers = {effect.to for effect in added} == {effect.to for effect in avoided}
     return same_receivers and len(new) == 1 and len(old) == 1 and len(kinds) == 1
 
 
-def _describe_replacement(gained: Sequence[Effect], spared: Effect) -> str:
+def _describe_replacement(added: Sequence[Effect], avoided: Effect) -> str:
     """Show only the fields that differ, which shortening the whole might cut off."""
-    new, old = gained[0].event, spared.event
+    new, old = added[0].event, avoided.event
     values = ((name, getattr(new, name), getattr(old, name)) for name in new.names())
     contrasts = [
         f"{name_field(name)} {phrases.contrast_values(value, was)}"
         for name, value, was in values
         if value != was
     ]
-    receivers = name_nodes(effect.to for effect in gained if effect.to)
+    receivers = name_nodes(effect.to for effect in added if effect.to)
     kind = type(new).__name__
     action = f"send {kind} to {receivers}" if receivers else f"output {kind}"
     return f"{action}, in which {join_words(contrasts)}"

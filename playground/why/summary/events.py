@@ -88,8 +88,8 @@ def _describe_group(faults: Sequence[Fault]) -> str:
     first = faults[0]
     if envelopes := [envelope for each in faults if (envelope := phrases.find_envelope(each))]:
         if first.kind == "edit":  # only its kind is named, which the edit has not changed
-            return _describe_fate(envelopes, f"is {inflect(StepVerb.EDIT).label}")
-        return _describe_fate(envelopes, phrases.describe_message_fault(first))
+            return _describe_messages(envelopes, f"is {inflect(StepVerb.EDIT).label}")
+        return _describe_messages(envelopes, phrases.describe_message_fault(first))
     if first.kind == "crash" and len(faults) > 1:
         repeatedly = f"{inflect(StepVerb.CRASH).present} repeatedly"
         return _describe_faulty_nodes(faults, singular=repeatedly, plural="crash")
@@ -113,11 +113,11 @@ def _describe_timing(faults: Sequence[Fault]) -> str:
     return nouns[0] if len(nouns) == 1 else "the timing assumptions are broken"
 
 
-def _describe_fate(envelopes: Sequence[Envelope], fate: str) -> str:
+def _describe_messages(envelopes: Sequence[Envelope], predicate: str) -> str:
     first = envelopes[0]
     receivers = {envelope.dst for envelope in envelopes}
     what = f"{name_kind(first.message)} from {first.src} to {name_nodes(receivers)}"
-    return f"{what} {fate}{' more than once' if len(envelopes) > len(receivers) else ''}"
+    return f"{what} {predicate}{' more than once' if len(envelopes) > len(receivers) else ''}"
 
 
 def _describe_cut(step: RecordedStep, cut: Cut) -> str:
