@@ -12,7 +12,7 @@ yield the number of steps replayed so far, or 0 during other work, and return th
 These terms are used throughout. The module on the right has the details.
 
     step          a step of the recorded run, referred to by its index                run
-    origin        the identity of a message across replays                            run
+    lineage       the identity of a message across replays                            run
     change        how a replay differs from the recorded run                          change
     schedule      the recorded order of steps, which a replay keeps as far as it can  replay
     continuation  what the fair schedule does after the last step                     continuation

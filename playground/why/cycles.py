@@ -27,26 +27,26 @@ Each costs up to two replays.
 """
 
 
-class Gain(NamedTuple):
+class Progress(NamedTuple):
     """How far an attempt gets: to send a message of this `kind`, or to the goal if it is None."""
 
     kind: str | None
 
 
-GOAL = Gain(None)
+GOAL = Progress(None)
 
 
 class Preemption(NamedTuple):
-    """A step of `pid` without which the attempt of `victim` has a `gain`.
+    """A step of `pid` without which the attempt of `victim` has a `progress`.
 
-    turned  the deliveries of the victim's first message that are answered differently after it
+    answered_otherwise  the deliveries of the victim's first message that are answered differently after it
     """
 
     step: RecordedStep
     pid: Pid
     victim: Pid
-    gain: Gain
-    turned: list[RecordedStep]
+    progress: Progress
+    answered_otherwise: list[RecordedStep]
 
 
 def find_cycle(steps: list[RecordedStep]) -> Slices[list[RecordedStep]]:
@@ -78,20 +78,25 @@ def find_preemptions(replayer: Replayer, cycle: list[RecordedStep]) -> Slices[li
     for index in reversed(in_cycle[-MAX_ATTEMPTS:]):
         pid = attempts[index]
         later = frozenset(other for other in attempts if other > index)
-        gains_without, replayed = yield from _find_gains(replayer, later | {index}, cycle_kinds)
-        if not gains_without:
+        progress_without, replayed = yield from _find_progress(
+            replayer, later | {index}, cycle_kinds
+        )
+        if not progress_without:
             continue
-        gains_with, _ = yield from _find_gains(replayer, later, cycle_kinds)
-        for victim, gain in gains_without.items():
-            if gains_with.get(victim) not in (gain, GOAL):
-                turned = _list_turned(steps[index:], victim, replayed)
-                found.setdefault((pid, victim), Preemption(steps[index], pid, victim, gain, turned))
+        progress_with, _ = yield from _find_progress(replayer, later, cycle_kinds)
+        for victim, progress in progress_without.items():
+            if progress_with.get(victim) not in (progress, GOAL):
+                answered_otherwise = _list_answered_otherwise(steps[index:], victim, replayed)
+                found.setdefault(
+                    (pid, victim),
+                    Preemption(steps[index], pid, victim, progress, answered_otherwise),
+                )
     return sorted(found.values(), key=lambda each: each.step.number)
 
 
-def _find_gains(
+def _find_progress(
     replayer: Replayer, omitted: frozenset[int], cycle_kinds: set[type[Message]]
-) -> Slices[tuple[dict[Pid, Gain], list[ReplayedStep]]]:
+) -> Slices[tuple[dict[Pid, Progress], list[ReplayedStep]]]:
     """Replay without the `omitted` steps, up to the next attempt.
 
     Return what each node's attempt gains, and the replayed steps.
@@ -102,7 +107,7 @@ def _find_gains(
     shared = replayer.run.steps[: min(omitted, default=None)]
     whole: list[RecordedStep | ReplayedStep] = [*shared, *steps]
     causes = trace_causes(whole)[len(shared) :]  # for each step, where its chain of messages began
-    gains: dict[Pid, Gain] = {}
+    progress_by_node: dict[Pid, Progress] = {}
     for taken, cause in zip(steps, causes, strict=True):
         attempt = whole[cause].action
         if not isinstance(attempt, Fire | Ask):
@@ -112,11 +117,11 @@ def _find_gains(
         for envelope in taken.result.step.sent:
             kind = type(envelope.message)
             if envelope.src == attempt.pid and kind not in cycle_kinds:
-                gains.setdefault(attempt.pid, Gain(kind.__name__))
-    return gains, steps
+                progress_by_node.setdefault(attempt.pid, Progress(kind.__name__))
+    return progress_by_node, steps
 
 
-def _list_turned(
+def _list_answered_otherwise(
     steps: list[RecordedStep], victim: Pid, replayed: list[ReplayedStep]
 ) -> list[RecordedStep]:
     """Return the steps that answer a message of the victim otherwise than the replay does.

@@ -17,11 +17,11 @@ from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
 from playground.why.run import Lineage
 
-Stepper = Callable[[State, SessionAction, Monitor], Transition]
+StepFunction = Callable[[State, SessionAction, Monitor], Transition]
 """A replacement for `advance`."""
 
 
-class Owed(NamedTuple):
+class ExtraDeliveries(NamedTuple):
     """Messages that arrive as soon as they can after step `since`. `includes` selects them.
 
     A message that a later step drops, duplicates or edits is left to that step. So is one that a
@@ -52,8 +52,8 @@ class Deviation:
     """How a replay differs from the run. Steps are given by index.
 
     omitted         steps that are left out
-    steppers        steps that are taken in another way
-    owed            messages that a fault had kept from arriving
+    step_functions  steps that are taken in another way
+    extra_deliveries  messages that a fault had kept from arriving
     overdue         messages that arrive just before a step, which had made them late
     first           another initial state
     at_end          changes the last state, before the fair continuation
@@ -62,8 +62,8 @@ class Deviation:
     """
 
     omitted: frozenset[int] = frozenset()
-    steppers: Mapping[int, Stepper] = field(default_factory=dict)
-    owed: tuple[Owed, ...] = ()
+    step_functions: Mapping[int, StepFunction] = field(default_factory=dict)
+    extra_deliveries: tuple[ExtraDeliveries, ...] = ()
     overdue: Mapping[int, frozenset[Lineage]] = field(default_factory=dict)
     first: State | None = None
     at_end: Callable[[State], State] | None = None
@@ -82,8 +82,12 @@ def combine(deviations: Iterable[Deviation]) -> Deviation:
     parts = list(deviations)
     return Deviation(
         omitted=frozenset(index for part in parts for index in part.omitted),
-        steppers={index: stepper for part in parts for index, stepper in part.steppers.items()},
-        owed=tuple(owed for part in parts for owed in part.owed),
+        step_functions={
+            index: step_function
+            for part in parts
+            for index, step_function in part.step_functions.items()
+        },
+        extra_deliveries=tuple(each for part in parts for each in part.extra_deliveries),
         overdue={index: late for part in parts for index, late in part.overdue.items()},
         first=next((part.first for part in parts if part.first), None),
         at_end=next((part.at_end for part in parts if part.at_end), None),

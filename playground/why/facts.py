@@ -300,7 +300,7 @@ def _find_messages(
     facts = []
     for index in (yield from probe.keep_needed(len(flights), keep)):
         flight = flights[index]
-        sending = run.origins[flight.key].sent_at
+        sending = run.lineages[flight.key].sent_at
         step = 0 if sending == START else run.steps[sending].number
         facts.append(Fact(step, "message", flight.envelope.src, (), flight.envelope))
     return facts

@@ -164,7 +164,7 @@ def _list_corrections(
         yield replayer.spend()
         step = _as_replayed(run, index)
         if converter.compare(step):
-            deviation = Deviation(steppers={index: converter.step_correctly})
+            deviation = Deviation(step_functions={index: converter.step_correctly})
             corrections.append(_Correction(index, deviation, step))
     if replayer.blocked:
         unchanged = yield from replayer.replay(Deviation())
@@ -189,7 +189,7 @@ def _find_last_switch(replayer: Replayer, converter: _Converter) -> Slices[int]:
     low, high = START, len(replayer.run.steps)
     while high - low > 1:
         middle = (low + high) // 2
-        if (yield from replayer.is_remedy(Deviation(steppers={middle: converter.switch}))):
+        if (yield from replayer.is_remedy(Deviation(step_functions={middle: converter.switch}))):
             low = middle
         else:
             high = middle

@@ -46,7 +46,9 @@ def find_late_timers(replayer: Replayer) -> Slices[dict[Timeout, int]]:
                 state = advance(state, Elapse(left) if left > 0 else first.fire, monitor).state
             return advance(state, Elapse(end - time_of(state.world).now), monitor)
 
-        return (yield from replayer.replay(Deviation(steppers=dict.fromkeys(waits, wait)))).fails
+        return (
+            yield from replayer.replay(Deviation(step_functions=dict.fromkeys(waits, wait)))
+        ).fails
 
     return {late[index]: numbers[late[index]] for index in (yield from shrink(len(late), suffices))}
 

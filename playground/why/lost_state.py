@@ -74,9 +74,11 @@ def find_lost_state(
 
     def suffices(kept: list[int]) -> Slices[bool]:
         # The replay calls this in place of its usual step function, for that one step.
-        stepper = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
+        step_function = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
         at_end = partial(_end_faults, replayer.monitor) if repaired else None
-        return replayer.is_remedy(Deviation(steppers={loss.step_index: stepper}, at_end=at_end))
+        return replayer.is_remedy(
+            Deviation(step_functions={loss.step_index: step_function}, at_end=at_end)
+        )
 
     # Few failures depend on the fields of a node that stays down, which one replay shows.
     if stays_down and not (yield from suffices([*range(len(loss.values))])):

@@ -116,7 +116,7 @@ class RecordedRun(NamedTuple):
 
     first: State
     steps: list[RecordedStep]
-    origins: dict[int, Lineage]
+    lineages: dict[int, Lineage]
 
     @property
     def last(self) -> State:
@@ -135,7 +135,7 @@ def route_of(envelope: Envelope) -> Route:
     return Route(envelope.src, envelope.dst, type(envelope.message).__name__, envelope.path)
 
 
-def list_origins(sent_at: int, first_key: int, state: State) -> Iterator[tuple[int, Lineage]]:
+def list_lineages(sent_at: int, first_key: int, state: State) -> Iterator[tuple[int, Lineage]]:
     """Yield the key and origin of each message that a step has put in flight.
 
     A state numbers its messages with consecutive keys, so they are those from `first_key` on.
@@ -168,7 +168,7 @@ def trace_causes(steps: Sequence[RecordedStep | ReplayedStep]) -> list[int]:
 def read_run(session: Session, last: int) -> Slices[RecordedRun]:
     """Record the session's run up to step `last`."""
     state = session.history.at(0)
-    run = RecordedRun(state, [], dict(list_origins(START, 0, state)))
+    run = RecordedRun(state, [], dict(list_lineages(START, 0, state)))
     for number, action in _order_actions(session, last):
         yield 0  # a pause, in which the screen can respond
         _append(run, number, action)
@@ -177,7 +177,7 @@ def read_run(session: Session, last: int) -> Slices[RecordedRun]:
 
 def add_deliveries(run: RecordedRun, most: int) -> RecordedRun:
     """Return a longer run, in which the messages arrive in a fair order while no timer fires."""
-    longer = RecordedRun(run.first, [*run.steps], {**run.origins})
+    longer = RecordedRun(run.first, [*run.steps], {**run.lineages})
     schedule = FairSchedule()
     for _ in range(most):
         action = schedule.pending(longer.last)
@@ -195,8 +195,8 @@ def _append(run: RecordedRun, number: int, action: SessionAction) -> None:
     message = None
     result = advance(state, action, UNWATCHED)
     if isinstance(action, MessageAction | EditInFlight):
-        message = run.origins[action.key]
-    run.origins.update(list_origins(len(run.steps), state.keys, result.state))
+        message = run.lineages[action.key]
+    run.lineages.update(list_lineages(len(run.steps), state.keys, result.state))
     run.steps.append(RecordedStep(number, action, message, state, result))
 
 

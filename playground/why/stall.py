@@ -19,7 +19,7 @@ from playground.session.long_run import Slices
 from playground.views.progress import list_cut_off
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault
-from playground.why.replay import Replayer, Rerun
+from playground.why.replay import Replayer, ReplayOutcome
 from playground.why.subsets import shrink
 from playground.why.waiting.deadlock import find_deadlock
 from playground.why.waiting.standstill import observe_standstill
@@ -30,7 +30,7 @@ from playground.why.waiting.waits import MessageWait, find_waits, list_usual_kin
 def explain_stall(
     found: Explanation,
     replayer: Replayer,
-    stalled: Rerun,
+    stalled: ReplayOutcome,
     needed: list[Fault],
     workload: Sequence[protocol.Ask],
 ) -> Slices[None]:
@@ -88,7 +88,7 @@ def _is_bypassed(wait: MessageWait, release: Release | None) -> bool:
 
 
 def _find_missing_inputs(
-    replayer: Replayer, stalled: Rerun, workload: Sequence[protocol.Ask]
+    replayer: Replayer, stalled: ReplayOutcome, workload: Sequence[protocol.Ask]
 ) -> Slices[list[Ask]]:
     """Return a minimal list of inputs after which the goal is reached, or [].
 

@@ -31,7 +31,7 @@ class CausalOrder:
         self._hops: dict[int, dict[int, int]] = {}  # the result of `past` for each step
         latest: dict[Pid | None, int] = {}  # the last step of each node so far
         for key, flight in run.steps[first].before.flights.items():
-            self.sent[run.origins[key]] = flight.envelope
+            self.sent[run.lineages[key]] = flight.envelope
         for index in self.indices:
             pid = find_node(run.steps[index])
             self._record_messages(run, index)
@@ -42,7 +42,7 @@ class CausalOrder:
         step = run.steps[index]
         for key in range(step.before.keys, step.after.keys):
             if key in step.after.flights:
-                self.sent[run.origins[key]] = step.after.flights[key].envelope
+                self.sent[run.lineages[key]] = step.after.flights[key].envelope
         match step.action:
             case MessageAction("deliver") if step.message:
                 self.arrival[step.message] = index

@@ -25,7 +25,7 @@ from playground.session.transitions import is_choice
 from playground.text.errors import BadInput
 from playground.why.deviation import EarlyDelivery
 from playground.why.facts import Variable, list_changed_variables
-from playground.why.replay import Rerun
+from playground.why.replay import ReplayOutcome
 from playground.why.run import RecordedStep, ReplayedStep
 
 
@@ -77,7 +77,7 @@ class OtherOrder(NamedTuple):
     """
 
     early_delivery: EarlyDelivery
-    outcome: Rerun
+    outcome: ReplayOutcome
     blocked: bool
 
     @property

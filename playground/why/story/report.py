@@ -106,7 +106,7 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
     final_waits = []
     if found.stalled:
         forecast = Forecast(session.state, [])
-        if not found.is_passing:  # else the waits end, as the block does
+        if not found.is_transient:  # else the waits end, as the block does
             forecast = yield from look_ahead(session, session.state)
         found.stated_waits = describe_final_waits(forecast)
         final_waits = list_final_waits(forecast)

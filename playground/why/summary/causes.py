@@ -168,7 +168,7 @@ def _describe_preemptions(preemptions: list[Preemption]) -> Point:
         detailed.append(f"{subject} preempts {each.victim}")
     brief = [f"{each.pid} preempts {each.victim}" for each in preemptions]
     clauses = [f"{', then '.join(parts)}, again and again" for parts in (detailed, brief)]
-    steps = (step for each in preemptions for step in (each.step, *each.turned))
+    steps = (step for each in preemptions for step in (each.step, *each.answered_otherwise))
     return make_point("The cycle", clauses, (step.number for step in steps))
 
 

@@ -30,7 +30,7 @@ from playground.session.state import State
 from playground.session.transitions import EditInFlight, MessageAction, SessionAction, advance
 from playground.values import replace
 from playground.why.deviation import combine
-from playground.why.faults import Fault, find_hidden_fault
+from playground.why.faults import Fault, find_implicit_fault
 from playground.why.races.ranking import is_timeout
 from playground.why.run import RecordedRun, RecordedStep, ReplayedStep, route_of
 
@@ -123,8 +123,8 @@ class KeyReplay:
         self._monitor = monitor
         self._undone = undone
         undo = combine(fault.undo for fault in undone)
-        self._steppers = undo.steppers
-        self._omitted = undo.omitted | ({f.step_index for f in undone} - undo.steppers.keys())
+        self._step_functions = undo.step_functions
+        self._omitted = undo.omitted | ({f.step_index for f in undone} - undo.step_functions.keys())
         self._kept = {fault.step_index for fault in faults} - self._omitted
         start = undone[0].step.before
         self.state = replace(start, goals=session.history.at(start.step).goals)
@@ -178,13 +178,13 @@ class KeyReplay:
         if step is None:
             return index not in self._kept
         self._take(step)
-        return index in self._kept or not find_hidden_fault(step)
+        return index in self._kept or not find_implicit_fault(step)
 
     def _try(self, index: int, action: SessionAction | None) -> ReplayedStep | None:
         if action is None:
             return None
         try:
-            result = self._steppers.get(index, advance)(self.state, action, self._monitor)
+            result = self._step_functions.get(index, advance)(self.state, action, self._monitor)
         except NotEnabled:
             return None
         return ReplayedStep(index, self.state, action, result)

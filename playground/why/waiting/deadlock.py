@@ -81,8 +81,10 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
         ] = {}  # for each client, the replay without its requests
         freed: dict[Pid, Pid] = {}  # and the client that waits for it, if any
         for blocker in clients:
-            rerun = yield from replayer.replay(_omit_requests(replayer.run, [blocker, *bystanders]))
-            unblocked_runs[blocker] = UnblockedRun(rerun.steps, rerun.last)
+            outcome = yield from replayer.replay(
+                _omit_requests(replayer.run, [blocker, *bystanders])
+            )
+            unblocked_runs[blocker] = UnblockedRun(outcome.steps, outcome.last)
             others = set(clients) - {blocker}
             if waiting := (
                 yield from _find_freed(replayer, standstill, unblocked_runs[blocker], others)

@@ -70,9 +70,9 @@ def list_unblocked_runs(
             )
             unblocked_runs.append(continued._replace(faults=ended))
     for kept in _list_kept_faults(needed):
-        rerun = yield from replayer.replay(undo_others(faults, kept))
+        outcome = yield from replayer.replay(undo_others(faults, kept))
         undone = {fault.step.number for fault in needed} - {fault.step.number for fault in kept}
-        unblocked_runs.append(UnblockedRun(rerun.steps, rerun.last, tuple(sorted(undone))))
+        unblocked_runs.append(UnblockedRun(outcome.steps, outcome.last, tuple(sorted(undone))))
     return unblocked_runs
 
 
