@@ -119,12 +119,14 @@ def _describe_last_events(pid: Pid, events: list[_NodeEvent]) -> Iterator[Row]:
         yield cite(None, ("last event: ", "dim"), "none")
         return
     yield from _describe_event("last event: ", pid, events[-1])
-    telling = next((each for each in reversed(events) if _is_telling(pid, each)), events[-1])
-    if telling is not events[-1]:
-        yield from _describe_event("earlier: ", pid, telling)
+    informative = next(
+        (each for each in reversed(events) if _is_informative(pid, each)), events[-1]
+    )
+    if informative is not events[-1]:
+        yield from _describe_event("earlier: ", pid, informative)
 
 
-def _is_telling(pid: Pid, event: _NodeEvent) -> bool:
+def _is_informative(pid: Pid, event: _NodeEvent) -> bool:
     """Pass over an included layer's heartbeats, and a request that a search repeats in vain."""
     step = event.step
     is_request = step and isinstance(step.action, Ask)
@@ -159,8 +161,8 @@ def _describe_unrun(
     occurred = {*_list_event_classes(steps)}
     rows = []
     for role in roles:
-        heard = [(event, name) for (_, event), name in role._hears.items()]
-        for event, name in (*role.handlers.items(), *heard):
+        from_layers = [(event, name) for (_, event), name in role._hears.items()]
+        for event, name in (*role.handlers.items(), *from_layers):
             method = find_method(role, name)
             if method.is_users and not tracer.has_run(method):
                 rows.append(cite(None, str(method), _describe_class(event, occurred)))

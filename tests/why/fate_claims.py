@@ -172,8 +172,8 @@ class _Check:
         ]
         return (
             self.has_gone_on(answers)
-            and finding.heard[-1].number == answers[-1].step
-            and self.is_all_heard([*map(self.look_up, finding.heard)], broadcast, absent)
+            and finding.received[-1].number == answers[-1].step
+            and self.is_all_heard([*map(self.look_up, finding.received)], broadcast, absent)
             and is_hit
             and all(each.envelope.src == asker and each.envelope.dst != absent for each in requests)
             and any(type(each.envelope.message) is kind for each in unheard)
@@ -181,7 +181,7 @@ class _Check:
         )
 
     def check_others_sent(self, finding):
-        heard = [*map(self.look_up, finding.heard)]
+        heard = [*map(self.look_up, finding.received)]
         lost = self.lost.envelope
         sender = self.find_sender(self.lost)
         root = sender and self.run.trace_chains()[self.place(sender)]

@@ -51,13 +51,13 @@ def describe_aftermath(fate: f.Fate, finding: f.AnyFinding) -> Aftermath | None:
             return Aftermath(None, f"{envelope.dst} gets {copy} at event {step}")
         case f.SentAgain() | f.Relayed():
             return Aftermath(step, _describe_replacement(finding))
-        case f.OthersAnswered(absent=absent, heard=heard):
-            return Aftermath(step, _describe_stand_ins(heard), f"without {absent}, ")
-        case f.OthersSent(heard=heard):
+        case f.OthersAnswered(absent=absent, received=received):
+            return Aftermath(step, _describe_other_senders(received), f"without {absent}, ")
+        case f.OthersSent(received=received):
             assert fault.step.flight is not None
             lost = fault.step.flight.envelope
             opening = f"without {lost.src}'s {name_kinds([lost])}, "
-            return Aftermath(step, _describe_stand_ins(heard), opening)
+            return Aftermath(step, _describe_other_senders(received), opening)
         case f.NodeReaction():
             return Aftermath(step, _describe_reaction(finding), f"on {MESSAGE_NOUNS[fault.kind]}, ")
         case f.Rejected() | f.InFlight() | f.Vanished():
@@ -105,11 +105,11 @@ def _describe_replacement(finding: f.SentAgain | f.Relayed) -> str:
     return f"{src} sends a later {format_value(envelope.message)}, which {dst} receives"
 
 
-def _describe_stand_ins(heard: tuple[RecordedStep, ...]) -> str:
-    envelopes = [*map(read_envelope, heard)]
+def _describe_other_senders(received: tuple[RecordedStep, ...]) -> str:
+    envelopes = [*map(read_envelope, received)]
     senders = name_nodes(each.src for each in envelopes)
     got = f"{envelopes[0].dst} has {name_kinds(envelopes)} from {senders}"
-    return f"{got}; it {describe_effects(heard[-1])}"
+    return f"{got}; it {describe_effects(received[-1])}"
 
 
 def _describe_reaction(reaction: f.NodeReaction) -> str:

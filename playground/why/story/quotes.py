@@ -10,7 +10,7 @@ from playground.session.long_run import Slices
 from playground.session.reasons import Reason, list_reasons
 from playground.views.event_text import is_refusal
 from playground.why.run import RecordedStep
-from playground.why.story.turns import takes_over
+from playground.why.story.turning_points import takes_over
 from playground.why.survival.run_index import list_outputs
 
 
@@ -23,7 +23,7 @@ class Quote(NamedTuple):
         return self.recorded.number
 
     @property
-    def is_decisive(self) -> bool:
+    def is_significant(self) -> bool:
         """Whether its node changes or refuses, unlike one that only resends or ignores."""
         before, after = self.recorded.before.world, self.recorded.after.world
         has_changed = before.nodes[self.reason.pid] != after.nodes[self.reason.pid]
@@ -60,7 +60,7 @@ def choose_quotes(quotes: Sequence[Quote], required: Collection[int], most: int)
     takeover = next((q for q in reversed(quotes) if takes_over(q.recorded, q.reason.pid)), None)
     chosen |= {each.reason: each for each in (answer, takeover) if each}
     kinds = {reason.kind for reason in chosen}
-    for quote in sorted(quotes, key=lambda each: not each.is_decisive):
+    for quote in sorted(quotes, key=lambda each: not each.is_significant):
         if len(chosen) < most and quote.reason.kind not in kinds:
             chosen[quote.reason] = quote
             kinds.add(quote.reason.kind)

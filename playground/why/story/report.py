@@ -14,15 +14,15 @@ from playground.why.phrases import describe_faults
 from playground.why.rows import Row, make_row
 from playground.why.run import read_run
 from playground.why.story.contrast import describe_contrast
-from playground.why.story.losses import list_losses
-from playground.why.story.outlook import (
+from playground.why.story.forecast import (
     Forecast,
     describe_final_waits,
-    describe_outlook,
+    describe_forecast,
     list_final_waits,
     look_ahead,
     state_premise,
 )
+from playground.why.story.losses import list_losses
 from playground.why.story.quotes import list_quotes
 from playground.why.story.requests import describe_requests
 from playground.why.story.timeline import StoryTimeline
@@ -79,8 +79,8 @@ def explain_survival(
     is_harmless = forecast.last.broken == state.broken  # else the results are not what matters
     rows = [
         *describe_requests(forecast, fates.each, losses),
-        *(yield from timeline.tell(losses)),
-        *(yield from describe_outlook(forecast, timeline.quoted)),
+        *(yield from timeline.list_rows(losses)),
+        *(yield from describe_forecast(forecast, timeline.quoted)),
         *(describe_contrast(fates) if is_harmless else ()),
         *earlier,
         ending,
@@ -114,4 +114,4 @@ def add_story(session: Session, found: Explanation) -> Slices[None]:
     _, fates = yield from follow_faults(session, found.run)
     timeline = StoryTimeline(session, found.run, quotes, fates, final_waits)
     needed = {fault.step.number for fault in found.culprits}
-    found.story = yield from timeline.tell(list_losses(found.run), needed)
+    found.story = yield from timeline.list_rows(list_losses(found.run), needed)

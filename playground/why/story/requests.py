@@ -13,8 +13,8 @@ from playground.views.event_text import event_text
 from playground.views.requests import format_first_reply, is_carried_by, request_outcome
 from playground.why.phrases import MAX_NAMES, find_envelope, format_value
 from playground.why.rows import Row, limit_rows, make_row
+from playground.why.story.forecast import Forecast, state_premise
 from playground.why.story.losses import Loss
-from playground.why.story.outlook import Forecast, state_premise
 from playground.why.survival.findings import Fate
 
 MAX_REQUESTS = 6

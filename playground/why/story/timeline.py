@@ -19,16 +19,21 @@ from playground.why.phrases import describe_faults, describe_step, name_nodes
 from playground.why.rows import Row, cite, make_heading
 from playground.why.run import RecordedRun, RecordedStep
 from playground.why.story.aftermath import count_kinds, describe_aftermath, name_kinds
-from playground.why.story.losses import Loss
-from playground.why.story.outlook import (
+from playground.why.story.forecast import (
     describe_waits,
     list_final_waits,
     list_lasting_waits,
     look_ahead,
 )
+from playground.why.story.losses import Loss
 from playground.why.story.quotes import Quote, choose_quotes
 from playground.why.story.requests import name_request
-from playground.why.story.turns import find_downfall, find_new_leader, find_result, list_timeouts
+from playground.why.story.turning_points import (
+    find_effective_step,
+    find_new_leader,
+    find_result,
+    list_timeouts,
+)
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
 
@@ -66,7 +71,7 @@ class StoryTimeline:
         self._required: set[int] = set()  # the steps whose reasons are quoted in any case
         self.quoted: set[Reason] = set()  # the waits and the reasons that have a row
 
-    def tell(self, losses: Sequence[Loss], needed: Collection[int] = ()) -> Slices[list[Row]]:
+    def list_rows(self, losses: Sequence[Loss], needed: Collection[int] = ()) -> Slices[list[Row]]:
         """Return the rows, in the order of the run. If a failure has `needed` faults, given by
         their steps, all of them are told, and only they are followed up.
         """
@@ -88,7 +93,7 @@ class StoryTimeline:
         first_fault = min((fate.fault.step.number for fate in self._fates), default=0)
         self._add_reasons(first_fault)
         if self._fates:
-            yield from self._add_turns(first_fault)
+            yield from self._add_turning_points(first_fault)
         rows = [row for _, rows in sorted(self._entries.items(), key=itemgetter(0)) for row in rows]
         heading = "What happened, and why:" if self._quotes else "What happened:"
         return [make_heading(heading), *rows] if rows else []
@@ -112,15 +117,17 @@ class StoryTimeline:
             return self._fates, range(0)
         text = f"… {len(omitted):,} more faults, up to event {max(omitted)}"
         self._add(min(omitted), EVENT, cite(min(omitted), (text, "dim")))
-        told = [fate for fate in self._fates if fate.fault.step.number not in omitted]
-        return told, range(min(omitted), self._fates[-EDGE_FAULTS].fault.step.number)
+        shown = [fate for fate in self._fates if fate.fault.step.number not in omitted]
+        return shown, range(min(omitted), self._fates[-EDGE_FAULTS].fault.step.number)
 
     def _add_fault(self, fate: f.Fate) -> None:
         """A crash in the middle of an event is placed at that event, whenever it was ordered."""
-        self._add(find_downfall(self._run, fate.fault).number, EVENT, self._describe_fault(fate))
+        self._add(
+            find_effective_step(self._run, fate.fault).number, EVENT, self._describe_fault(fate)
+        )
 
     def _add_aftermath(self, fate: f.Fate) -> None:
-        step = find_downfall(self._run, fate.fault).number
+        step = find_effective_step(self._run, fate.fault).number
         is_whole = self._run.last.step == self._session.state.step
         for row in self._list_aftermath(fate):
             if row.step or is_whole:  # else "still down" may no longer be true
@@ -149,9 +156,9 @@ class StoryTimeline:
         step = fate.fault.step
         if isinstance(step.action, Recover):
             return self._describe_repair(step)
-        if (downfall := find_downfall(self._run, fate.fault)).number > step.number:
+        if (effective := find_effective_step(self._run, fate.fault)).number > step.number:
             text = describe_step(step), "warn"
-            return cite(downfall.number, text, f", as set at event {step.number}")._replace(
+            return cite(effective.number, text, f", as set at event {step.number}")._replace(
                 also=(step.number,)
             )
         setting = _describe_setting(fate)
@@ -210,7 +217,7 @@ class StoryTimeline:
         earlier = [each for each in self._quotes if each.step < first_fault]
         later = self._quotes[len(earlier) :]
         chosen = choose_quotes(later, self._required, MAX_QUOTES)
-        last = next((each for each in reversed(earlier) if each.is_decisive), None)
+        last = next((each for each in reversed(earlier) if each.is_significant), None)
         if last and len(chosen) < MAX_QUOTES:
             chosen.append(next(each for each in earlier if each.step == last.step))
         for step, reason in chosen:
@@ -218,12 +225,12 @@ class StoryTimeline:
                 self.quoted.add(reason)
                 self._add(step.number, REASON, cite(step.number, str(reason)))
 
-    def _add_turns(self, first_fault: int) -> Slices[None]:
+    def _add_turning_points(self, first_fault: int) -> Slices[None]:
         steps = self._run.steps
         timeouts = list_timeouts(steps, first_fault, {each.reason.pid for each in self._quotes})
-        told = {step for step, _ in self._entries}
+        shown = {step for step, _ in self._entries}
         for step, text, _ in timeouts:
-            if step and step not in told:
+            if step and step not in shown:
                 self._add(step, REASON, cite(step, text))
         for step, text, _ in (yield from find_new_leader(steps, first_fault)):
             if step and step not in self._first_quotes:

@@ -40,7 +40,7 @@ FINISHING_STEPS = 400
 Key = Literal["own", "enter", "live", "finish"]
 
 
-def list_readings(session: Session, run: RecordedRun) -> Slices[list[list[Key]]]:
+def list_interpretations(session: Session, run: RecordedRun) -> Slices[list[list[Key]]]:
     """Return the key behind each step, in each reading."""
     keys = yield from _infer_keys(session, run)
     live = LiveSchedule(session.properties, session.seed)
@@ -74,7 +74,9 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
     live = LiveSchedule(session.properties, session.seed)
     ends = {*session.ends(), session.state.step}
     keys: list[Key] = []
-    batch: list[RecordedStep] = []  # the last steps of the current command, as far as they are live
+    live_steps: list[
+        RecordedStep
+    ] = []  # the last steps of the current command, as far as they are live
     reached = set()  # a recorded run checks no property, but `F` stops once the goals are reached
     for step, state in session.history.list_states(0):
         yield 0
@@ -84,15 +86,15 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
         yield 0
         if live.next(recorded.before) == recorded.action:
             keys.append("enter")
-            batch.append(recorded)
+            live_steps.append(recorded)
         else:
             keys.append("enter" if recorded.action == _deliver_oldest(recorded.before) else "own")
-            batch = []
+            live_steps = []
         if recorded.number in ends:
-            if len(batch) > 1:
-                key: Key = "finish" if _is_finish(session, batch, reached) else "live"
-                keys[-len(batch) :] = [key] * len(batch)
-            batch = []
+            if len(live_steps) > 1:
+                key: Key = "finish" if _is_finish(session, live_steps, reached) else "live"
+                keys[-len(live_steps) :] = [key] * len(live_steps)
+            live_steps = []
     return keys
 
 

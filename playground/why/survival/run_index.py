@@ -41,16 +41,16 @@ class Content(NamedTuple):
     path: Path
 
 
-class Gathering(NamedTuple):
+class KindInChain(NamedTuple):
     """The messages of one kind that follow from one root and go to one node, such as votes."""
 
-    root: int
+    chain_start: int
     dst: Pid
     kind: type[Message]
     path: Path
 
 
-class Intake(NamedTuple):
+class KindAtNode(NamedTuple):
     """The messages of one kind that go to one node."""
 
     dst: Pid
@@ -58,8 +58,8 @@ class Intake(NamedTuple):
     path: Path
 
 
-def read_intake(envelope: Envelope) -> Intake:
-    return Intake(envelope.dst, type(envelope.message), envelope.path)
+def read_kind_at_node(envelope: Envelope) -> KindAtNode:
+    return KindAtNode(envelope.dst, type(envelope.message), envelope.path)
 
 
 def read_content(envelope: Envelope) -> Content:
@@ -97,11 +97,11 @@ class RunIndex:
 
     sent_at     by number, the step in which a node sent the message; START for the initial state
     deliveries  by number, the arrivals of a message and its duplicates
-    intakes     by intake, the arrivals that were handled, whether or not a node had sent them
+    by_kind     by intake, the arrivals that were handled, whether or not a node had sent them
     repeats     by sender and content, the arrivals of sent messages
     relays      by content, the arrivals of messages that a node sent on receiving an equal one
     routes      by route, the arrivals of sent messages
-    gatherings  likewise by gathering
+    by_chain    likewise by gathering
     equals      likewise by content
     repairs     the recoveries, healings and withdrawn suspicions
     programs    the nodes that are real programs, whose state is unknown
@@ -112,19 +112,19 @@ class RunIndex:
         self.programs = programs
         self.steps = run.steps
         self.end = len(run.steps)
-        self._roots = trace_causes(run.steps)
+        self._chain_starts = trace_causes(run.steps)
         self.sent_at = {flight.number: START for flight in run.first.flights.values()}
         self.deliveries: dict[int, list[int]] = defaultdict(list)
-        self.intakes: dict[Intake, list[int]] = defaultdict(list)
+        self.by_kind: dict[KindAtNode, list[int]] = defaultdict(list)
         self.repeats: dict[tuple[Pid, Content], list[int]] = defaultdict(list)
         self.relays: dict[Content, list[int]] = defaultdict(list)
         self.routes: dict[Route, list[int]] = defaultdict(list)
-        self.gatherings: dict[Gathering, list[int]] = defaultdict(list)
+        self.by_chain: dict[KindInChain, list[int]] = defaultdict(list)
         self.equals: dict[Content, list[int]] = defaultdict(list)
         self.repairs: list[int] = []
 
-    def find_root(self, index: int) -> int:
-        return START if index == START else self._roots[index]
+    def find_chain_start(self, index: int) -> int:
+        return START if index == START else self._chain_starts[index]
 
     def find_sender(self, arrival: int) -> int:
         """Return the step that sent the message of an arrival. A node must have sent it."""
@@ -132,11 +132,11 @@ class RunIndex:
         assert flight is not None
         return self.sent_at[flight.number]
 
-    def find_gathering(self, flight: InFlightMessage) -> Gathering:
+    def find_kind_in_chain(self, flight: InFlightMessage) -> KindInChain:
         """Return the gathering of a sent message."""
-        root = self.find_root(self.sent_at[flight.number])
+        chain_start = self.find_chain_start(self.sent_at[flight.number])
         envelope = flight.envelope
-        return Gathering(root, envelope.dst, type(envelope.message), envelope.path)
+        return KindInChain(chain_start, envelope.dst, type(envelope.message), envelope.path)
 
     def list_sent(self, index: int) -> Iterator[InFlightMessage]:
         """Yield the messages that a step has put in flight."""
@@ -159,14 +159,14 @@ class RunIndex:
         if step.rejected or step.discarded:
             return
         envelope = flight.envelope
-        self.intakes[read_intake(envelope)].append(index)
+        self.by_kind[read_kind_at_node(envelope)].append(index)
         if flight.number not in self.sent_at:
             return
         content = read_content(envelope)
         self.repeats[envelope.src, content].append(index)
         self.equals[content].append(index)
         self.routes[route_of(envelope)].append(index)
-        self.gatherings[self.find_gathering(flight)].append(index)
+        self.by_chain[self.find_kind_in_chain(flight)].append(index)
         sender = self.sent_at[flight.number]
         trigger = None if sender == START else self.steps[sender].delivered
         if trigger and trigger.message == envelope.message:

@@ -20,7 +20,7 @@ from playground.why.story.quotes import choose_quotes, list_quotes
 from playground.why.survival.run_index import list_outputs
 from playground.why.survival.settling import SETTLING_STEPS
 
-MAX_FORESEEN = 4
+MAX_FORECAST_QUOTES = 4
 """How many reasons of steps that are yet to come are quoted."""
 
 
@@ -95,7 +95,7 @@ def describe_final_waits(forecast: Forecast) -> list[Row]:
     return [make_heading(heading), *describe_waits(waits)] if waits else []
 
 
-def describe_outlook(forecast: Forecast, quoted: Iterable[Reason]) -> Slices[list[Row]]:
+def describe_forecast(forecast: Forecast, quoted: Iterable[Reason]) -> Slices[list[Row]]:
     """Quote the new kinds of reasons that are yet to come, and the waits that remain.
 
     Without a pending request, only decisive reasons are news, and in a forecast that does not
@@ -105,12 +105,12 @@ def describe_outlook(forecast: Forecast, quoted: Iterable[Reason]) -> Slices[lis
     steps = forecast.steps if is_open or forecast.is_final else filter(list_outputs, forecast.steps)
     quotes = yield from list_quotes(steps)
     known = {each.kind for each in quoted}
-    quotes = [each for each in quotes if is_open or each.is_decisive]
+    quotes = [each for each in quotes if is_open or each.is_significant]
     news = [each for each in quotes if each.reason.kind not in known or each.is_answer]
     if not news:
         return describe_final_waits(forecast)
     return [
         make_heading(f"{state_premise(forecast.first.world)}:"),
-        *(cite(None, str(each.reason)) for each in choose_quotes(news, (), MAX_FORESEEN)),
+        *(cite(None, str(each.reason)) for each in choose_quotes(news, (), MAX_FORECAST_QUOTES)),
         *describe_waits(list_final_waits(forecast), "in the end, "),
     ]
