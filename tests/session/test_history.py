@@ -140,7 +140,7 @@ def test_the_past_is_reported_as_it_happened(choices: list[tuple[str, int]]) -> 
             results += [line.do(action)] if action else []
         except NotEnabled, HandlerFailed:
             continue
-        assert line.again() == (results[-1] if results else None)
+        assert line.recompute_last() == (results[-1] if results else None)
     assert [result for _, result in line.walk(1, line.step)] == results
 
 
@@ -158,7 +158,7 @@ def test_nothing_is_before_the_start_nor_after_the_tip() -> None:
         line.redo(2)
     with pytest.raises(NotEnabled, match="there is no event 7; this branch has events 0 to 1"):
         line.go(7)
-    assert line.again() is None
+    assert line.recompute_last() is None
 
 
 def test_a_refused_action_leaves_no_trace() -> None:

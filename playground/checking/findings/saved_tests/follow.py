@@ -302,7 +302,7 @@ class Follower:
 
     def _move_crash_point(self, after: int) -> int:
         """Return a crash point in the last step: a random one, or the same without new effects."""
-        last = self.session.history.again()
+        last = self.session.history.recompute_last()
         effects = [e for each in last.step.node_steps for e in each.effects] if last else []
         if self._noise and self._is_lucky(0.5):
             return self._random.randint(0, max(len(effects), after))
