@@ -376,7 +376,7 @@ def test_what_led_here_is_a_history_of_its_own(seed: int, back: int, step: int) 
     line.run(RandomSchedule(seed, Odds(crashes=1)), 60)
     line.go(min(back, line.step))
     line.run(RandomSchedule(seed + 1, Odds(loss=0.1)), 30)
-    own = line.alone()
+    own = line.copy_current_path()
     states = [line.at(i) for i in range(line.step + 1)]
     assert own.state == line.state and [*own.actions()] == [*line.actions()]
     assert len(own.branches) == 1 and own.branch.tip == line.step

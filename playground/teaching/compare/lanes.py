@@ -257,7 +257,7 @@ class SideBySide:
         """Return an independent copy of a lane's session."""
         lane = next(lane for lane in self.lanes if lane.name == name)
         session = self._open_lane(lane)
-        session.history = self.sessions[name].history.alone()
+        session.history = self.sessions[name].history.copy_current_path()
         return session
 
     def lines(self, name: str) -> list[str]:
