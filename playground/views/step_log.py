@@ -223,7 +223,7 @@ class StepLog:
         """Replay and yield the steps from `first` to `last`, without `late` and `tampering`."""
         history = self._session.history
         before = history.at(first - 1)
-        for n, result in history.skim(first, last):
+        for n, result in history.walk_ignoring_goals(first, last):
             action = history.action(n)
             world = result.state.world
             record = make_step_record(before, action, result)

@@ -45,7 +45,7 @@ class Track:
         """
         first = self.last + 1
         history = session.history
-        replay = history.walk if with_goals else history.skim
+        replay = history.walk if with_goals else history.walk_ignoring_goals
         walk = replay(first, last) if first <= last else ()
         self.taken += [(history.action(n), result) for n, result in walk]
 

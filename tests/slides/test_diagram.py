@@ -366,7 +366,7 @@ def test_a_message_that_a_crash_in_start_prevents_is_not_drawn_as_lost():
     session.execute("crash p1 start=0")
     session.execute("crash p2 start=0")
     history = session.history
-    moves = [(history.action(step), result) for step, result in history.skim(1, 2)]
+    moves = [(history.action(step), result) for step, result in history.walk_ignoring_goals(1, 2)]
     start, *_ = record_run(history.at(0), moves)
     fates = {(each.envelope.src, each.fate) for each in start.sent}
     assert fates == {("p1", "withdrawn"), ("p2", "withdrawn"), ("p3", "in flight")}

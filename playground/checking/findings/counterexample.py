@@ -44,7 +44,7 @@ def list_actions(session: Session, steps: range) -> tuple[Action, ...]:
     """Return these steps as core actions. A crash point precedes the step that it cuts."""
     history = session.history
     actions = list[Action]()
-    for number, result in history.skim(steps[0], steps[-1]) if steps else ():
+    for number, result in history.walk_ignoring_goals(steps[0], steps[-1]) if steps else ():
         if isinstance(done := history.action(number), CrashInStep):
             # A session records the crash after that step, but the core sets it up beforehand.
             actions.insert(len(actions) - 1, Crash(done.pid, done.after))

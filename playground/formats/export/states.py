@@ -97,7 +97,7 @@ def _walk_states(session: Session) -> Iterator[tuple[str, State]]:
     history = session.history
     state = history.at(0)
     yield "", state
-    for n, after in history.skim(1, session.state.step):
+    for n, after in history.walk_ignoring_goals(1, session.state.step):
         yield spell(state, history.action(n)), after.state
         state = after.state
 

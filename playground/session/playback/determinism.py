@@ -22,7 +22,7 @@ def find_nondeterministic_handler(history: History, steps: range) -> NodeStep | 
     if not 0 < len(steps) <= MAX_RECHECKED_STEPS:
         return None
     with suppress(CannotStep):  # such as a message that was not sent this time
-        replayed = [result for _, result in history.skim(steps[0], steps[-1])]
+        replayed = [result for _, result in history.walk_ignoring_goals(steps[0], steps[-1])]
         if replayed[-1].state.world == history.state.world:
             return None
     first_replay = history.walk(steps[0], steps[-1])
