@@ -119,6 +119,6 @@ class DetectorChecker:
         for known in sorted((k for k in self._known if k <= step), reverse=True):
             state, opinions = self._known[known]
             # Another branch has another state at the same step.
-            if self._history.at_hand(known) is state:
+            if self._history.find_cached(known) is state:
                 return known, opinions.copy()
         return BEFORE_START, Opinions()

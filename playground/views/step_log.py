@@ -170,7 +170,7 @@ class StepLog:
         """
         self._drop_stale_caches()
         history = self._session.history
-        if not step or history.at_hand(step) is not None:
+        if not step or history.find_cached(step) is not None:
             return history.at(step)
         owner = history.branch.owner
         if (owner(step), step) not in self._states:

@@ -136,7 +136,7 @@ def test_a_step_far_back_in_a_long_run_is_traced_as_it_was_then():
     raft.execute("run fifo 5")
     then = past(raft, 5)
     raft.execute(f"run live {MAX_CACHED_STATES}")  # so that the early states leave the cache
-    assert raft.history.at_hand(4) is None and past(raft, 5) == then != []
+    assert raft.history.find_cached(4) is None and past(raft, 5) == then != []
 
 
 def test_explaining_a_condition_does_not_change_the_step(session):

@@ -381,7 +381,7 @@ class _Run:
         history = self.session.history
         body = self._body
         yield self._start
-        if all(history.at_hand(number) is not None for number in body):
+        if all(history.find_cached(number) is not None for number in body):
             yield from map(history.at, body)
         else:
             yield from (result.state for _, result in history.walk(body[0], body[-1]))
