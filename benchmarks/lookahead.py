@@ -70,7 +70,7 @@ def _draw_fault(session: Session, fault: str, random: Random) -> str | None:
 def _measure(case: str, session: Session) -> Result:
     """Compute what the screen shows of a state, and then what it shows after `!`."""
     began = process_time()
-    outlook = run_to_end(session.foresee())
+    outlook = run_to_end(session.compute_outlook())
     verdict = process_time() - began
     found = run_to_end(answer_why(session)).found
     why = process_time() - began

@@ -28,7 +28,7 @@ def can_move(session: Session) -> bool:
     if find_oldest_deliverable(now) is not None:
         return True
     try:
-        for record, state in _foresee(session):
+        for record, state in _preview_live_run(session):
             ahead = record.number - now.step
             if state.world.nodes != now.world.nodes or ahead == MAX_SETTLING_STEPS:
                 return True
@@ -42,7 +42,7 @@ def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:
 
     One that `settles` plays all waves, until the nodes no longer change.
     """
-    records = (record for record, _ in _foresee(session))
+    records = (record for record, _ in _preview_live_run(session))
     try:
         if settles:
             end = max((each.number for each in islice(records, MAX_SETTLING_STEPS)), default=None)
@@ -53,7 +53,7 @@ def plan_wave(session: Session, settles: bool = False) -> RunCommand | None:
     return None if end is None else RunCommand("live", end - session.state.step)
 
 
-def _foresee(session: Session) -> Iterator[tuple[StepRecord, State]]:
+def _preview_live_run(session: Session) -> Iterator[tuple[StepRecord, State]]:
     """Yield the steps that a live run would take until it settles, each with the state after it."""
     schedule = SettlingSchedule(session.properties, lambda _: False, session.seed, by_rank=True)
     state = session.state

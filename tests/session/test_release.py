@@ -186,7 +186,7 @@ def test_the_named_repairs_release_the_goal_in_every_protocol(name):
         inject_faults(session, random.Random(f"{name} {seed}"))
         goals = {p.name: p for p in session.properties}
         stuck_at = session.state.step
-        stalls = run_to_end(session.foresee()).stalls
+        stalls = run_to_end(session.compute_outlook()).stalls
         assert stalls.keys() == {goal for goal, word in session.verdicts().items() if word in STUCK}
         for goal, stall in stalls.items():
             session.history.go(stuck_at)

@@ -12,7 +12,7 @@ from playground.catalog import catalog, scenarios
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.pictures import DOWN, LEADS, Table
 from playground.session.live import LiveSchedule
-from playground.session.outlook import foresee_from
+from playground.session.outlook import compute_outlook_from
 from playground.session.schedule import enabled_timers
 from playground.session.spelling import spell
 from playground.session.verdicts import run_to_end
@@ -112,7 +112,7 @@ def check_labels(scene):
 def check_outlook(session):
     """A request that is called unanswerable is still unanswered after a live run."""
     state = session.state
-    outlook = run_to_end(foresee_from(state, session.properties))
+    outlook = run_to_end(compute_outlook_from(state, session.properties))
     if doomed := [(each.pid, each.input) for each in list_unanswerable(state, outlook)]:
         session.execute("run live 200")
         waiting = [(each.pid, each.input) for each in session.state.requests if each.pending]
@@ -164,7 +164,7 @@ def test_a_side_that_can_no_longer_answer_is_not_said_to_answer():
     while not lesson.over:
         lesson.next()
     state, properties = lesson.session.state, lesson.session.properties
-    outlook = run_to_end(foresee_from(state, properties))
+    outlook = run_to_end(compute_outlook_from(state, properties))
     notes = [text for text, _ in list_notes(state, outlook)]
     assert notes == ["r3 and c3 are cut off; the majority answers requests"]
     lease_is_over = lesson.session.history.at(state.step - 3)

@@ -115,7 +115,7 @@ async def test_a_key_suspends_the_lookahead_for_an_idle_period(
             computed_at.append(clock.now)
             yield
 
-    monkeypatch.setattr(Session, "foresee", judge)
+    monkeypatch.setattr(Session, "compute_outlook", judge)
     monkeypatch.setattr(idle_verdicts, "SLICE_SECONDS", 0)
     async with playing(until=2) as d:
         await d.until(lambda: computed_at)

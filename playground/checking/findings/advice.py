@@ -49,7 +49,7 @@ def advise_on_waiting(end: Session, goal: Property) -> Iterator[str]:
     if not (end.world.down and end.world.rules.model.recovery):
         return
     with suppress(Stopped):
-        stall = run_until_deadline(end.foresee()).stalls.get(goal.name)
+        stall = run_until_deadline(end.compute_outlook()).stalls.get(goal.name)
         awaited = stall.until.recovers if stall and stall.until else []
         if awaited and find_dispensable(end.world).issuperset(awaited):
             yield f"A majority is running without {join_words(awaited)}, so the wait is a failure."

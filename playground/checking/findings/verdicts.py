@@ -16,7 +16,7 @@ from playground.core.repairs import Release
 from playground.notation.property_names import distinct_label, name_in_sentence
 from playground.protocol import Clash, Property
 from playground.session.blame import Blame
-from playground.session.outlook import Stall, foresee_from
+from playground.session.outlook import Stall, compute_outlook_from
 from playground.session.session import Session
 from playground.session.state import BrokenProperty
 from playground.text.english import capitalise, format_count, join_words
@@ -68,7 +68,9 @@ def name_cause(
     found, if no allowed repair helps in that order. Raises Stopped at the deadline.
     """
     # A session judges no goal before its first event, but a dead end may begin there.
-    foreseeing = end.foresee() if end.state.step else foresee_from(end.state, end.properties)
+    foreseeing = (
+        end.compute_outlook() if end.state.step else compute_outlook_from(end.state, end.properties)
+    )
     outlook = run_until_deadline(foreseeing)
     stall = outlook.stalls.get(goal.name)
     if release and stall and not (stall.until and stall.until.is_allowed):

@@ -115,7 +115,9 @@ class _TurnRunner:
             for name, session in self._sessions.items():
                 session.listeners.remove(self._turn.lines[name].append)
         for session in self._sessions.values():
-            judging = session.judging() if is_divided_register(session) else session.foresee()
+            judging = (
+                session.judging() if is_divided_register(session) else session.compute_outlook()
+            )
             for _ in judging:  # caches the verdicts
                 with suppress(Cancelled):
                     yield self._done

@@ -8,7 +8,7 @@ from playground.notation.property_names import caption, quote_full_title
 from playground.protocol import Event, Pid
 from playground.protocol.replies import expects_reply
 from playground.protocol.services import Executed
-from playground.session.outlook import foresee_from
+from playground.session.outlook import compute_outlook_from
 from playground.session.playback.expectations import Expectation
 from playground.session.session import Session
 from playground.session.state import State
@@ -157,7 +157,11 @@ def is_divided_register(session: Session) -> bool:
 
 def _judge(session: Session, state: State) -> list[PropertyRow]:
     """Return the verdicts on a state of a session, which may since have moved."""
-    work = session.foresee() if session.state is state else foresee_from(state, session.properties)
+    work = (
+        session.compute_outlook()
+        if session.state is state
+        else compute_outlook_from(state, session.properties)
+    )
     return lead_with_violation(list_rows(session, state, run_to_end(work)), state)
 
 

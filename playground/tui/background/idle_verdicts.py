@@ -15,7 +15,7 @@ from textual.screen import Screen
 from playground.core import Crash
 from playground.core.requests import RequestIdentity
 from playground.player.open_session import OpenSession
-from playground.session.outlook import Outlook, foresee_from, has_pending_request
+from playground.session.outlook import Outlook, compute_outlook_from, has_pending_request
 from playground.session.playback.waivers import list_checked_properties
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
@@ -135,7 +135,7 @@ class IdleVerdicts:
             from playground.why.analysis import settle_blames  # the first frame does without it
 
             yield from (None for _ in settle_blames(self._session))
-        return (yield from self._session.foresee())
+        return (yield from self._session.compute_outlook())
 
     def _lacks_replay(self) -> bool:
         return any(self._session.find_blame(each).lacks_replay for each in self._state.broken)
@@ -150,7 +150,7 @@ class IdleVerdicts:
         if not keeps_outlook:
             self._outlook = Outlook()
         if is_faulty and self._needs_outlook(state):
-            work = foresee_from(state, self._session.properties)
+            work = compute_outlook_from(state, self._session.properties)
             self._start(IDLE_SECONDS, work, only_in=None)
 
     def _needs_outlook(self, state: State) -> bool:

@@ -76,7 +76,7 @@ def test_asking_twice_is_no_excuse_without_a_failure(tmp_path):
     protocol = Gathering().load(tmp_path)
     session = play(protocol, "ask p2 Join; deliver Report p2>hub; ask p1 Join")
     assert judge(session, protocol.property("released")).is_bug
-    stall = run_to_end(session.foresee()).stalls["released"]
+    stall = run_to_end(session.compute_outlook()).stalls["released"]
     assert describe_cause(stall) == "(one way out: p2 repeats its request)"
     assert not stall.until.is_allowed
 
@@ -127,7 +127,7 @@ def test_play_promises_no_repetition_of_a_request_that_will_be_answered(tmp_path
     first_tap = "ask c Tap; deliver Count c>s; deliver Done s>c"
     session = play(protocol, f"{first_tap}; crash c; recover c; ask c Tap")
     assert judge(session, protocol.property("counted")).is_bug
-    stall = run_to_end(session.foresee()).stalls["counted"]
+    stall = run_to_end(session.compute_outlook()).stalls["counted"]
     assert describe_cause(stall) == "(one way out: c repeats its request)"
     assert not stall.until.is_allowed
 
@@ -175,7 +175,7 @@ def test_a_run_is_judged_alike_from_each_of_its_states_and_by_play(tmp_path, sub
         session.history.do(ask)
     session.run(RandomSchedule(seed, Odds(loss=0.05, crashes=1)), 4 + 3 * seed)
     trace = list_actions(session, range(1, session.state.step + 1))
-    stalls = run_to_end(session.foresee()).stalls
+    stalls = run_to_end(session.compute_outlook()).stalls
     for goal in (p for p in session.properties if p.kind == "eventually"):
         ruling = judge(session, goal)
         for middle in (0, len(trace) // 2):

@@ -66,7 +66,7 @@ class Claim(NamedTuple):
         if p.kind == "eventually":
             status = session.stored_verdicts()[p.name]
             if not session.state.step:  # a dead end may begin at the start
-                status = run_to_end(session.foresee_from_start()).statuses[p.name]
+                status = run_to_end(session.compute_outlook_from_start()).statuses[p.name]
             is_missed = status != "reached" if self.reached else status in FAILURES
             is_excusable = self.bug and status != "violated"
             return is_missed and (not is_excusable or is_owed(session, p))
