@@ -153,7 +153,7 @@ def check_node(state, pid):
         declared_pane(role, world.time.local(pid) if world.time else None)
     check_labels(tuple(value for _, value, _ in variables(world.nodes[pid])))
     check_labels(tuple(timer for owner, timer in world.timers if owner == pid))
-    check_labels(state.told.get(pid))
+    check_labels(state.last_outputs.get(pid))
 
 
 def problems(session):

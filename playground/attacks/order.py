@@ -230,4 +230,4 @@ def _name_alarms(state: State) -> frozenset[str]:
 
 
 def _list_last_outputs(state: State) -> dict[Pid, Event]:
-    return {pid: last.output for pid, last in state.told.items()}
+    return {pid: last.output for pid, last in state.last_outputs.items()}

@@ -134,9 +134,9 @@ def _find_equal_last_outputs(state: State, nodes: frozenset[Pid]) -> tuple[_Resu
     nodes that it names announce the violation, if one of them came in its very step.
     """
     last = [
-        (pid, state.told[pid])
+        (pid, state.last_outputs[pid])
         for pid in state.world.rules.pids
-        if pid in nodes and pid in state.told
+        if pid in nodes and pid in state.last_outputs
     ]
     if len(nodes) < 2 or len(last) != len(nodes):
         return ()
@@ -148,7 +148,7 @@ def _find_equal_last_outputs(state: State, nodes: frozenset[Pid]) -> tuple[_Resu
 def _list_outputs(state: State, pid: Pid) -> Iterator[OutputRecord]:
     """Yield the outputs of a node that a state remembers, some of them more than once."""
     replies = (request.replies for request in state.requests)
-    for by_node in (state.decisions, *replies, state.latest, state.told):
+    for by_node in (state.decisions, *replies, state.latest, state.last_outputs):
         if pid in by_node:
             yield by_node[pid]
 

@@ -297,8 +297,8 @@ def _describe_interruption(before: State, after: State, event: str = "") -> str:
     were = "was" if unsent == 1 else "were"
     undone = [f"{unsent} of its messages {were} never sent"] if unsent > 0 else []
     # An output that did happen is recorded again, with the step of the crash.
-    kept = {pid: last.output for pid, last in after.told.items()}
-    if any(kept.get(pid) != last.output for pid, last in before.told.items()):
+    kept = {pid: last.output for pid, last in after.last_outputs.items()}
+    if any(kept.get(pid) != last.output for pid, last in before.last_outputs.items()):
         undone.append("an output never happened")
     detail = f": {', and '.join(undone)}" if undone else ""
     return f"{event or f'event {before.step}'} was cut short{detail}"

@@ -175,7 +175,7 @@ def _describe_decision(pid: Pid, state: State) -> tuple[str, bool, str]:
     if decision is None:
         return "", False, ""
     rule = reply_rule(decision.output)
-    last = state.told.get(pid)
+    last = state.last_outputs.get(pid)
     since = event_text(last.output) if last and last.step > decision.step else ""
     is_lasting = rule and (rule.final or rule.anywhere)
     if is_lasting and last and isinstance(last.output, Suspect | Trust | Leader):
@@ -218,7 +218,7 @@ class NodeViews:
         # A step keeps the objects that it leaves unchanged, so comparing identities is enough.
         shared_inputs = (
             old.timers, new.timers, old.programs, new.programs,
-            now.told, new.crash_points, new.corrupt, new.time, now.clock, new.cuts,
+            now.last_outputs, new.crash_points, new.corrupt, new.time, now.clock, new.cuts,
         )  # fmt: skip
         for pid in new.rules.pids:
             inputs = old.nodes.get(pid), new.nodes[pid], pid in new.down, *shared_inputs

@@ -170,7 +170,7 @@ def test_replaying_all_messages_of_a_run_changes_no_answer(name: str) -> None:
     run.execute("finish")
     run.execute("ask r1 Read")
     run.execute("finish")
-    assert str(run.state.told["r1"].output) == "Returned(B)"
+    assert str(run.state.last_outputs["r1"].output) == "Returned(B)"
     assert run.state.broken == ()
 
 
@@ -296,14 +296,14 @@ def test_a_client_that_is_asked_for_more_gives_up_what_it_has_begun() -> None:
     run.execute("deliver WACK *>w1")
     assert vars(run.world.nodes["w1"])["acks"] == frozenset()
     run.execute("finish")
-    assert str(run.state.told["w1"].output) == "Written(B)"
+    assert str(run.state.last_outputs["w1"].output) == "Written(B)"
 
 
 def test_a_read_that_was_crashed_away_is_not_answered() -> None:
     run = played(REGULAR, "ask r1 Read", "deliver R r1>*", "crash r1", "recover r1", "ask r1 Read")
     run.execute("drop R r1>*")
     run.execute("deliver RVAL *>r1")
-    assert run.verdicts()["answered"] == "open" and "r1" not in run.state.told
+    assert run.verdicts()["answered"] == "open" and "r1" not in run.state.last_outputs
 
 
 @pytest.mark.parametrize(("servers", "minority"), [(1, 0), (2, 0), (3, 1), (4, 1), (5, 2)])

@@ -58,7 +58,7 @@ def test_a_second_ok_does_not_settle_what_a_crash_left_open() -> None:
 
 def test_who_has_too_little_gets_nothing() -> None:
     run = played(NAME, "ask atm Withdraw amount=300", "finish", setup={"balance": 299})
-    assert "Declined" in str(run.state.told["atm"])
+    assert "Declined" in str(run.state.last_outputs["atm"])
     assert vars(run.world.nodes["bank"])["balance"] == 299
 
 

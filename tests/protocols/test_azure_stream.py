@@ -59,12 +59,12 @@ def test_an_append_takes_six_messages_and_a_read_two_and_neither_involves_the_ma
     run.execute("ask c1 Read")
     run.execute("run fifo 2")
     assert cost(run.state)["total"] == 8 and not run.state.flights
-    assert run.state.told["c1"].output.value == "A"
+    assert run.state.last_outputs["c1"].output.value == "A"
 
 
 def test_a_client_without_an_acknowledged_block_cannot_read():
     run = played(NAME, "ask c1 Read")
-    assert type(run.state.told["c1"].output).__name__ == "NothingToRead"
+    assert type(run.state.last_outputs["c1"].output).__name__ == "NothingToRead"
     assert_correct(run)
 
 

@@ -75,7 +75,7 @@ def test_a_second_booking_of_one_guest_reports_its_own_hour() -> None:
     run = played(NAME)
     for hour in (10, 11, None):
         run.execute("ask s1 Book who=Ann hours=(10, 11)")
-        assert run.state.told["s1"].output == Booked("Ann", hour, final=True)
+        assert run.state.last_outputs["s1"].output == Booked("Ann", hour, final=True)
 
 
 # ---- the promises of the page
@@ -152,5 +152,5 @@ def test_a_client_whose_tentative_booking_loses_its_hour_has_forgotten_nothing()
     run = played(
         NAME, f"ask s1 {ANN}", *book, "finish", "ask c1 Look", "run fifo 30", setup={"clients": 1}
     )
-    assert run.state.told["c1"].output == bayou.Shown(Map({10: "Ann"}))
+    assert run.state.last_outputs["c1"].output == bayou.Shown(Map({10: "Ann"}))
     assert "violated" not in run.verdicts().values()

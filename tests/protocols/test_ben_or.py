@@ -31,7 +31,7 @@ def test_a_round_costs_2n_times_n_less_1_messages_and_2_delays(n: int, f: int) -
     run = played(NAME, *asks("1" * n), "finish", setup={"n": n, "f": f})
     assert cost(run.state)["total"] == 2 * 2 * n * (n - 1)
     assert cost(run.state)["delays"] == 2
-    assert {told.output.value for told in run.state.told.values()} == {"1"}
+    assert {told.output.value for told in run.state.last_outputs.values()} == {"1"}
 
 
 def test_most_runs_are_short() -> None:

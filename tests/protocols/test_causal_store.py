@@ -124,7 +124,7 @@ def test_a_client_that_has_moved_waits_for_what_it_has_seen() -> None:
                  setup={"n": 2, "clients": 1})  # fmt: skip
     assert run.verdicts()["answered"] == "open"  # the update is only held
     run.execute("finish")
-    assert str(run.state.told["c1"].output) == "Returned(A)"
+    assert str(run.state.last_outputs["c1"].output) == "Returned(A)"
 
 
 def test_a_request_is_carried_out_once_however_often_it_comes() -> None:

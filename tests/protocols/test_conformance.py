@@ -194,5 +194,7 @@ def test_replaying_every_message_of_a_happy_run_breaks_nothing(name: str) -> Non
 
 def last_decisions(session: Session) -> dict[str, OutputRecord]:
     """Return each node's last decision, except commits: a log may take a command twice."""
-    decided = [(p, t) for p, t in session.state.told.items() if isinstance(t.output, Decision)]
+    decided = [
+        (p, t) for p, t in session.state.last_outputs.items() if isinstance(t.output, Decision)
+    ]
     return {pid: told for pid, told in decided if not isinstance(told.output, Committed)}

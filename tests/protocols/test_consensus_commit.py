@@ -52,15 +52,15 @@ def test_if_all_crash_after_the_vote_they_still_decide() -> None:
     run.execute("ask p1 Lock tx=T2")
     run.execute("finish")
     assert run.verdicts()["decided"] == "reached"
-    assert "T2" not in str(run.state.told)
+    assert "T2" not in str(run.state.last_outputs)
     run.execute("ask p1 Lock tx=T2")
-    assert "T2" in str(run.state.told)
+    assert "T2" in str(run.state.last_outputs)
 
 
 @pytest.mark.parametrize("name", ["consensus_commit", "spanner_style"])
 def test_a_site_that_missed_everything_learns_of_the_abort(name):
     run = played(f"commit/{name}", "cut {p1,p2} | {p3}", "ask p1 Refuse", "ask p1 Begin")
-    while "abort" not in str(run.state.told.get("p2")):
+    while "abort" not in str(run.state.last_outputs.get("p2")):
         assert run.state.step < 100
         run.execute("step")
     for line in ("drop * *>p3", "crash p1", "heal", "finish"):

@@ -49,7 +49,7 @@ def test_an_update_costs_no_message_and_gossip_one_for_each_other(n: int) -> Non
 def test_who_removes_one_element_keeps_the_others() -> None:
     updates = [f"ask p1 Update verb={what}" for what in ("add value=A", "add value=B")]
     run = played(CRDT, *updates, "ask p1 Update verb=remove value=A", "ask p1 Read")
-    assert str(run.state.told["p1"].output) == "Answer({B})"
+    assert str(run.state.last_outputs["p1"].output) == "Answer({B})"
 
 
 @pytest.mark.parametrize(
@@ -132,7 +132,7 @@ def test_only_the_optimized_set_keeps_one_tag_for_repeated_adds(kind, tags) -> N
 
 def test_an_increment_adds_one_whatever_its_value() -> None:
     run = played(CRDT, "ask p1 Update verb=increment value=5", setup={"type": "g_counter"})
-    assert run.state.told["p1"].output == crdt.Answer(1)
+    assert run.state.last_outputs["p1"].output == crdt.Answer(1)
 
 
 def test_of_two_concurrent_writes_the_earlier_may_win() -> None:

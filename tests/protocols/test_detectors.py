@@ -63,7 +63,7 @@ def test_heartbeats_cost_n_times_n_less_1_messages_and_1_delay_a_period(name: st
     assert costs["messages"] == {"Heartbeat": 2 * n * (n - 1)}
     assert cost(run(name, "deliver * *>*", n=n).state)["delays"] == 1
     assert costs["stable_writes"] == 0
-    assert Trust not in {type(told.output) for told in beats.state.told.values()}
+    assert Trust not in {type(told.output) for told in beats.state.last_outputs.values()}
 
 
 @pytest.mark.parametrize("n", range(2, 7))
@@ -300,7 +300,7 @@ def test_a_timeout_that_was_outgrown_by_a_mistake_starts_anew_after_a_restart() 
 @pytest.mark.parametrize("name", ["heartbeat", "eventually_perfect", "fixed_timeout"])
 def test_that_somebody_is_back_is_told(name: str) -> None:
     beats = run(name, "deliver * *>*", "crash p2", "recover p2", "deliver Heartbeat p2>p1")
-    assert beats.state.told["p1"].output == Recovered("p2")
+    assert beats.state.last_outputs["p1"].output == Recovered("p2")
 
 
 def test_who_was_suspected_and_is_back_was_no_mistake() -> None:

@@ -97,7 +97,7 @@ def test_who_has_seen_one_key_has_not_seen_the_others() -> None:
     ):
         run.execute(line)
         run.execute("finish")
-    assert str(run.state.told["r1"].output) == "Returned(Siblings((A, C)))"
+    assert str(run.state.last_outputs["r1"].output) == "Returned(Siblings((A, C)))"
 
 
 def test_the_answer_to_an_older_question_is_none_to_this_one() -> None:
@@ -106,7 +106,7 @@ def test_the_answer_to_an_older_question_is_none_to_this_one() -> None:
         run.execute("step")
     run.execute("ask r1 Get key=y")
     run.execute("deliver RESULT *>r1")
-    assert "r1" not in run.state.told
+    assert "r1" not in run.state.last_outputs
 
 
 def test_a_retry_reaches_owners_that_crashed_before_they_answered() -> None:

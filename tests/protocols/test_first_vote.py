@@ -35,7 +35,7 @@ def test_the_first_vote_that_arrives_is_the_critical_step() -> None:
         after = played(NAME, *VOTES, f"deliver Vote {vote}>judge")
         assert not is_bivalent(after.world)
         after.execute("finish")
-        assert {told.output.value for told in after.state.told.values()} == {outcome}  # type: ignore[attr-defined]
+        assert {told.output.value for told in after.state.last_outputs.values()} == {outcome}  # type: ignore[attr-defined]
 
 
 def test_a_crash_of_the_judge_blocks_the_others() -> None:

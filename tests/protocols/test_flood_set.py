@@ -55,7 +55,7 @@ def test_if_each_value_is_told_once_messages_are_saved(inputs: str, messages: in
     asks = [f"ask p{i} Propose value={v}" for i, v in enumerate(inputs, 1)]
     run = played("synchronous/flood_set", *asks, "finish", setup={"n": 4, "f": 3, "opt": True})
     assert cost(run.state)["total"] == messages
-    assert {run.state.told[f"p{i}"].output for i in range(1, 5)} == {Decided("A")}
+    assert {run.state.last_outputs[f"p{i}"].output for i in range(1, 5)} == {Decided("A")}
 
 
 # ---- every run
@@ -119,7 +119,7 @@ def test_a_known_bug_breaks_what_it_should(bug: str) -> None:
 
 def test_who_has_nothing_to_propose_only_listens() -> None:
     run = played("synchronous/flood_set", "ask p2 Propose value=X", "finish")
-    assert {told.output for told in run.state.told.values()} == {Decided("X")}
+    assert {told.output for told in run.state.last_outputs.values()} == {Decided("X")}
     assert run.verdicts()["decided"] == "reached"
 
 
@@ -128,7 +128,7 @@ def test_a_proposal_comes_too_late_when_the_rounds_have_begun() -> None:
         "synchronous/flood_set", "ask p1 Propose value=B", "tick", "ask p2 Propose value=A"
     )
     run.execute("finish")
-    assert {told.output for told in run.state.told.values()} == {Decided("B")}
+    assert {told.output for told in run.state.last_outputs.values()} == {Decided("B")}
 
 
 def test_what_comes_late_is_not_taken_in() -> None:

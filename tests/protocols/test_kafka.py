@@ -33,7 +33,10 @@ def test_a_commit_takes_two_messages_per_follower_and_its_watermark_two_more(n):
 
 def test_a_follower_refuses_a_record():
     run = played(NAME, produce("A", at="b2"))
-    assert values(run, "b2") == "" and type(run.state.told["b2"].output).__name__ == "NotLeader"
+    assert (
+        values(run, "b2") == ""
+        and type(run.state.last_outputs["b2"].output).__name__ == "NotLeader"
+    )
 
 
 def test_the_live_schedule_replaces_a_leader_which_later_rejoins_the_isr():

@@ -42,7 +42,7 @@ def test_a_change_waits_for_a_commit_in_the_primarys_term():
 def test_an_impossible_change_is_rejected(request_):
     run = played(NAME, *ROUND, f"ask {request_}")
     assert members(run) == "p1 p2 p3"
-    assert type(run.state.told[request_[:2]].output).__name__ == "Rejected"
+    assert type(run.state.last_outputs[request_[:2]].output).__name__ == "Rejected"
 
 
 def test_a_candidate_with_an_older_configuration_gets_it_instead_of_a_vote():

@@ -92,7 +92,7 @@ def test_it_costs_exponentially_many_messages_and_m_plus_1_delays(
     run = commanded(n, m)
     assert formula(n, m) == messages
     assert (cost(run.state)["total"], cost(run.state)["delays"]) == (messages, m + 1)
-    assert {told.output for told in run.state.told.values()} == {Decided("ATTACK")}
+    assert {told.output for told in run.state.last_outputs.values()} == {Decided("ATTACK")}
 
 
 @pytest.mark.slow
@@ -322,13 +322,13 @@ def test_nonsense_counts_as_retreat() -> None:
 
 def test_without_a_command_the_order_is_to_retreat() -> None:
     run = played("synchronous/om", "finish")
-    assert {told.output for told in run.state.told.values()} == {Decided("RETREAT")}
+    assert {told.output for told in run.state.last_outputs.values()} == {Decided("RETREAT")}
     assert run.verdicts()["validity"] == "holds"
 
 
 def test_a_command_comes_too_late_when_the_order_is_given() -> None:
     run = played("synchronous/om", "tick", "ask c Command value=ATTACK", "finish")
-    assert {told.output for told in run.state.told.values()} == {Decided("RETREAT")}
+    assert {told.output for told in run.state.last_outputs.values()} == {Decided("RETREAT")}
 
 
 @pytest.mark.parametrize("sizes", [{"n": 1}, {"m": -1}])

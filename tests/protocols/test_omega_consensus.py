@@ -364,7 +364,7 @@ def test_what_elects_no_leader_is_no_omega(omega: str, why: str) -> None:
 
 def test_a_decision_is_told_once_and_a_propose_after_it_returns_it() -> None:
     run = played(NAME, *ALL_PROPOSE, "leader * p1", "finish", "ask p2 Propose value=w")
-    told = run.state.told["p2"]
+    told = run.state.last_outputs["p2"]
     assert (told.output, told.step) == (Decided("v1"), run.state.step)
     assert processes(run)[1].mine == "v2"
 

@@ -92,10 +92,10 @@ def test_who_comes_back_aborts_unless_it_has_voted(before: tuple[str, ...], outc
 
 def test_locks_are_kept_from_the_vote_to_the_decision() -> None:
     run = played(NAME, "ask p1 Begin", "ask p1 Lock tx=T2")
-    assert "T2" not in str(run.state.told)
+    assert "T2" not in str(run.state.last_outputs)
     run.execute("finish")
     run.execute("ask p1 Lock tx=T2")
-    assert "T2" in str(run.state.told)
+    assert "T2" in str(run.state.last_outputs)
 
 
 @pytest.mark.parametrize(

@@ -80,7 +80,7 @@ def test_an_election_a_command_and_a_read_cost_a_round_trip_each(n: int) -> None
         run.run(FairSchedule(), 2 * (n - 1))
         messages.append(cost(run.state)["total"])
     assert messages == [4 * (n - 1), 6 * (n - 1), 8 * (n - 1)]
-    assert str(run.state.told["p1"].output) == "Confirmed(1, 2)"
+    assert str(run.state.last_outputs["p1"].output) == "Confirmed(1, 2)"
 
 
 @pytest.mark.parametrize("prevote", [False, True])

@@ -82,7 +82,7 @@ def test_removed_servers_do_not_depose_the_leader():
 )
 def test_a_refusal_gives_its_reason(pid, servers, reason):
     run = leading(CHANGE, f"ask {pid} ChangeMembers servers={servers}")
-    assert run.state.told[pid].output.reason == reason
+    assert run.state.last_outputs[pid].output.reason == reason
     assert [request.reply is not None for request in run.state.requests] == [False, True]
 
 

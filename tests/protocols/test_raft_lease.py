@@ -58,7 +58,7 @@ def test_the_first_read_costs_a_round_trip_and_the_next_one_nothing(n: int) -> N
         run.execute(f"ask p1 Confirm number={number}")
         run.run(FairSchedule(), 2 * (n - 1) if number == 1 else 0)
         totals.append(cost(run.state)["total"])
-        assert str(run.state.told["p1"].output) == f"Confirmed({number}, 1)"
+        assert str(run.state.last_outputs["p1"].output) == f"Confirmed({number}, 1)"
     assert totals == [6 * (n - 1), 8 * (n - 1), 8 * (n - 1)]
 
 
@@ -99,7 +99,7 @@ def test_who_leads_again_has_to_ask_again() -> None:
     assert "2" in str(vars(run.world.nodes["p1"])["reads"])
     run.run(FairSchedule(), 4)
     run.execute("ask p1 Confirm number=3")
-    assert str(run.state.told["p1"].output) == "Confirmed(3, 3)"
+    assert str(run.state.last_outputs["p1"].output) == "Confirmed(3, 3)"
 
 
 def test_an_old_answer_makes_no_new_lease() -> None:

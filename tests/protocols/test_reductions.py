@@ -151,7 +151,7 @@ def test_nothing_that_one_of_four_says_breaks_a_property(
 def test_everybody_learns_what_the_loyal_ones_propose(values: tuple[str, ...]) -> None:
     asks = [f"ask p{i} Propose value={value}" for i, value in enumerate(values, start=1)]
     run = played("synchronous/ic_from_bg", "corrupt p4 silent", *asks, "finish")
-    told: Any = run.state.told["p2"].output
+    told: Any = run.state.last_outputs["p2"].output
     assert [told.values[f"p{i}"] for i in (1, 2, 3)] == list(values)
 
 

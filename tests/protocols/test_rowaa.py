@@ -88,7 +88,7 @@ LATE_WRITE = [
 
 def test_with_a_quorum_a_late_write_does_not_replace_a_newer_one() -> None:
     run = played(NAME, *LATE_WRITE, setup={"quorum": True})
-    assert run.state.told["c2"].output == Returned("B")
+    assert run.state.last_outputs["c2"].output == Returned("B")
     assert vars(run.world.nodes["S1"])["value"] == "B"
 
 
@@ -98,10 +98,10 @@ def test_with_a_quorum_a_writer_that_guessed_too_low_goes_beyond_what_is_done() 
     run = played(NAME, *before, "ask c1 Write value=D", setup={"quorum": True})
     run.execute("deliver RWRITE c1>*")
     run.execute("deliver RACK *>c1")
-    assert run.state.told.get("c1") is None
+    assert run.state.last_outputs.get("c1") is None
     run.execute("finish")
     assert {vars(run.world.nodes[s])["value"] for s in ("S1", "S2", "S3")} == {"D"}
-    assert (run.state.told["c1"].output, run.state.broken) == (Written("D"), ())
+    assert (run.state.last_outputs["c1"].output, run.state.broken) == (Written("D"), ())
 
 
 QUORUM: list[Any] = [
@@ -167,14 +167,14 @@ def test_of_versions_that_a_majority_tells_the_newest_is_read() -> None:
     for answers in (["S1>c2", "S2>c2"], ["S2>c2", "S1>c2"]):
         told = [f"deliver RVAL {link}" for link in answers]
         run = played(NAME, *lines, *told, setup={"servers": 3, "quorum": True})
-        assert str(run.state.told["c2"].output) == "Returned(B)"
+        assert str(run.state.last_outputs["c2"].output) == "Returned(B)"
 
 
 def test_an_empty_text_is_written_like_any_other_whoever_is_silent() -> None:
     acts = ("deliver RWRITE c1>S1", "deliver RACK S1>c1", "fire c1 Silence")
     run = played(NAME, 'ask c1 Write value=""', *acts, setup={"servers": 3})
     assert vars(run.world.nodes["c1"])["missing"] == {"S2", "S3"}
-    assert run.state.told["c1"].output == Written("")
+    assert run.state.last_outputs["c1"].output == Written("")
 
 
 SPLIT = [
@@ -244,7 +244,7 @@ def test_a_conflict_that_is_not_marked_is_noticed() -> None:
 def test_a_read_is_answered_after_each_server_has_restarted_once(n: int, schedule: str) -> None:
     restarts = [f"{verb} S{i + 1}" for i in range(n) for verb in ("crash", "recover")]
     run = played(NAME, WRITE, "finish", *restarts, READ, schedule, setup={"servers": n})
-    assert (run.state.told["c2"].output, run.outside()) == (Returned("A"), [])
+    assert (run.state.last_outputs["c2"].output, run.outside()) == (Returned("A"), [])
 
 
 def test_two_servers_that_missed_the_same_write_validate_each_other() -> None:
@@ -253,7 +253,10 @@ def test_two_servers_that_missed_the_same_write_validate_each_other() -> None:
     probe = "fire c2 Silence", "fire c2 Probe", "deliver PROBE c2>S1,S2", "deliver HERE *>c2"
     read = "deliver RESOLVE c2>S1", "deliver RREAD c2>S1", "deliver RVAL S1>c2"
     run = played(NAME, *down, READ, *probe, *read)
-    assert (run.state.told["c2"].output, run.verdicts()["regular"]) == (Returned("A"), "violated")
+    assert (run.state.last_outputs["c2"].output, run.verdicts()["regular"]) == (
+        Returned("A"),
+        "violated",
+    )
 
 
 def test_with_a_quorum_a_read_can_starve_while_a_server_is_down() -> None:

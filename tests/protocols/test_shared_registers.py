@@ -80,4 +80,4 @@ def test_memory_neither_fails_nor_lies_in_any_model() -> None:
 def test_a_write_may_overlap_one_that_its_writer_gave_up() -> None:
     writes = "ask w1 Write value=A", "ask w1 Write value=B", "finish"
     run = played(NAME, *writes, "ask r1 Read", "finish", setup={"kind": "regular"})
-    assert run.state.told["r1"].output == Returned("B")
+    assert run.state.last_outputs["r1"].output == Returned("B")

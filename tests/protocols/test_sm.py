@@ -95,7 +95,7 @@ def test_it_costs_n_less_1_squared_messages_and_m_plus_1_delays(n: int, m: int) 
     lines = "ask c Command value=ATTACK", "finish"
     run = played("synchronous/sm", *lines, setup={"n": n, "m": m})
     assert (cost(run.state)["total"], cost(run.state)["delays"]) == ((n - 1) ** 2, m + 1)
-    assert {told.output for told in run.state.told.values()} == {Decided("ATTACK")}
+    assert {told.output for told in run.state.last_outputs.values()} == {Decided("ATTACK")}
 
 
 def test_without_traitors_to_fear_the_order_alone_is_enough() -> None:
@@ -237,12 +237,12 @@ def test_nonsense_is_not_obeyed_though_it_is_signed() -> None:
     run = played("synchronous/sm", "corrupt c silent", "tick")
     run.history.do(Forge(Envelope("c", "l1", Order(Signed("FLEE", "c")))))
     run.execute("finish")
-    assert run.state.told["l1"].output == Decided("RETREAT")
+    assert run.state.last_outputs["l1"].output == Decided("RETREAT")
 
 
 def test_who_hears_nothing_retreats() -> None:
     run = played("synchronous/sm", "corrupt c silent", "finish")
-    assert {run.state.told[l].output for l in ("l1", "l2")} == {Decided("RETREAT")}
+    assert {run.state.last_outputs[l].output for l in ("l1", "l2")} == {Decided("RETREAT")}
 
 
 @pytest.mark.parametrize("sizes", [{"n": 1}, {"m": -1}])

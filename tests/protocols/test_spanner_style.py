@@ -47,7 +47,7 @@ def test_one_veto_aborts_all_shards() -> None:
 
 def test_the_locks_of_a_shard_are_free_after_the_outcome() -> None:
     run = played(NAME, "ask p1 Begin", "ask p1 Lock tx=T2")
-    assert "T2" not in str(run.state.told)
+    assert "T2" not in str(run.state.last_outputs)
     run.execute("finish")
     run.execute("ask p1 Lock tx=T2")
-    assert "T2" in str(run.state.told)
+    assert "T2" in str(run.state.last_outputs)

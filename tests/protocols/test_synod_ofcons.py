@@ -274,7 +274,7 @@ def proposes_until_decided(run: Session, bound: int) -> int:
     for count in range(1, bound + 1):
         run.execute("ask p1 Propose value=v1")
         run.run(FairSchedule(), 100)
-        if isinstance(run.state.told["p1"].output, Decided):
+        if isinstance(run.state.last_outputs["p1"].output, Decided):
             return count
     raise AssertionError(f"p1 has not decided after {bound} proposes")
 
@@ -389,7 +389,7 @@ def test_a_propose_after_the_decision_returns_it_at_once() -> None:
     run = played("consensus/synod_ofcons", "ask p1 Propose value=v1", "finish")
     total = cost(run.state)["total"]
     run.execute("ask p2 Propose value=v2")
-    assert run.state.told["p2"].output == Decided("v1")
+    assert run.state.last_outputs["p2"].output == Decided("v1")
     assert cost(run.state)["total"] == total
 
 

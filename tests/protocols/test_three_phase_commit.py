@@ -35,7 +35,9 @@ def test_a_new_coordinator_is_not_shown_waiting_for_sites_that_have_replied() ->
 def test_whoever_refuses_aborts_all() -> None:
     run = played(NAME, "ask p2 Refuse", "ask c Begin", "finish")
     assert {
-        told.output.outcome for told in run.state.told.values() if hasattr(told.output, "outcome")
+        told.output.outcome
+        for told in run.state.last_outputs.values()
+        if hasattr(told.output, "outcome")
     } == {"abort"}
 
 
@@ -100,10 +102,10 @@ def test_a_quorum_agrees_though_messages_get_lost_and_skeen_does_not(runs: int) 
 def test_locks_are_kept_from_the_vote_to_the_decision() -> None:
     lines = "ask c Begin", "deliver CANCOMMIT c>*", "ask p1 Lock tx=T2"
     run = played(NAME, *lines)
-    assert "T2" not in str(run.state.told)
+    assert "T2" not in str(run.state.last_outputs)
     run.execute("finish")
     run.execute("ask p1 Lock tx=T2")
-    assert "T2" in str(run.state.told)
+    assert "T2" in str(run.state.last_outputs)
 
 
 def test_who_was_away_does_not_count_as_a_site_that_is_up() -> None:

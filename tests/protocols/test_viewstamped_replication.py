@@ -81,7 +81,7 @@ def test_an_operation_of_a_client_costs_2n_messages_and_4_delays(n: int) -> None
     run.run(FairSchedule(), 2 * n)
     costs = cost(run.state)
     assert (costs["total"], costs["delays"]) == (2 * n, 4 if n > 1 else 2)
-    assert str(run.state.told["c1"].output) == "Returned(1)"
+    assert str(run.state.last_outputs["c1"].output) == "Returned(1)"
 
 
 @settings(max_examples=8)

@@ -71,7 +71,7 @@ def test_writes_to_disjoint_quorums_are_ordered_by_their_read_quorums() -> None:
         lines += [f"deliver W {writer}>{server}", "drop W *", "deliver WACK *"]
     run = played(NAME, *lines, "ask r1 Read", "finish", setup={"r": 3, "w": 1, "writers": 2})
     assert [run.world.nodes[pid].v for pid in ("S1", "S2", "S3")] == ["A", None, "B"]
-    assert run.state.told["r1"].output.value == "B"
+    assert run.state.last_outputs["r1"].output.value == "B"
 
 
 def test_read_all_write_one_survives_random_faults() -> None:

@@ -96,7 +96,7 @@ def test_a_forged_history_violates_global_order_and_validity():
 def test_it_orders_the_requests_of_a_state_machine_across_a_failover():
     lines = ["ask c1 Call f=add value=2", RUN, "crash p1", "ask c2 Call f=read", RUN]
     run = played("state_machine", *lines, setup={"order": NAME})
-    assert run.state.told["c2"].output.result == 2 and not run.state.broken
+    assert run.state.last_outputs["c2"].output.result == 2 and not run.state.broken
 
 
 @pytest.mark.slow

@@ -108,7 +108,7 @@ def test_no_question_asks_for_the_output_that_its_own_step_shows() -> None:
             if step.ask and (asked := PREDICTION.search(step.ask.question)):
                 playback = Playback(file, again=False)
                 *_, (_, _, taken, _) = playback.play(playback.numbering.until(number))
-                output = playback.session.state.told.get(asked[1])
+                output = playback.session.state.last_outputs.get(asked[1])
                 checked += 1
                 shown += [file.path.stem] * bool(output and output.step in taken)
     assert checked and shown == []

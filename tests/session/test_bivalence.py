@@ -17,7 +17,7 @@ def oldest(run: Session) -> int:
 
 def test_nobody_decides_and_nobody_starves() -> None:
     run = played(BEN_OR, *DIVIDED, "run bivalent 150", setup={"coin": "other"})
-    assert (run.state.step, run.outside(), dict(run.state.told)) == (153, [], {})
+    assert (run.state.step, run.outside(), dict(run.state.last_outputs)) == (153, [], {})
     assert oldest(run) < 30
     assert run.verdicts()["decided"] == "livelock"
     assert {flight.held for flight in run.state.in_flight()} == {False}
@@ -27,7 +27,7 @@ def test_paxos_is_kept_open_by_a_duel() -> None:
     run = played(
         "consensus/paxos", "ask p1 Propose value=A", "ask p2 Propose value=B", "run bivalent 60"
     )
-    assert (dict(run.state.told), run.outside()) == ({}, [])
+    assert (dict(run.state.last_outputs), run.outside()) == ({}, [])
     assert run.verdicts()["chosen"] != "reached"
 
 

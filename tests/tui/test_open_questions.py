@@ -49,7 +49,11 @@ def test_no_question_of_the_semester_comes_with_its_output_a_violation_or_a_conc
     playback = Playback(scenario.load(files()[name]))
     for question, before, state in play_to_questions(playback):
         assert state.list_alarms() == before.list_alarms(), question.question
-        outputs = [told.output for pid, told in state.told.items() if told != before.told.get(pid)]
+        outputs = [
+            told.output
+            for pid, told in state.last_outputs.items()
+            if told != before.last_outputs.get(pid)
+        ]
         if question.answer not in ("yes", "no"):
             answer = list_words(question.answer)
             assert not any(answer <= list_words(event_text(each)) for each in outputs)

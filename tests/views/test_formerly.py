@@ -62,7 +62,7 @@ def test_a_condition_quotes_either_wording_of_a_row(run, row, typed, holds):
 @pytest.mark.parametrize("label", ["up to 1", "now at 1"])
 def test_a_condition_quotes_either_label(run, label):
     assert read(run, f"p1 added {label}").holds(run.state)
-    assert describe(run.state.told["p1"].output) == "Added up to 1"
+    assert describe(run.state.last_outputs["p1"].output) == "Added up to 1"
 
 
 def test_a_removed_row_is_hidden_until_a_script_names_it(run):

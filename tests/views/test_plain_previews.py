@@ -146,7 +146,7 @@ def test_a_suspicion_does_not_displace_a_decision():
     session = with_workload(catalog.load("omega_consensus"))
     for line in ("finish", "crash p1", "run live 60"):
         session.execute(line)
-    assert type(session.state.told["p2"].output).__name__ != "Decided"
+    assert type(session.state.last_outputs["p2"].output).__name__ != "Decided"
     assert node_view("p2", None, session.state).outcome == "★ Decided v1"
 
 

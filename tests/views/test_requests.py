@@ -73,7 +73,7 @@ def test_a_repeated_request_at_an_isolated_node_is_answered_by_no_other(name):
         session.execute("run live 40")
         request = session.state.requests[index]
         assert set(request.replies) <= {first.pid}
-        assert request.reply is None or session.state.told[first.pid].step > before.step
+        assert request.reply is None or session.state.last_outputs[first.pid].step > before.step
 
 
 @pytest.mark.parametrize("name", sweep(protocol_index.teaching_order()))

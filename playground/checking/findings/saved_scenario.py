@@ -101,8 +101,8 @@ def _expect_fact(session: Session, fact: Fact) -> dict[str, str]:
     values: list[tuple[str, Any]]
     if fact.kind == "clock":
         values = [("clock", session.world.local_time(fact.pid))]
-    elif isinstance(fact.value, Output) and fact.pid in session.state.told:
-        values = [("output", session.state.told[fact.pid].output)]
+    elif isinstance(fact.value, Output) and fact.pid in session.state.last_outputs:
+        values = [("output", session.state.last_outputs[fact.pid].output)]
     else:
         fields = variables(session.world.nodes[fact.pid])
         values = [(name, value) for name, value, _ in fields if name in fact.fields]

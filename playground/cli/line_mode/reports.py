@@ -137,9 +137,9 @@ class Reporter:
         say(f'Events {first + 1} to {state.step} happen; "events" tells them.')
         for step in dict.fromkeys(each.step for each in state.broken if each.step > first):
             self._tell_each(range(step, step + 1))
-        pids = (pid for pid in state.world.rules.pids if pid in state.told)
-        recent = (pid for pid in pids if state.told[pid].step > first)
-        outputs = ((pid, event_text(state.told[pid].output)) for pid in recent)
+        pids = (pid for pid in state.world.rules.pids if pid in state.last_outputs)
+        recent = (pid for pid in pids if state.last_outputs[pid].step > first)
+        outputs = ((pid, event_text(state.last_outputs[pid].output)) for pid in recent)
         for output, nodes in list_nodes_by_fact(outputs).items():
             say(f"Last output of {join_words(nodes)}: {spell_value(output)}.")
         say(count_flights(state))

@@ -167,14 +167,14 @@ def _judge(session: Session, state: State) -> list[PropertyRow]:
 
 def _find_last_outputs(session: Session) -> dict[Pid, Event]:
     """Return each node's last output. A replica's `Executed` is left to the client's reply."""
-    told = session.state.told
+    told = session.state.last_outputs
     outputs = {pid: told[pid].output for pid in session.world.rules.pids if pid in told}
     return {pid: output for pid, output in outputs.items() if not isinstance(output, Executed)}
 
 
 def is_outdated(pid: Pid, state: State) -> bool:
     """Check whether a node's last output answered one request, and a later one has no reply."""
-    last = state.told[pid]
+    last = state.last_outputs[pid]
     own = [request for request in state.requests if request.pid == pid]
     if not any(last.output in (request.reply, request.sequel) for request in own):
         return False

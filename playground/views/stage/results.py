@@ -23,7 +23,7 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         outcome = request_outcome(request, scene.state, forgotten=scene.look.forgotten)
         asked = event_text(request.input)
         if outcome == NO_ANSWER:
-            newest = scene.state.told.get(view.pid)
+            newest = scene.state.last_outputs.get(view.pid)
             if newest and newest.step > request.step:  # the node has moved on
                 return _draw_last_result(view, request, violation, columns)
             name = fit_event(asked, columns - width(f": {outcome.text}"))
@@ -63,7 +63,7 @@ def _find_wrong_result(scene: Scene, violation: BrokenProperty, pid: Pid) -> Out
         return None
     wrong = max(own, key=lambda record: record.step)
     step = find_last_step(violation)
-    newest = scene.state.told[pid]  # its last output
+    newest = scene.state.last_outputs[pid]  # its last output
     # In a dispute, several nodes claim the same thing at once.
     if violation.dispute and newest.step > step and newest.output != wrong.output:
         return None  # it has given up what was disputed, such as a lease

@@ -33,7 +33,7 @@ def list_shown_comparisons(session: Session) -> Iterator[tuple[str, str]]:
 
 def list_mismatches(session: Session) -> Iterator[str]:
     pairs = [(f"{f} == {v}", f"{f} != {v}") for f, v in list_shown_comparisons(session)]
-    for pid, record in session.state.told.items():
+    for pid, record in session.state.last_outputs.items():
         said = [f"{name_text(pid)} {show(record.output)}" for show in (text, describe)]
         pairs += [(words, f"not {words}") for words in said]
     for words, opposite in pairs:

@@ -168,7 +168,7 @@ class LaneStanding(NamedTuple):
     def has_clients_news(self) -> bool:
         """Whether the step has had a request or an output, other than a replica's `Executed`."""
         before, after = self.run.start, self.run.state
-        new = (each.output for each in after.told.values() if each.step > before.step)
+        new = (each.output for each in after.last_outputs.values() if each.step > before.step)
         return after.asks != before.asks or not all(isinstance(each, Executed) for each in new)
 
     @property
