@@ -27,7 +27,7 @@ from playground.session.schedule import (
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
-Move = Deliver | Fire
+PlannedAction = Deliver | Fire
 
 SAMPLED_FUTURES = 16
 """The number of random continuations to sample when looking for two different decisions."""
@@ -48,8 +48,10 @@ class BivalentSchedule:
 
     def __init__(self) -> None:
         self._fair = FairSchedule()
-        self._turns: deque[Pid] = deque()  # the nodes, with the one whose turn is next in front
-        self._path: deque[Move] = deque()  # the planned steps; a choice cancels them
+        self._round_robin: deque[Pid] = (
+            deque()
+        )  # the nodes, with the one whose turn is next in front
+        self._path: deque[PlannedAction] = deque()  # the planned steps; a choice cancels them
         self._settled = False  # the run has become univalent
         self._bivalent: dict[World, bool] = {}
 
@@ -57,27 +59,27 @@ class BivalentSchedule:
         if state.world.choosing:
             self._path.clear()
         elif not self._path and not self._settled:
-            self._path.extend(self._next_turn(state))
+            self._path.extend(self._plan_next_node(state))
         if not self._path:
             return self._fair.next(state)
-        move = self._path.popleft()
-        return _to_session_action(state, move) if isinstance(move, Deliver) else move
+        action = self._path.popleft()
+        return _to_session_action(state, action) if isinstance(action, Deliver) else action
 
-    def _next_turn(self, state: State) -> tuple[Move, ...]:
+    def _plan_next_node(self, state: State) -> tuple[PlannedAction, ...]:
         """Return the next node's step in round-robin order, after any steps that keep it bivalent.
 
         Return () if no node can step, or if no explored path stays bivalent.
         """
-        self._turns = self._turns or deque(state.world.rules.pids)
+        self._round_robin = self._round_robin or deque(state.world.rules.pids)
         world = _without_held(state)
         # Giving up is final, so a larger sample has to confirm it.
         self._settled = not (self._is_bivalent(world) or is_bivalent(world))
         if self._settled:
             return ()
-        for _ in range(len(self._turns)):
-            pid = self._turns[0]
-            self._turns.rotate(-1)
-            if due := _due_move(state, pid):
+        for _ in range(len(self._round_robin)):
+            pid = self._round_robin[0]
+            self._round_robin.rotate(-1)
+            if due := _find_due_action(state, pid):
                 paths = _detours(world, due)
                 return next((path for path, after in paths if self._is_bivalent(after)), ())
         return ()
@@ -126,25 +128,25 @@ def _sample_decision(world: World, random: Random) -> tuple[Any] | None:
     return None
 
 
-def _detours(world: World, due: Move) -> Iterator[tuple[tuple[Move, ...], World]]:
+def _detours(world: World, due: PlannedAction) -> Iterator[tuple[tuple[PlannedAction, ...], World]]:
     """Yield the paths that end with the step `due`, shortest first, each with its final world."""
-    paths: deque[tuple[tuple[Move, ...], World]] = deque([((), world)])
+    paths: deque[tuple[tuple[PlannedAction, ...], World]] = deque([((), world)])
     known = {world}
     while paths and len(known) < MAX_DETOURS:
         path, world = paths.popleft()
         if world.choosing:  # the adversary cannot plan beyond a node's own choice
             continue
         yield (*path, due), step(world, due)
-        for move in enabled_actions(world):
-            if not isinstance(move, Move) or move == due:
+        for action in enabled_actions(world):
+            if not isinstance(action, PlannedAction) or action == due:
                 continue
-            after = step(world, move)
+            after = step(world, action)
             if after not in known:
                 known.add(after)
-                paths.append(((*path, move), after))
+                paths.append(((*path, action), after))
 
 
-def _due_move(state: State, pid: Pid) -> Move | None:
+def _find_due_action(state: State, pid: Pid) -> PlannedAction | None:
     """Return the delivery of this node's oldest deliverable message, or else one of its timers."""
     for flight in state.in_flight():
         if flight.envelope.dst == pid and why_not_deliverable(state, flight) is None:

@@ -22,7 +22,7 @@ def split_waves(records: Iterable[StepRecord]) -> list[int]:
     return [*_find_ends(records)]
 
 
-def can_move(session: Session) -> bool:
+def can_progress(session: Session) -> bool:
     """Check whether a message can arrive, or a live run would do more than repeat its timers."""
     now = session.state
     if find_oldest_deliverable(now) is not None:

@@ -126,8 +126,8 @@ def _describe_errors(app: Playground) -> str:
     where = f"the details are in {path}" if path else "no crash report could be written"
     if not app.broken:
         return f"the session continued after an internal error; {where}."
-    has_moves = app.opened is not None and app.opened.journal.has_moves
-    further = " `playground --resume` continues the run." if has_moves else ""
+    has_user_commands = app.opened is not None and app.opened.journal.has_user_commands
+    further = " `playground --resume` continues the run." if has_user_commands else ""
     return f"internal error; {where}.{further}"
 
 

@@ -85,7 +85,7 @@ class SavingApp(BaseApp):
                 run.path.unlink()
         self.notify(f"deleted {format_count(len(runs), 'run')}", markup=False)
         self._reported = None  # that may not have been enough
-        if journal.has_moves:
+        if journal.has_user_commands:
             journal.store()
         if journal.error:
             self.call_later(self.action_report_unsaved)

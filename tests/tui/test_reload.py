@@ -11,7 +11,7 @@ from playground.catalog.modules import reload_edited
 from playground.cli import scaffold
 from playground.player.open_session import OpenSession
 from playground.session.journal.journal import begin_resume_latest
-from playground.session.journal.reload import moves_of, reload
+from playground.session.journal.reload import group_transcript, reload
 from playground.tui.app import Playground, open_comparison
 from tests.tui.driver import on_screen, playing, starting
 
@@ -38,7 +38,7 @@ def played(name, *lines, **options):
 
 
 def reloaded(old):
-    moves = moves_of(old.session, old.playback)
+    moves = group_transcript(old.session, old.playback)
     replay = reload(old.session, old.playback, moves).finish()
     old.close()
     old.make_successor(replay, moves).close()

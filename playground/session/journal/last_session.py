@@ -1,6 +1,6 @@
 """Lists the journals of earlier sessions without importing the engine, to keep the menu fast.
 
-A journal's name has the local time of its session's first move, and a serial number, which gives
+A journal's name has the local time of its session's first command, and a serial number, which gives
 the order since clocks can go back. One that replaces another adds "_" and the name of the run's
 first journal, by which the run is found again.
 """

@@ -1,14 +1,14 @@
 """Reloads an edited protocol and scenario, and replays a session's commands on them.
 
-The old session's transcript is divided into *moves*. A move of the user is one command, and is
-repeated as it was. A move of the script or the workload is read again from the edited files.
+The old session's transcript is divided into *groups*. A group of the user is one command, and is
+repeated as it was. A group of the script or the workload is read again from the edited files.
 
 An edit may renumber messages and steps. So a message id is replayed as the message of the same
-kind on the same link. And the replay keeps, for each old move, the position that it has led to in
+kind on the same link. And the replay keeps, for each old group, the position that it has led to in
 the new session, so that undo, redo and goto lead to the end of the same command as before.
 
-If a move fails, the moves that build on it are skipped. The replay resumes when the user went back
-to a position that the new session has reached.
+If a group fails, the groups that build on it are skipped. The replay resumes when the user went
+back to a position that the new session has reached.
 
 For example, `finish` took steps 3 to 10 in the old run, and takes steps 3 to 14 in the new one. A
 later `goto 10` then goes to step 14, the end of the same command, and `goto 5` still goes to step
@@ -45,7 +45,7 @@ from playground.text.errors import BadInput
 from playground.values import replace, text
 
 
-class PastMove(NamedTuple):
+class CommandGroup(NamedTuple):
     """A unit of replay: one user command, or the commands of one script step or of the workload.
 
     The latter are `scripted`: they are read again from the edited files.
@@ -67,35 +67,35 @@ class MappedPosition(NamedTuple):
     problem: str = ""
 
 
-class _ReplayedMove(NamedTuple):
-    """An old move, the new session's step before its replay, and where that replay has led."""
+class _ReplayedGroup(NamedTuple):
+    """An old group, the new session's step before its replay, and where that replay has led."""
 
-    old: PastMove
+    old: CommandGroup
     step_before: int
     outcome: MappedPosition
 
 
-def moves_of(session: Session, playback: Playback | None) -> list[PastMove]:
-    """Divide a session's transcript into the scripted moves and the user's commands."""
+def group_transcript(session: Session, playback: Playback | None) -> list[CommandGroup]:
+    """Divide a session's transcript into the scripted groups and the user's commands."""
     entries = session.transcript
     # The entry with an index leads from the position with that index to the next.
     positions = [Position(session.history.branch.owner(0), 0), *(entry.end for entry in entries)]
 
-    def list_user_moves(first: int, stop: int) -> list[PastMove]:
-        return [PastMove(positions[i], [entries[i]]) for i in range(first, stop)]
+    def list_user_groups(first: int, stop: int) -> list[CommandGroup]:
+        return [CommandGroup(positions[i], [entries[i]]) for i in range(first, stop)]
 
-    moves: list[PastMove] = []
-    divided = 0  # the number of entries that are already part of a move
-    for end, lines in _scripted_moves(session, playback):
+    groups: list[CommandGroup] = []
+    divided = 0  # the number of entries that are already part of a group
+    for end, lines in _list_scripted_groups(session, playback):
         commands = [parse(each) for each in lines]
         wanted = Position(session.history.branch.owner(end), end)
         first = _find_commands(entries, positions, divided, commands, wanted)
         if first is None:  # the remaining entries count as the user's
             break
-        moves += list_user_moves(divided, first)
+        groups += list_user_groups(divided, first)
         divided = first + len(commands)
-        moves.append(PastMove(positions[first], entries[first:divided], scripted=True))
-    return moves + list_user_moves(divided, len(entries))
+        groups.append(CommandGroup(positions[first], entries[first:divided], scripted=True))
+    return groups + list_user_groups(divided, len(entries))
 
 
 def _find_commands(
@@ -119,10 +119,12 @@ def _find_commands(
     return min(on_branch or starts, default=None)
 
 
-def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
-    """Return the last step and the commands of each scripted move, including undone ones.
+def _list_scripted_groups(
+    session: Session, playback: Playback | None
+) -> list[tuple[int, list[str]]]:
+    """Return the last step and the commands of each scripted group, including undone ones.
 
-    Without a script, the only such move is the workload, in which each command takes one step.
+    Without a script, the only such group is the workload, in which each command takes one step.
     """
     if playback is None:
         lines = workload(session)
@@ -136,16 +138,16 @@ def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[i
 
 
 def reload(
-    session: Session, playback: Playback | None, moves: Sequence[PastMove]
+    session: Session, playback: Playback | None, groups: Sequence[CommandGroup]
 ) -> LongTask[ReloadedSession]:
-    """Replay moves on the files as they are now.  If the task is stopped, or raises BadInput
+    """Replay groups on the files as they are now.  If the task is stopped, or raises BadInput
     because they can't be loaded, the old session remains usable."""
-    total = sum(estimate_steps(entry.command) for move in moves for entry in move.entries)
-    return LongTask("reload", total, _reload(session, playback, moves))
+    total = sum(estimate_steps(entry.command) for group in groups for entry in group.entries)
+    return LongTask("reload", total, _reload(session, playback, groups))
 
 
 def _reload(
-    old: Session, script: Playback | None, moves: Sequence[PastMove]
+    old: Session, script: Playback | None, groups: Sequence[CommandGroup]
 ) -> Slices[ReloadedSession]:
     overrides = find_overrides(old.world.rules.model, old.protocol.model(old.nodes))
     with reload_edited(old.protocol.module):
@@ -157,15 +159,15 @@ def _reload(
             model = overrides.over(protocol, protocol.setup(old.setup))
             replay = ReloadedSession(start_free_play(protocol, old.setup, model), None)
         replay.session.protocol.whole()  # report errors in the files of bugs and traitors now
-        yield from replay.run(moves)
+        yield from replay.run(groups)
     return replay
 
 
 class ReloadedSession:
-    """A new session that repeats the moves of an old one.
+    """A new session that repeats the groups of an old one.
 
     lines     its journal
-    problems  why moves failed, on any branch; those that build on a failed one are skipped
+    problems  why groups failed, on any branch; those that build on a failed one are skipped
     stopped   why the old session's present moment was not reached, or ""
     unmet     the script's expectations that failed
     """
@@ -177,14 +179,14 @@ class ReloadedSession:
         self.problems: list[str] = []
         self.stopped = ""
         self.unmet: list[Expectation] = []
-        # By old branch, the moves that extended it, in the order of their last steps.
-        self._replayed: dict[Branch, list[_ReplayedMove]] = defaultdict(list)
+        # By old branch, the groups that extended it, in the order of their last steps.
+        self._replayed: dict[Branch, list[_ReplayedGroup]] = defaultdict(list)
 
-    def run(self, moves: Iterable[PastMove]) -> Slices[None]:
-        """Repeat the old moves in order, yielding the progress in steps.
+    def run(self, groups: Iterable[CommandGroup]) -> Slices[None]:
+        """Repeat the old groups in order, yielding the progress in steps.
 
-        A move that only goes to a position which has been replayed, as an undo does, goes to its
-        counterpart, and so ends the skipping after a failure. Any other move is executed again.
+        A group that only goes to a position which has been replayed, as an undo does, goes to its
+        counterpart, and so ends the skipping after a failure. Any other group is executed again.
         """
         self.session.listeners.append(self.lines.append)
         # The screen may record one action of the user as several commands, which undo as one.
@@ -192,57 +194,59 @@ class ReloadedSession:
         old_command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
         done = 0  # the progress, in estimated steps
         command_start = 0  # the step after which the user's current command began
-        for move in moves:
+        for group in groups:
             step_before = self.session.state.step
-            counterpart = self._map_position(move.end)  # None if the move led to a new position
-            if counterpart and not move.scripted and _is_navigation(move):
+            counterpart = self._map_position(group.end)  # None if the group led to a new position
+            if counterpart and not group.scripted and _is_navigation(group):
                 self._go_to(counterpart)
                 command_start = self.session.state.step
-            elif not self.stopped:  # else the move builds on a failed one, and is skipped
-                yield from self._try(move, done)
-                begins_command = move.scripted or (
-                    move.start.step in old_command_ends(move.end.branch)
+            elif not self.stopped:  # else the group builds on a failed one, and is skipped
+                yield from self._try(group, done)
+                begins_command = group.scripted or (
+                    group.start.step in old_command_ends(group.end.branch)
                 )
                 if begins_command:
                     command_start = step_before
                 elif command_start < step_before:  # it continues a command that has taken steps
                     self.session.history.branch.join(command_start, self.session.state.step)
                     self.lines.append(f"{JOIN_PREFIX}{command_start}")
-            # A skipped move is recorded too, so that going back to it stops the replay again.
-            if not counterpart or move.scripted:
-                self._record(move, step_before)
-            done += sum(estimate_steps(entry.command) for entry in move.entries)
+            # A skipped group is recorded too, so that going back to it stops the replay again.
+            if not counterpart or group.scripted:
+                self._record(group, step_before)
+            done += sum(estimate_steps(entry.command) for entry in group.entries)
             yield done
         self.session.listeners.remove(self.lines.append)
 
-    def _try(self, move: PastMove, done: int) -> Slices[None]:
-        """Execute a move, or record why it fails."""
+    def _try(self, group: CommandGroup, done: int) -> Slices[None]:
+        """Execute a group, or record why it fails."""
         try:
-            yield from self._execute(move, done)
+            yield from self._execute(group, done)
         except BadInput as error:
             self.stopped = error.brief
             self.problems.append(self.stopped)
 
-    def _record(self, move: PastMove, step_before: int) -> None:
-        """Remember where a move has led, for each old branch that it extended.
+    def _record(self, group: CommandGroup, step_before: int) -> None:
+        """Remember where a group has led, for each old branch that it extended.
 
-        `step_before` is where the new session was before the move.
+        `step_before` is where the new session was before the group.
         """
         outcome = MappedPosition(Position.of(self.session.history), self.stopped)
         # A script's step may include an undo, and so end its commands on several branches.
-        for branch in {entry.end.branch for entry in move.entries}:
-            on_branch = [entry for entry in move.entries if entry.end.branch is branch]
+        for branch in {entry.end.branch for entry in group.entries}:
+            on_branch = [entry for entry in group.entries if entry.end.branch is branch]
             last = max(on_branch, key=lambda entry: entry.end.step)
             replayed = self._replayed[branch]
-            # Only a move that got further on the branch is added, which keeps the list sorted.
+            # Only a group that got further on the branch is added, which keeps the list sorted.
             if not replayed or replayed[-1].old.end.step < last.end.step:
-                replayed.append(_ReplayedMove(PastMove(move.start, [last]), step_before, outcome))
+                replayed.append(
+                    _ReplayedGroup(CommandGroup(group.start, [last]), step_before, outcome)
+                )
 
     def _map_position(self, old: Position) -> MappedPosition | None:
         """Map a position in the old run to the new run. Return None if it is not replayed yet.
 
-        A position within a move keeps its distance from the move's start, if the new move is long
-        enough. If a move led from step 2 to 10, and now leads from 4 to 9:
+        A position within a group keeps its distance from the group's start, if the new group is
+        long enough. If a group led from step 2 to 10, and now leads from 4 to 9:
 
             old step  3  6  8  10
             new step  5  8  9  9
@@ -250,16 +254,16 @@ class ReloadedSession:
         if not old.step:
             return MappedPosition(Position(self.session.history.branches[0], 0))
         replayed = self._replayed[old.branch]
-        # The move that took the old step is the first that ends at or after it.
+        # The group that took the old step is the first that ends at or after it.
         index = bisect_left(replayed, old.step, key=lambda each: each.old.end.step)
         if index == len(replayed):
             return None
-        move, step_before, outcome = replayed[index]
-        steps_into_move = old.step - move.start.step  # negative if the move began with an undo
-        step = max(step_before + steps_into_move, 0)
-        if old == move.end or step > outcome.position.step:
+        group, step_before, outcome = replayed[index]
+        steps_into_group = old.step - group.start.step  # negative if the group began with an undo
+        step = max(step_before + steps_into_group, 0)
+        if old == group.end or step > outcome.position.step:
             return outcome
-        # The new run did reach this step, so a later failure of the move is no problem here.
+        # The new run did reach this step, so a later failure of the group is no problem here.
         return MappedPosition(Position(outcome.position.branch, step))
 
     def _go_to(self, outcome: MappedPosition) -> None:
@@ -270,15 +274,15 @@ class ReloadedSession:
         is_shared = self.session.history.branch.owner(step) is branch.owner(step)
         self.session.do(c.GoToCommand(str(step) if is_shared else f"b{branch.number}.{step}"))
 
-    def _execute(self, move: PastMove, done: int) -> Slices[None]:
-        """Run a move's script step, workload or command. `done` is the progress so far."""
-        if move.scripted and self.playback is not None:
+    def _execute(self, group: CommandGroup, done: int) -> Slices[None]:
+        """Run a group's script step, workload or command. `done` is the progress so far."""
+        if group.scripted and self.playback is not None:
             yield from self._run_script_step(self.playback, done)
             return
-        if move.scripted:
+        if group.scripted:
             commands = [parse(each) for each in workload(self.session)]
         else:
-            commands = [self._renumber(entry) for entry in move.entries]
+            commands = [self._renumber(entry) for entry in group.entries]
 
         def refuse(index: int, error: BadInput) -> None:
             raise BadInput(f"{commands[index]}: {error.brief}")
@@ -310,12 +314,12 @@ class ReloadedSession:
         return replace(command, which=c.Selector(id=name))
 
 
-def _is_navigation(move: PastMove) -> bool:
-    """Check whether a move that added no step is an undo, redo or goto.
+def _is_navigation(group: CommandGroup) -> bool:
+    """Check whether a group that added no step is an undo, redo or goto.
 
     The alternative is a command that stays in place, such as a bookmark.
     """
-    return move.start != move.end or isinstance(move.entries[0].command, c.GoToCommand)
+    return group.start != group.end or isinstance(group.entries[0].command, c.GoToCommand)
 
 
 def _find_counterpart(

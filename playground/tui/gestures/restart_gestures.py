@@ -142,7 +142,7 @@ class RestartGestures(GesturePart):
                 return
         # If the last reload failed to replay some moves, and the user has taken no step since, its
         # moves are tried again. The shortened run would lack them.
-        moves = old.unreplayed or reload.moves_of(old.session, old.playback)
+        moves = old.unreplayed or reload.group_transcript(old.session, old.playback)
         self.play.sync(self.play.since)  # reading the moves travels through the history
         task = reload.reload(old.session, old.playback, moves)
         if error := self._commands.wait_for(task, lambda: self._finish_reload(task.result, moves)):
@@ -150,7 +150,7 @@ class RestartGestures(GesturePart):
             self.screen.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
 
     def _finish_reload(
-        self, replay: reload.ReloadedSession | None, moves: Sequence[reload.PastMove]
+        self, replay: reload.ReloadedSession | None, moves: Sequence[reload.CommandGroup]
     ) -> None:
         if replay is None:
             self.play.notice("stopped; nothing was reloaded", wrong=False)
