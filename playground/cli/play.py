@@ -188,7 +188,11 @@ def scenario_json(name: str, until: Until | None = None, seed: int | None = None
     try:
         for played in playback.play(until):
             compared += played.expectations
-        compared += playback.end() if playback.position == playback.total else playback.surprises()
+        compared += (
+            playback.end()
+            if playback.position == playback.total
+            else playback.list_unexpected_bugs()
+        )
     except KeyboardInterrupt:
         sentence = f"Interrupted at step {playback.place}."
         raise PartialResult(sentence, report(name, playback, compared)) from None

@@ -95,7 +95,7 @@ def _find_wrong_results(
     if violated.kind != "always":
         return ()
     recorded = zip(state.world.rules.observed, state.world.ghosts, strict=True)
-    if not any(facts for observation, facts in recorded if observation in violated.sees):
+    if not any(entries for observation, entries in recorded if observation in violated.sees):
         return _find_equal_last_outputs(state, broken.nodes)
     evidence = [
         (pid, record)
@@ -153,10 +153,10 @@ def _list_outputs(state: State, pid: Pid) -> Iterator[OutputRecord]:
             yield by_node[pid]
 
 
-def _is_evidence(world: World, violated: Property, why: str, fact: tuple[Pid, Output]) -> bool:
+def _is_evidence(world: World, violated: Property, why: str, entry: tuple[Pid, Output]) -> bool:
     """Check whether the verdict would be different had an output not been observed."""
     ghosts = tuple(
-        _forget(recorded, fact) if observation in violated.sees else recorded
+        _forget(recorded, entry) if observation in violated.sees else recorded
         for observation, recorded in zip(world.rules.observed, world.ghosts, strict=True)
     )
     if ghosts == world.ghosts:
@@ -170,11 +170,11 @@ def _is_evidence(world: World, violated: Property, why: str, fact: tuple[Pid, Ou
     return bool(verdict) or violated.why(verdict) != why
 
 
-def _forget(recorded: object, fact: tuple[Pid, Output]) -> object:
+def _forget(recorded: object, entry: tuple[Pid, Output]) -> object:
     """Remove a fact from a set of observed facts, or its last occurrence from a trace."""
     if isinstance(recorded, frozenset):
-        return recorded - {fact}
-    if isinstance(recorded, tuple) and fact in recorded:
-        last = len(recorded) - 1 - recorded[::-1].index(fact)
+        return recorded - {entry}
+    if isinstance(recorded, tuple) and entry in recorded:
+        last = len(recorded) - 1 - recorded[::-1].index(entry)
         return recorded[:last] + recorded[last + 1 :]
     return recorded  # a user's observation may keep anything

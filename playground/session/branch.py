@@ -16,17 +16,17 @@ ALL_NODES = 0xFFFE
 class Branch:
     """A sequence of actions that diverges from its parent after step `fork`.
 
-    The trunk has no parent. `given` is the branch's name, if any, and `begun` is its first command.
-    One command of the user may take several steps, so `ends` records where each command ended.
-    A branch stores only the steps after the fork; it *owns* those, and its ancestors own the rest.
-    `codes` are their actions, as `History` encodes them.
+    The trunk has no parent. `chosen_name` is the branch's name, if any, and `first_command` is its
+    first command. One command of the user may take several steps, so `ends` records where each
+    command ended. A branch stores only the steps after the fork; it *owns* those, and its ancestors
+    own the rest. `codes` are their actions, as `History` encodes them.
     """
 
     number: int
     parent: Branch | None = None
     fork: int = 0
-    given: str = ""
-    begun: str = ""
+    chosen_name: str = ""
+    first_command: str = ""
     codes: array[int] = field(default_factory=lambda: array("q"))
     ran: array[int] = field(default_factory=lambda: array("H"))  # the node that took each step
     ends: array[int] = field(default_factory=lambda: array("q"))  # steps that ended a command
@@ -41,7 +41,7 @@ class Branch:
 
     @property
     def name(self) -> str:
-        return self.given or f"branch {self.number}"
+        return self.chosen_name or f"branch {self.number}"
 
     def owner(self, step: int) -> Branch:
         """Return the branch that stores this step: this branch or an ancestor."""

@@ -32,9 +32,9 @@ def estimate_step(state: State) -> int:
     """Return the work of a step from this state, with its share of the search for a cycle."""
     world = state.world
     parts = sum(survey(node).size for node in world.nodes.values())
-    facts = sum(len(each) for each in world.ghosts if isinstance(each, Sized))
+    observed = sum(len(each) for each in world.ghosts if isinstance(each, Sized))
     base = STEP_WORK if world.rules.model.timing == "async" else TIMED_STEP_WORK
-    return base + (parts + facts + len(state.flights)) // ITEMS_PER_UNIT
+    return base + (parts + observed + len(state.flights)) // ITEMS_PER_UNIT
 
 
 class WorkBudget:

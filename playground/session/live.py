@@ -209,8 +209,8 @@ def choose_idle_action(state: State) -> SessionAction | None:
     if state.world.rules.model.timing == "async":
         return _fire_earliest(state, enabled_timers(state))
     action = idle_action(state)
-    is_stuck = isinstance(action, Fire) and _stops_time(state, action)
-    if is_stuck and (by := time_until_due(state.world)):
+    is_looping = isinstance(action, Fire) and _stops_time(state, action)
+    if is_looping and (by := time_until_due(state.world)):
         return Elapse(by)
     only_ticks = isinstance(action, Tick) and not state.world.timers
     if only_ticks and step(state.world, Tick()) == state.world:

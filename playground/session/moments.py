@@ -1,4 +1,4 @@
-"""Names of positions in a session's history, as `goto` takes them."""
+"""Names of points in a session's history, as `goto` takes them."""
 
 import re
 
@@ -7,7 +7,7 @@ from playground.session.history import History
 from playground.text.errors import BadInput
 
 MOMENT = re.compile(r"(?:b(?P<branch>\d{1,6})\.)?(?P<step>\d{1,9})|b(?P<end_of>\d{1,6})")
-"""A position in the history: a step ("7"), a step of a branch ("b2.7") or a branch's end ("b2")."""
+"""A point in the history: a step ("7"), a step of a branch ("b2.7") or a branch's end ("b2")."""
 
 
 def find_moment(history: History, where: str) -> tuple[Branch, int]:

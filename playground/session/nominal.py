@@ -39,11 +39,11 @@ class NominalClock(Record):
     It advances only when a timer fires, so messages are faster than any timeout and only the
     ratios of durations matter.
 
-    started  timers started so far
-    step     the step at which a timer last fired
-    keys     messages sent before that step
-    elapsed  the step at which real time last passed, in a model with clocks
-    hinted   whether a handler has called `restart_timer`
+    started             timers started so far
+    step                the step at which a timer last fired
+    keys                messages sent before that step
+    elapsed             the step at which real time last passed, in a model with clocks
+    uses_restart_timer  whether a handler has called `restart_timer`
     """
 
     now: Instant | int = 0
@@ -52,7 +52,7 @@ class NominalClock(Record):
     step: int = 0
     keys: int = 0
     elapsed: int = 0
-    hinted: bool = False
+    uses_restart_timer: bool = False
 
     def fired(self, pid: Pid, timer: Timer, step: int, keys: int) -> NominalClock:
         """Remove a timer that fired in `step`, before which `keys` messages had been sent.
@@ -74,7 +74,7 @@ class NominalClock(Record):
         """
         running = self.running
         started = self.started
-        hinted = self.hinted
+        uses_restart_timer = self.uses_restart_timer
         depth = None
         for node_step in node_steps:
             pid = node_step.pid
@@ -82,7 +82,7 @@ class NominalClock(Record):
             for timer in node_step.restarted:
                 if (pid, timer) in running:
                     starting[timer] = running[pid, timer].duration
-                    hinted = True
+                    uses_restart_timer = True
             for effect in node_step.effects:
                 if type(effect) is SetTimer:
                     timer = effect.timer
@@ -101,7 +101,9 @@ class NominalClock(Record):
                 started += 1
         if running is self.running:
             return self
-        return replace(self, started=started, running=running, hinted=hinted)
+        return replace(
+            self, started=started, running=running, uses_restart_timer=uses_restart_timer
+        )
 
     def without(self, down: frozenset[Pid]) -> NominalClock:
         """Drop the timers of crashed nodes."""

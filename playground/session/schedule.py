@@ -3,7 +3,7 @@
 A long run may have thousands of messages in flight that cannot be delivered, behind a partition or
 to a crashed node. So the fair and the random schedule do not look at all messages in each step. A
 new message gets the next key, and a schedule remembers up to which key it has looked, and which
-messages were stuck. It must therefore be asked about consecutive states of one run.
+messages were blocked. It must therefore be asked about consecutive states of one run.
 
 A seed must give the same run everywhere, so the number and the order of random draws are part of
 the behaviour, even where a draw is not used.
@@ -117,7 +117,7 @@ class FairSchedule:
         return None if key is None else MessageAction("deliver", key)
 
     def _find_older(self, state: State) -> int | None:
-        """Return the oldest message that was stuck and can be delivered now."""
+        """Return the oldest message that was blocked and can be delivered now."""
         obstacles = state.world.down, state.world.cuts
         if obstacles != self._obstacles:
             self._obstacles = obstacles
@@ -150,8 +150,8 @@ class FairSchedule:
         why = why_not_deliverable(state, flight)
         if why is None:
             return False
-        stuck = self._blocked if why.kind in LASTING_OBSTACLES else self._queued
-        stuck.append(flight.key)
+        keys = self._blocked if why.kind in LASTING_OBSTACLES else self._queued
+        keys.append(flight.key)
         return True
 
 
@@ -266,7 +266,7 @@ class FaultSource:
         halves = 1 + self.draw_below(2)  # half of the time to the next deadline, or all of it
         return Elapse(until_due * Instant(halves, 2))
 
-    def draw_message_fate(self, state: State, key: int) -> SessionAction:
+    def draw_message_action(self, state: State, key: int) -> SessionAction:
         """Draw whether a deliverable message is delivered, dropped or duplicated."""
         if state.world.rules.accesses(state.flights[key].envelope):  # shared memory is reliable
             return MessageAction("deliver", key)
@@ -291,7 +291,7 @@ class FaultySchedule(Record):
             return fault
         action = self.schedule.next(state)
         if isinstance(action, MessageAction):
-            return self.source.draw_message_fate(state, action.key)
+            return self.source.draw_message_action(state, action.key)
         return action
 
 
@@ -304,23 +304,23 @@ class RandomSchedule:
 
     With clocks, time also advances at random while messages are in flight.
 
-    Messages are drawn from an *urn*, a list of keys, until one is deliverable. The entry drawn is:
+    Messages are drawn from an *pool*, a list of keys, until one is deliverable. The entry drawn is:
 
         a deliverable message       returned; it goes back in if the step leaves it in flight
         one that is gone            thrown away
-        one that is stuck for now   put back
-        one that is stuck for good  put back as PLACEHOLDER, so that it is not examined again
+        one that is blocked for now   put back
+        one that is blocked for good  put back as PLACEHOLDER, so that it is not examined again
 
-    The schedule never heals a link or releases a message. So a message is stuck for good if the
+    The schedule never heals a link or releases a message. So a message is blocked for good if the
     odds allow no crashes, and thus no recoveries, and `is_blocking_stable` holds. It still has an
-    entry, because the size of the urn affects the later draws, and so the run that a seed gives.
+    entry, because the size of the pool affects the later draws, and so the run that a seed gives.
     """
 
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
         self._source = FaultSource(seed, odds)
-        self._urn: list[int] = []
-        self._first_unseen = 0  # the first key that has never been in the urn
-        self._last_drawn = PLACEHOLDER  # the key that the last draw took out of the urn, if any
+        self._pool: list[int] = []
+        self._first_unseen = 0  # the first key that has never been in the pool
+        self._last_drawn = PLACEHOLDER  # the key that the last draw took out of the pool, if any
         self._key_count = 0  # the number of entries that are not PLACEHOLDER
 
     def next(self, state: State) -> SessionAction | None:
@@ -339,31 +339,31 @@ class RandomSchedule:
         if world.programs:
             local += next_inputs(world)
         if local:
-            # Each weighs as much as the drawn message, or an entry of the urn, even a stuck one.
-            choices = len(local) + len(self._urn) + 1
+            # Each weighs as much as the drawn message, or an entry of the pool, even a blocked one.
+            choices = len(local) + len(self._pool) + 1
             if key is None or source.draw_below(choices) < len(local):
                 return local[source.draw_below(len(local))]
         if key is None:
             return idle_action(state)
         if world.down or source.odds.loss or source.odds.duplicate:
-            return source.draw_message_fate(state, key)
+            return source.draw_message_action(state, key)
         return MessageAction("deliver", key)
 
     def _draw_message(self, state: State) -> int | None:
         """Draw the key of a deliverable message, or None if there is none."""
-        urn = self._urn
+        pool = self._pool
         flights = state.flights
         draw = self._source.draw
         world = state.world
         unobstructed = is_unobstructed(world)
-        is_stuck_for_good = not self._source.odds.crashes and is_blocking_stable(world)
-        self._refill_urn(state, sort_out_stuck=is_stuck_for_good and not unobstructed)
+        is_blocked_for_good = not self._source.odds.crashes and is_blocking_stable(world)
+        self._refill_pool(state, sort_out_blocked=is_blocked_for_good and not unobstructed)
         put_back: list[int] = []
         while self._key_count:
             # Remove a random entry, by moving the last one into its place.
-            i = int(draw() * len(urn))
-            key, urn[i] = urn[i], urn[-1]
-            urn.pop()
+            i = int(draw() * len(pool))
+            key, pool[i] = pool[i], pool[-1]
+            pool.pop()
             if key == PLACEHOLDER:
                 put_back.append(key)
                 continue
@@ -373,21 +373,21 @@ class RandomSchedule:
                 continue
             if (unobstructed and not flight.held) or why_not_deliverable(state, flight) is None:
                 break
-            put_back.append(PLACEHOLDER if is_stuck_for_good else key)
+            put_back.append(PLACEHOLDER if is_blocked_for_good else key)
         else:
             # Only placeholders are left. Skip the numbers that drawing each of them would use.
-            self._source.skip_draws(len(urn))
+            self._source.skip_draws(len(pool))
             key = PLACEHOLDER
-        urn += put_back
-        if not is_stuck_for_good:  # else all that were put back are placeholders
+        pool += put_back
+        if not is_blocked_for_good:  # else all that were put back are placeholders
             self._key_count += len(put_back)
         self._last_drawn = key
         return None if key == PLACEHOLDER else key
 
-    def _refill_urn(self, state: State, sort_out_stuck: bool) -> None:
-        """Add the newly sent messages to the urn, and the last drawn one if it is still in flight.
+    def _refill_pool(self, state: State, sort_out_blocked: bool) -> None:
+        """Add the newly sent messages to the pool, and the last drawn one if it is still in flight.
 
-        With `sort_out_stuck`, those that are undeliverable go in as PLACEHOLDER right away.
+        With `sort_out_blocked`, those that are undeliverable go in as PLACEHOLDER right away.
         """
         flights = state.flights
         first = self._first_unseen
@@ -396,12 +396,12 @@ class RandomSchedule:
         self._first_unseen = state.keys
         if self._last_drawn in flights:  # the step duplicated it, or was a timer or an input
             new.insert(0, self._last_drawn)
-        if sort_out_stuck:
+        if sort_out_blocked:
             for i, key in enumerate(new):
                 flight = flights.get(key)
                 if flight is not None and why_not_deliverable(state, flight) is not None:
                     new[i] = PLACEHOLDER
-        self._urn += new
+        self._pool += new
         self._key_count += len(new) - new.count(PLACEHOLDER)
 
 

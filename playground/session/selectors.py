@@ -24,7 +24,7 @@ TYPED_FIELDS = ("m", "body", "command")
 """These hold what the author typed. A number beside them shifts if an earlier request is added."""
 
 
-def find_route(envelope: Envelope) -> tuple[str, Pid, Pid]:
+def find_kind_and_link(envelope: Envelope) -> tuple[str, Pid, Pid]:
     """Return a message's kind and link. Messages that share them are *siblings*."""
     return type(envelope.message).__name__, envelope.src, envelope.dst
 
@@ -34,31 +34,33 @@ def propose_selectors(
 ) -> Iterator[Selector]:
     """Yield the selectors that tell a message from its siblings, with the fewest fields first."""
     envelope = flight.envelope
-    kind, src, dst = find_route(envelope)
-    siblings = [each.envelope for each in among if find_route(each.envelope) == (kind, src, dst)]
+    kind, src, dst = find_kind_and_link(envelope)
+    similar = [
+        each.envelope for each in among if find_kind_and_link(each.envelope) == (kind, src, dst)
+    ]
     older = among[: among.index(flight)]
     if any(each.envelope == envelope for each in older):  # a selector would take that copy
         return
-    rivals = [sibling for sibling in siblings if sibling != envelope]
+    others = [each for each in similar if each != envelope]
     layer: tuple[str, ...] = ()
-    if envelope.path and any(rival.path != envelope.path for rival in rivals):
+    if envelope.path and any(other.path != envelope.path for other in others):
         layer = tuple(map(text, envelope.path))
-        rivals = [rival for rival in rivals if rival.path == envelope.path]
-    for fields in _propose_fields(envelope.message, rivals):
+        others = [other for other in others if other.path == envelope.path]
+    for fields in _propose_fields(envelope.message, others):
         yield Selector(kind=kind, src=src, dsts=(dst,), fields=fields, layer=layer)
 
 
-def _propose_fields(message: Message, rivals: Sequence[Envelope]) -> Iterator[Fields]:
+def _propose_fields(message: Message, others: Sequence[Envelope]) -> Iterator[Fields]:
     """Yield the sets of fields that no rival matches. Short values are preferred, then typed texts,
     and then the first fields, which tend to be a term or a ballot.
     """
     held = {path: get_field(message, path) for path in _list_paths(message, type(message))}
     differences = {
-        frozenset(path for path in held if get_field(rival.message, path) != held[path])
-        for rival in rivals
+        frozenset(path for path in held if get_field(other.message, path) != held[path])
+        for other in others
     }
-    telling = frozenset[str]().union(*differences)
-    values = {path: text(value) for path, value in held.items() if path in telling}
+    differing = frozenset[str]().union(*differences)
+    values = {path: text(value) for path, value in held.items() if path in differing}
 
     def rank(path: str) -> tuple[bool, bool]:
         is_typed = path.split(".")[-1] in TYPED_FIELDS and isinstance(held[path], str)

@@ -347,10 +347,10 @@ def _describe_losses(before: World, result: Transition) -> str:
     waited = sum(envelope in waiting for envelope in lost)
     down = "its receiver is down" if waited == 1 else "their receivers are down"
     causes = {down: waited, "across the partition": len(lost) - waited}
-    facts = [f"{count} lost: {cause}" for cause, count in causes.items() if count]
+    clauses = [f"{count} lost: {cause}" for cause, count in causes.items() if count]
     if isinstance(result.action, Elapse):
-        facts.insert(0, _describe_hidden_effect(result))
-    return "; ".join(facts)
+        clauses.insert(0, _describe_hidden_effect(result))
+    return "; ".join(clauses)
 
 
 def _describe_hidden_effect(result: Transition) -> str:

@@ -9,22 +9,22 @@ from playground.session.history import History
 from playground.session.transitions import ReplayMessage
 
 
-class Position(NamedTuple):
+class HistoryPoint(NamedTuple):
     """A step of a history, identified by the branch that first reached it."""
 
     branch: Branch
     step: int
 
     @classmethod
-    def of(cls, history: History) -> Position:
+    def of(cls, history: History) -> HistoryPoint:
         return cls(history.branch.owner(history.step), history.step)
 
 
 class TranscriptEntry(NamedTuple):
-    """A command, the position that it led to, and the message that it named by id, if any."""
+    """A command, the point that it led to, and the message that it named by id, if any."""
 
     command: c.Command
-    end: Position
+    end: HistoryPoint
     message: Envelope | None = None
 
 
@@ -37,4 +37,4 @@ def make_entry(history: History, command: c.Command) -> TranscriptEntry:
     elif isinstance(command, c.ReplayCommand) and command.which.id:
         action = history.action(history.step)
         message = action.envelope if isinstance(action, ReplayMessage) else None
-    return TranscriptEntry(command, Position.of(history), message)
+    return TranscriptEntry(command, HistoryPoint.of(history), message)

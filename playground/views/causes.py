@@ -18,7 +18,7 @@ def describe_cause(stall: Stall) -> str:
     """Return a scope such as "until the network heals and c recovers", or "" if none is known."""
     if stall.until:
         return _describe_release(stall.until)
-    if stall.is_race:
+    if stall.is_due_to_timeouts:
         return "if a timeout fires too early"
     return _describe_attempts(stall.attempts)
 

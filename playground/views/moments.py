@@ -38,7 +38,7 @@ def _describe_branch(history: History, branch: Branch, longest: int) -> Line:
     command = ""
     if branch.parent:
         about += f", from event {branch.fork} of branch {branch.parent.number}"
-        command = f": {make_visible(branch.given or branch.begun)}"  # its name, or first command
+        command = f": {make_visible(branch.chosen_name or branch.first_command)}"
     return line(
         (f"▸ {name}", "now") if is_current else (f"  {name}", "strong"),
         (

@@ -62,7 +62,7 @@ class Plain:
         return (
             idle_action(state)
             if self.drawn is None
-            else source.draw_message_fate(state, self.drawn)
+            else source.draw_message_action(state, self.drawn)
         )
 
     def draw(self, state: State) -> int | None:

@@ -72,7 +72,7 @@ def reaches(session, goal):
     for _ in range(20):
         mark, fair = session.history.mark(), FairRun(is_reached)
         session.run(fair, 5_000)
-        if fair.storm or (session.state.clock.hinted and (fair.period or 0) > 1):
+        if fair.storm or (session.state.clock.uses_restart_timer and (fair.period or 0) > 1):
             session.history.roll_back(mark)
             session.run(SettlingSchedule(session.properties, is_reached, by_rank=True), 1_000)
         if is_reached(session.state) or not (owed := required_inputs(session.world)):

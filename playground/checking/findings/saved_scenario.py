@@ -127,5 +127,5 @@ def expect_values(
         written = text(value)
         with suppress(BadInput):
             comparison = parse_comparison(session, pid, name, written)
-            if comparison.readings and comparison.holds(session.state):
+            if comparison.meanings and comparison.holds(session.state):
                 yield f"{pid}.{name}", written

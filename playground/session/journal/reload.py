@@ -4,18 +4,18 @@ The old session's transcript is divided into *groups*. A group of the user is on
 repeated as it was. A group of the script or the workload is read again from the edited files.
 
 An edit may renumber messages and steps. So a message id is replayed as the message of the same
-kind on the same link. And the replay keeps, for each old group, the position that it has led to in
+kind on the same link. And the replay keeps, for each old group, the point that it has led to in
 the new session, so that undo, redo and goto lead to the end of the same command as before.
 
 If a group fails, the groups that build on it are skipped. The replay resumes when the user went
-back to a position that the new session has reached.
+back to a point that the new session has reached.
 
 For example, `finish` took steps 3 to 10 in the old run, and takes steps 3 to 14 in the new one. A
 later `goto 10` then goes to step 14, the end of the same command, and `goto 5` still goes to step
 5.
 
-A `Position` is a step together with the branch that first reached it. A `TranscriptEntry`
-is a command with the position that it led to. A function that returns `Slices` is
+A `HistoryPoint` is a step together with the branch that first reached it. A `TranscriptEntry`
+is a command with the point that it led to. A function that returns `Slices` is
 a generator, which yields its progress in steps so that a long reload can be shown and stopped.
 """
 
@@ -40,7 +40,7 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.session.state import InFlightMessage
-from playground.session.transcript import Position, TranscriptEntry
+from playground.session.transcript import HistoryPoint, TranscriptEntry
 from playground.text.errors import BadInput
 from playground.values import replace, text
 
@@ -51,19 +51,19 @@ class CommandGroup(NamedTuple):
     The latter are `scripted`: they are read again from the edited files.
     """
 
-    start: Position
+    start: HistoryPoint
     entries: Sequence[TranscriptEntry]
     scripted: bool = False
 
     @property
-    def end(self) -> Position:
+    def end(self) -> HistoryPoint:
         return self.entries[-1].end if self.entries else self.start
 
 
-class MappedPosition(NamedTuple):
-    """The new position of a step of the old run, or where and why the replay stopped."""
+class MappedPoint(NamedTuple):
+    """The new point of a step of the old run, or where and why the replay stopped."""
 
-    position: Position
+    point: HistoryPoint
     problem: str = ""
 
 
@@ -72,38 +72,38 @@ class _ReplayedGroup(NamedTuple):
 
     old: CommandGroup
     step_before: int
-    outcome: MappedPosition
+    outcome: MappedPoint
 
 
 def group_transcript(session: Session, playback: Playback | None) -> list[CommandGroup]:
     """Divide a session's transcript into the scripted groups and the user's commands."""
     entries = session.transcript
-    # The entry with an index leads from the position with that index to the next.
-    positions = [Position(session.history.branch.owner(0), 0), *(entry.end for entry in entries)]
+    # The entry with an index leads from the point with that index to the next.
+    points = [HistoryPoint(session.history.branch.owner(0), 0), *(entry.end for entry in entries)]
 
     def list_user_groups(first: int, stop: int) -> list[CommandGroup]:
-        return [CommandGroup(positions[i], [entries[i]]) for i in range(first, stop)]
+        return [CommandGroup(points[i], [entries[i]]) for i in range(first, stop)]
 
     groups: list[CommandGroup] = []
     divided = 0  # the number of entries that are already part of a group
     for end, lines in _list_scripted_groups(session, playback):
         commands = [parse(each) for each in lines]
-        wanted = Position(session.history.branch.owner(end), end)
-        first = _find_commands(entries, positions, divided, commands, wanted)
+        wanted = HistoryPoint(session.history.branch.owner(end), end)
+        first = _find_commands(entries, points, divided, commands, wanted)
         if first is None:  # the remaining entries count as the user's
             break
         groups += list_user_groups(divided, first)
         divided = first + len(commands)
-        groups.append(CommandGroup(positions[first], entries[first:divided], scripted=True))
+        groups.append(CommandGroup(points[first], entries[first:divided], scripted=True))
     return groups + list_user_groups(divided, len(entries))
 
 
 def _find_commands(
     entries: list[TranscriptEntry],
-    positions: list[Position],
+    points: list[HistoryPoint],
     since: int,
     commands: list[c.Command],
-    end: Position,
+    end: HistoryPoint,
 ) -> int | None:
     """Return the first index from `since` on at which the transcript has these commands, and they
     lead to the step of `end`. Prefer one where they also lead to its branch.
@@ -111,11 +111,11 @@ def _find_commands(
     count = len(commands)
     starts = [
         i
-        for i in range(since, len(positions) - count)
-        if positions[i + count].step == end.step
+        for i in range(since, len(points) - count)
+        if points[i + count].step == end.step
         and [entry.command for entry in entries[i : i + count]] == commands
     ]
-    on_branch = [i for i in starts if positions[i + count].branch is end.branch]
+    on_branch = [i for i in starts if points[i + count].branch is end.branch]
     return min(on_branch or starts, default=None)
 
 
@@ -185,7 +185,7 @@ class ReloadedSession:
     def run(self, groups: Iterable[CommandGroup]) -> Slices[None]:
         """Repeat the old groups in order, yielding the progress in steps.
 
-        A group that only goes to a position which has been replayed, as an undo does, goes to its
+        A group that only goes to a point which has been replayed, as an undo does, goes to its
         counterpart, and so ends the skipping after a failure. Any other group is executed again.
         """
         self.session.listeners.append(self.lines.append)
@@ -196,7 +196,7 @@ class ReloadedSession:
         command_start = 0  # the step after which the user's current command began
         for group in groups:
             step_before = self.session.state.step
-            counterpart = self._map_position(group.end)  # None if the group led to a new position
+            counterpart = self._map_point(group.end)  # None if the group led to a new point
             if counterpart and not group.scripted and _is_navigation(group):
                 self._go_to(counterpart)
                 command_start = self.session.state.step
@@ -230,7 +230,7 @@ class ReloadedSession:
 
         `step_before` is where the new session was before the group.
         """
-        outcome = MappedPosition(Position.of(self.session.history), self.stopped)
+        outcome = MappedPoint(HistoryPoint.of(self.session.history), self.stopped)
         # A script's step may include an undo, and so end its commands on several branches.
         for branch in {entry.end.branch for entry in group.entries}:
             on_branch = [entry for entry in group.entries if entry.end.branch is branch]
@@ -242,17 +242,17 @@ class ReloadedSession:
                     _ReplayedGroup(CommandGroup(group.start, [last]), step_before, outcome)
                 )
 
-    def _map_position(self, old: Position) -> MappedPosition | None:
-        """Map a position in the old run to the new run. Return None if it is not replayed yet.
+    def _map_point(self, old: HistoryPoint) -> MappedPoint | None:
+        """Map a point in the old run to the new run. Return None if it is not replayed yet.
 
-        A position within a group keeps its distance from the group's start, if the new group is
+        A point within a group keeps its distance from the group's start, if the new group is
         long enough. If a group led from step 2 to 10, and now leads from 4 to 9:
 
             old step  3  6  8  10
             new step  5  8  9  9
         """
         if not old.step:
-            return MappedPosition(Position(self.session.history.branches[0], 0))
+            return MappedPoint(HistoryPoint(self.session.history.branches[0], 0))
         replayed = self._replayed[old.branch]
         # The group that took the old step is the first that ends at or after it.
         index = bisect_left(replayed, old.step, key=lambda each: each.old.end.step)
@@ -261,14 +261,14 @@ class ReloadedSession:
         group, step_before, outcome = replayed[index]
         steps_into_group = old.step - group.start.step  # negative if the group began with an undo
         step = max(step_before + steps_into_group, 0)
-        if old == group.end or step > outcome.position.step:
+        if old == group.end or step > outcome.point.step:
             return outcome
         # The new run did reach this step, so a later failure of the group is no problem here.
-        return MappedPosition(Position(outcome.position.branch, step))
+        return MappedPoint(HistoryPoint(outcome.point.branch, step))
 
-    def _go_to(self, outcome: MappedPosition) -> None:
-        """Go to a replayed position, and take over whether the replay had stopped there."""
-        branch, step = outcome.position
+    def _go_to(self, outcome: MappedPoint) -> None:
+        """Go to a replayed point, and take over whether the replay had stopped there."""
+        branch, step = outcome.point
         self.stopped = outcome.problem
         # Staying on the present branch keeps its later steps available to redo.
         is_shared = self.session.history.branch.owner(step) is branch.owner(step)

@@ -1,6 +1,6 @@
 """Compares a node's field with a typed value: `p1.phase == done`, `"p1.n" = "(1, p1)"`.
 
-A text can have several *readings*, and the field equals it if it equals one of them. A reading is a
+A text can have several *meanings*, and the field equals it if it equals one of them. A meaning is a
 value, and a view that returns what of the field is compared with it:
 
 typed                  value          view
@@ -64,25 +64,25 @@ class Meaning(NamedTuple):
 class FieldTest(NamedTuple):
     """A field and the value that it should have.
 
-    readings  the likeliest first; none if the text can only be what a card shows
+    meanings  the likeliest first; none if the text can only be what a card shows
     shown     the typed text, if it may be what a card or a trace shows
-    mistake   why the text has no reading
+    mistake   why the text has no meaning
     """
 
     field: Field
-    readings: tuple[Meaning, ...]
+    meanings: tuple[Meaning, ...]
     pids: frozenset[Pid]
     shown: str = ""
     mistake: str = ""
 
     @property
     def wanted(self) -> Any:
-        return self.readings[0].wanted if self.readings else self.shown
+        return self.meanings[0].wanted if self.meanings else self.shown
 
     def current_value(self, state: State) -> Any:
         """Return the field's value, in the same form as `wanted`."""
         value = self.field.read(state)
-        return self.readings[0].view(value) if self.readings else value
+        return self.meanings[0].view(value) if self.meanings else value
 
     def holds(self, state: State) -> bool:
         pid = self.field.pid
@@ -110,7 +110,7 @@ class FieldTest(NamedTuple):
 
     def _equals(self, value: Any) -> bool:
         normalise = partial(self.field.normalise, pids=self.pids)
-        return any(normalise(each.view(value)) == normalise(each.wanted) for each in self.readings)
+        return any(normalise(each.view(value)) == normalise(each.wanted) for each in self.meanings)
 
 
 def parse_comparison(session: Session, pid: Pid, name: str, typed: str) -> FieldTest:
@@ -124,7 +124,7 @@ def compare_with(session: Session, field: Field, typed: str) -> FieldTest:
     typed = typed.strip()
     pids = frozenset(session.world.rules.pids)
     try:
-        readings = tuple(_list_readings(session, field, typed))
+        meanings = tuple(_list_field_meanings(session, field, typed))
     except BadInput as error:
         mistake = error.sentence if field.is_text else f"{field.what}: {error.sentence}"
         found = FieldTest(field, (), pids, typed, mistake)
@@ -132,10 +132,10 @@ def compare_with(session: Session, field: Field, typed: str) -> FieldTest:
             return found
         raise BadInput(found.mistake) from None
     is_exact = _is_notation(session, field, typed) and not _may_be_label(
-        field, readings[0], typed, pids
+        field, meanings[0], typed, pids
     )
-    is_short = readings[0].kind is ShortForm
-    return FieldTest(field, readings, pids, "" if is_exact or is_short else typed)
+    is_short = meanings[0].kind is ShortForm
+    return FieldTest(field, meanings, pids, "" if is_exact or is_short else typed)
 
 
 def list_meanings(session: Session, typed: str, kind: Any) -> list[Any]:
@@ -181,14 +181,14 @@ def _list_owners(session: Session, field: Field, count: int) -> list[Pid]:
     raise BadInput(f"it is not clear whose entries these are; write a map, as in {{{pids[0]}: 1}}")
 
 
-def _list_readings(session: Session, field: Field, typed: str) -> list[Meaning]:
+def _list_field_meanings(session: Session, field: Field, typed: str) -> list[Meaning]:
     if field.is_text:
         raise BadInput(describe_text_row(session, field))
     if field.key is None or not _means_nothing(session, typed):
-        return _list_present_readings(session, field, typed)
+        return _list_present_meanings(session, field, typed)
     found = [Meaning(field.key.missing, NoneType)]
     with suppress(BadInput):  # the entry may also be there, and be empty
-        found += _list_present_readings(session, field, typed)
+        found += _list_present_meanings(session, field, typed)
     return found
 
 
@@ -198,20 +198,20 @@ def _means_nothing(session: Session, typed: str) -> bool:
     return typed.lower() in EMPTY_WORDS and typed not in Vocabulary(session).in_code
 
 
-def _list_present_readings(session: Session, field: Field, typed: str) -> list[Meaning]:
+def _list_present_meanings(session: Session, field: Field, typed: str) -> list[Meaning]:
     if _is_notation(session, field, typed):
         return [Meaning(each, field.kind) for each in list_meanings(session, typed, field.kind)]
     if field.form is None:
-        return _list_other_readings(session, field, typed)
+        return _list_other_meanings(session, field, typed)
     try:
         return [_read_pattern(field, field.form, typed)]
     except BadInput as error:
         if re.fullmatch(r"[\d\s*]+", typed):  # numbers alone are meant as the short form
             raise
-        return _list_other_readings(session, field, typed, error)
+        return _list_other_meanings(session, field, typed, error)
 
 
-def _list_other_readings(
+def _list_other_meanings(
     session: Session, field: Field, typed: str, mistake: BadInput | None = None
 ) -> list[Meaning]:
     """Read a text that is neither in the notation nor a short form. `mistake` is why not."""
@@ -221,7 +221,7 @@ def _list_other_readings(
         else:
             found = [Meaning(v, field.kind) for v in list_meanings(session, typed, field.kind)]
     except BadInput as error:
-        found = [*_list_log_readings(session, field, typed)]
+        found = [*_list_log_meanings(session, field, typed)]
         if not found:
             raise (mistake or error) from None
     # Without this, the tally "2/3" of a card would be read as a set with one node of that name.
@@ -232,7 +232,7 @@ def _list_other_readings(
     return found
 
 
-def _list_log_readings(session: Session, field: Field, typed: str) -> Iterator[Meaning]:
+def _list_log_meanings(session: Session, field: Field, typed: str) -> Iterator[Meaning]:
     """Read a list as the entries of a map whose keys are slots, if the field is one."""
     kind = list_alternatives(field.kind)[0]
     if class_of(kind) is Map and list_alternatives(arguments_of(kind)[0]) == [int]:
@@ -257,18 +257,18 @@ def _is_notation(session: Session, field: Field, typed: str) -> bool:
     return True
 
 
-def _may_be_label(field: Field, reading: Meaning, typed: str, pids: frozenset[Pid]) -> bool:
+def _may_be_label(field: Field, meaning: Meaning, typed: str, pids: frozenset[Pid]) -> bool:
     """Return whether a text in the notation may also be meant as something that is shown.
 
     Any word is a string, also a value with its ballot: v₁, or in ASCII v_1 or v1. And two layers
     may have different outputs of one name.
     """
-    is_free = isinstance(reading.wanted, str) and reading.wanted not in pids
+    is_free = isinstance(meaning.wanted, str) and meaning.wanted not in pids
     return field.source == "output" or (is_free and typed[-1].isdigit())
 
 
 def _may_be_shown(session: Session, field: Field, typed: str) -> bool:
-    """Return whether a text that has no reading may be what is shown in some other state."""
+    """Return whether a text that has no meaning may be what is shown in some other state."""
     if field.source == "output":  # a layer may have outputs that the protocol file does not name
         return True
     if field.source == "clock" or (field.form and typed[:1] in (*digits, ANY_WORD)):
@@ -308,10 +308,12 @@ def _read_pattern(field: Field, form: ShortForm, typed: str) -> Meaning:
     """Read the short form of a field, or of one entry. In it, `*` stands for any word."""
     words = _parse_pattern(form, typed)
     if field.key is None:
-        return Meaning(" ".join(words), ShortForm, partial(_write_masked, form, words))
+        return Meaning(" ".join(words), ShortForm, partial(_write_with_wildcards, form, words))
     if len(words) > 1:
         raise BadInput(f"an entry is one word, not {typed}")
-    return Meaning(words[0], ShortForm, partial(_write_masked_entry, form, field.key.value, words))
+    return Meaning(
+        words[0], ShortForm, partial(_write_entry_with_wildcards, form, field.key.value, words)
+    )
 
 
 def _parse_pattern(form: ShortForm, line: str) -> list[str]:
@@ -328,10 +330,10 @@ def _parse_pattern(form: ShortForm, line: str) -> list[str]:
         stand_in if word == ANY_WORD else word
         for word, stand_in in zip(typed, stand_ins, strict=False)
     ]
-    return _mask(form.write(read_short_form(form, " ".join(valid))).split(), typed)
+    return _apply_wildcards(form.write(read_short_form(form, " ".join(valid))).split(), typed)
 
 
-def _mask(words: list[str], pattern: list[str]) -> list[str]:
+def _apply_wildcards(words: list[str], pattern: list[str]) -> list[str]:
     """Replace the words at the positions of a pattern's wildcards, if the lengths are equal."""
     if len(words) != len(pattern):
         return words
@@ -339,15 +341,17 @@ def _mask(words: list[str], pattern: list[str]) -> list[str]:
     return [ANY_WORD if wanted == ANY_WORD else word for word, wanted in pairs]
 
 
-def _write_masked(form: ShortForm, pattern: list[str], value: Any) -> str:
+def _write_with_wildcards(form: ShortForm, pattern: list[str], value: Any) -> str:
     """Write a value in its short form, with the wildcards of a pattern.
 
     An empty value is not masked, so that `*` does not match a word such as "empty".
     """
     written = form.write(value)
-    return " ".join(_mask(written.split(), pattern)) if value else written
+    return " ".join(_apply_wildcards(written.split(), pattern)) if value else written
 
 
-def _write_masked_entry(form: ShortForm, key: Any, pattern: list[str], entry: Any) -> str | None:
+def _write_entry_with_wildcards(
+    form: ShortForm, key: Any, pattern: list[str], entry: Any
+) -> str | None:
     """Write one entry of a map in its short form, or return None if it is missing."""
-    return None if entry is None else _write_masked(form, pattern, Map({key: entry}))
+    return None if entry is None else _write_with_wildcards(form, pattern, Map({key: entry}))

@@ -6,7 +6,7 @@ passing for an answer:
 
 - A comparison that the types rule out is refused at once, as `p1.term == p2.state` is.
 - A value's text may be ambiguous: `none` is no value or a string, and `LEADER` may be how a card
-  shows `leader`. Each possible parse is a `Meaning`. A comparison keeps them as its `readings`, the
+  shows `leader`. Each possible parse is a `Meaning`. A comparison keeps them as its `meanings`, the
   likeliest first, and holds if the field equals any of them.
 - No type excludes a misspelt string, as in `a1.learned == Foo`. The condition then carries a
   `Doubt`, and `doubts.refuse_doubts` refuses an answer that may be due to the spelling.
@@ -108,8 +108,8 @@ def _equate_field(session: Session, field: Field, typed: str) -> Condition:
     comparison = compare_with(session, field, typed)
     if field.source == "output":
         _check_output_name(session, typed)
-    for reading in comparison.readings[:1]:
-        check_node_names(session, reading.wanted, reading.kind)
+    for meaning in comparison.meanings[:1]:
+        check_node_names(session, meaning.wanted, meaning.kind)
     locate = _make_locator(session, field, reads_card=bool(comparison.shown))
 
     def explain(state: State) -> str:
@@ -139,10 +139,10 @@ def _is_shown_now(session: Session, comparison: FieldTest) -> bool:
 
 def _list_doubts(session: Session, comparison: FieldTest) -> Iterator[Doubt]:
     """Yield the possible misspellings in the likeliest parse of a comparison's value."""
-    if not comparison.readings:
+    if not comparison.meanings:
         yield Doubt(comparison.mistake)
         return
-    wanted, kind, _ = comparison.readings[0]
+    wanted, kind, _ = comparison.meanings[0]
     if kind is ShortForm:
         # The numbers in a short form are terms and rounds, and no strings.
         words = [w for w in wanted.split() if w.isidentifier() and w not in EMPTY_WORDS]

@@ -108,7 +108,7 @@ def test_a_moment_is_a_step_or_a_branch_with_or_without_a_step(
 ) -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1", "deliver m2", "undo 1", "drop m3")
     assert session.moment(where) == (session.history.branches[number - 1], step)
-    assert session.history.branches[1].begun == "drop m3"
+    assert session.history.branches[1].first_command == "drop m3"
 
 
 @pytest.mark.parametrize("where", ["", "b", "b3", "b0", "b1.", "b1.9", ".2", "9", "asked", "-1"])

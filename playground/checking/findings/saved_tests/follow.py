@@ -31,7 +31,7 @@ from playground.session.schedule import (
     enabled_timers,
     why_not_deliverable,
 )
-from playground.session.selectors import find_route
+from playground.session.selectors import find_kind_and_link
 from playground.session.spelling import spell
 from playground.session.state import InFlightMessage
 from playground.session.transitions import MessageAction, SessionAction
@@ -295,8 +295,8 @@ class Follower:
         if not self._noise:
             return flight
         flights = state.in_flight()
-        routes = Counter(find_route(each.envelope) for each in flights)
-        ambiguous = [each for each in flights if routes[find_route(each.envelope)] > 1]
+        routes = Counter(find_kind_and_link(each.envelope) for each in flights)
+        ambiguous = [each for each in flights if routes[find_kind_and_link(each.envelope)] > 1]
         is_plausible = flight in ambiguous and self._is_lucky(0.5)
         return flight if is_plausible or not ambiguous else self._random.choice(ambiguous)
 

@@ -11,7 +11,7 @@ from playground.core import Envelope
 from playground.notation.commands import MessageCommand
 from playground.notation.grammar import parse
 from playground.notation.node_names import link_text
-from playground.session.selectors import MAX_VALUE_LENGTH, find_route
+from playground.session.selectors import MAX_VALUE_LENGTH, find_kind_and_link
 from playground.session.session import Session
 from playground.session.spelling import spell
 from playground.session.state import State
@@ -44,8 +44,10 @@ def _spell_action(session: Session, before: State, action: SessionAction, only_e
     if not isinstance(action, MessageAction):
         return spell(before, action)
     envelope = before.flights[action.key].envelope
-    route = find_route(envelope)
-    siblings = [flight for flight in before.in_flight() if find_route(flight.envelope) == route]
+    route = find_kind_and_link(envelope)
+    siblings = [
+        flight for flight in before.in_flight() if find_kind_and_link(flight.envelope) == route
+    ]
     line = _describe_message(session, action.verb, envelope, [each.envelope for each in siblings])
     if line is None:
         return spell(before, action)
