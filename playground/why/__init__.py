@@ -2,27 +2,21 @@
 
 `answer_why` decides which of these a run gets, for the screen and the command alike.
 
-Every statement comes from a replay or from evaluating the property on a changed state. A statement
+Every statement comes from a replay or from evaluating the property on an altered state. A statement
 that something is needed holds for the given schedule only. Of several true ones about races, a
 ranking chooses one.
 
 The analyses are generators (`Slices`), so that the screen stays responsive while they run. They
 yield the number of steps replayed so far, or 0 during other work, and return their result.
 
-These terms are used throughout. The module on the right has the details.
+A schedule here is mostly the recorded order of the run's steps, which a replay keeps as far as it
+can. These terms are used throughout, and the module on the right defines them:
 
-    step          a step of the recorded run, referred to by its index                run
-    lineage       the identity of a message across replays                            run
-    change        how a replay differs from the recorded run                          change
-    schedule      the recorded order of steps, which a replay keeps as far as it can  replay
-    continuation  what the fair schedule does after the last step                     continuation
-    fact          a part of the last state without which the violation would differ   facts
-    needed        a fault without which the schedule no longer fails                  faults
-    decisive      a step at which the correct code avoids a known bug's failure       known_bug
-    rival         the step that a late message had to precede                         races.search
-    standstill    the state in which the continuation of a blocked run ends           stall
-    repair        a run without the cause of a block                                  waiting
-    fate          what became of a fault                                              survival
+    route        a message's sender, receiver and kind                          run
+    fact         a part of the last state on which a violation rests            facts
+    race         a late message and its rival, the step that it had to precede  races.race
+    standstill   the state in which the continuation of a blocked run ends      waiting.standstill
+    fate         what became of a fault                                         survival.findings
 """
 
 # Python runs this file before any module of the package, such as `analysis`.

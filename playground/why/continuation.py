@@ -1,7 +1,9 @@
 """Continues a replay under a fair schedule, to see whether it reaches a goal.
 
-This is the lookahead that decides a goal's verdict in `playground.session.verdicts`, so `why` and
-the verdicts agree. Here its steps are also recorded, and count against the budget of replays.
+A *fair continuation* goes on from the end of a run by delivering every message and firing every
+timer in turn. It is the lookahead that decides a goal's verdict in `playground.session.verdicts`,
+so `why` and the verdicts agree. Here its steps are also recorded, and count against the budget of
+replays.
 """
 
 from collections.abc import Callable

@@ -1,12 +1,12 @@
 """Finds the cycle of a livelock, and who preempts whom in it.
 
-An *attempt* is a timeout or an input, with all messages that follow from it. An attempt has a
-*gain* if it reaches the goal, or gets its node to send a kind of message that the cycle lacks.
+An *attempt* is a timeout or an input, with all messages that follow from it. It makes progress if
+it reaches the goal, or gets its node to send a kind of message that the cycle lacks.
 
-A node *preempts* another if the other's attempt has a gain in a replay without the node's attempt,
-but not in a replay with it. Both replays leave out all later attempts, so they differ in that one
-attempt alone. For example, with two duelling Paxos proposers, p1 goes on to send Accept if p2's
-timeout is left out, so p2 preempts p1.
+A node *preempts* another if the other's attempt makes progress in a replay without the node's
+attempt, but not in a replay with it. Both replays leave out all later attempts, so they differ in
+that one attempt alone. For example, with two duelling Paxos proposers, p1 goes on to send Accept if
+p2's timeout is left out, so p2 preempts p1.
 """
 
 from itertools import takewhile
@@ -37,9 +37,9 @@ GOAL = Progress(None)
 
 
 class Preemption(NamedTuple):
-    """A step of `pid` without which the attempt of `victim` has a `progress`.
+    """A step of `pid` without which the attempt of `victim` makes this `progress`.
 
-    answered_otherwise  the deliveries of the victim's first message that are answered differently after it
+    answered_otherwise  the deliveries of the victim's first message whose answers it alters
     """
 
     step: RecordedStep
@@ -99,7 +99,7 @@ def _find_progress(
 ) -> Slices[tuple[dict[Pid, Progress], list[ReplayedStep]]]:
     """Replay without the `omitted` steps, up to the next attempt.
 
-    Return what each node's attempt gains, and the replayed steps.
+    Return the progress of each node's attempt, and the replayed steps.
     """
     outcome = yield from replayer.replay(Deviation(omitted))
     steps = [*takewhile(lambda taken: not isinstance(taken.action, Fire | Ask), outcome.steps)]

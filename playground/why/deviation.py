@@ -1,11 +1,10 @@
 """Describes how a replay differs from the recorded run. `replay` applies such a deviation.
 
-A step of the recorded run is given by its index. A message is given by its
-`Lineage`, the step that sent it and its route, because its id and contents may be different in the
-replay.
+A step of the recorded run is given by its index. A message is given by its `Lineage`, because its
+id and contents may be different in the replay.
 
-For example, to undo the loss of a message in step 7, a deviation omits step 7, and says that the
-message is *owed* from then on: the replay must deliver it, although no step of the run does.
+For example, to undo the loss of a message in step 7, a deviation omits step 7, and asks for an
+extra delivery of the message from then on, since no step of the run delivers it.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -51,14 +50,14 @@ class EarlyDelivery(NamedTuple):
 class Deviation:
     """How a replay differs from the run. Steps are given by index.
 
-    omitted         steps that are left out
-    step_functions  steps that are taken in another way
+    omitted           steps that are left out
+    step_functions    steps that are taken in another way
     extra_deliveries  messages that a fault had kept from arriving
-    overdue         messages that arrive just before a step, which had made them late
-    first           another initial state
-    at_end          changes the last state, before the fair continuation
-    early_delivery  puts a race into its other order
-    undelayed_from  the step from which on every message arrives at once, unless a fault befalls it
+    overdue           messages that arrive just before a step, which had made them late
+    first             another initial state
+    at_end            alters the last state, before the fair continuation
+    early_delivery    puts a race into its other order
+    undelayed_from    from this step on, every message arrives at once unless a fault befalls it
     """
 
     omitted: frozenset[int] = frozenset()
@@ -76,9 +75,7 @@ class Deviation:
 
 
 def combine(deviations: Iterable[Deviation]) -> Deviation:
-    """Merge changes into one. Changes of order (`early_delivery` and `undelayed_from`) are not
-    carried over.
-    """
+    """Merge deviations. Those of order, `early_delivery` and `undelayed_from`, are left out."""
     parts = list(deviations)
     return Deviation(
         omitted=frozenset(index for part in parts for index in part.omitted),

@@ -1,17 +1,16 @@
 """Finds the facts that together violate a property, and the steps that established them.
 
 The search takes the last state and undoes whatever it can while the property still gives the same
-message: observed events, messages in flight, crashes, and changes of fields and clocks. What cannot
-be undone is a *clashing fact*. For example, if Agreement fails, every decision but two different
-ones can be undone, and so can all fields that the property does not read.
+message: observed events, messages in flight, crashes, and assignments to fields and clocks. What
+cannot be undone is a *fact*, and the facts together clash. For example, if Agreement fails, every
+decision but two different ones can be undone, and so can all fields that the property does not
+read.
 
 The state under test (`_Probe`) thus always violates the property with the original message. It may
 be a state that no run reaches; if the property raises on it, nothing is concluded.
 
 The facts are sought kind by kind. Each `_find_...` function tries to undo its candidates in the
-probe, and gives those that matter as facts. An *observation* is a record of past events that a
-property reads; a world keeps these records in its `ghosts`. The generators yield only to let the
-screen respond, and return their result.
+probe, and gives those that matter as facts. A world keeps its observations in `ghosts`.
 """
 
 from collections import Counter, defaultdict
@@ -83,7 +82,7 @@ class Variable(NamedTuple):
 
 
 class Assignment(NamedTuple):
-    """A change of a variable or a clock in one step."""
+    """The old and the new value of a variable or a clock in one step."""
 
     step: int
     old: Any
@@ -391,7 +390,7 @@ def _find_crashes(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
 
 
 def _find_clocks(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
-    """Yield the clocks whose last change is relevant."""
+    """Yield the clocks whose last new value is relevant."""
     if not run.first.world.time:
         return
     for pid in run.first.world.rules.pids:

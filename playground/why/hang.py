@@ -1,5 +1,6 @@
-"""The facts of a *hang*, a run that ends without its goal: each node's final state and last event,
-and the handlers that never ran. They are recorded, not inferred, and blame no node.
+"""Reports on a hang: each node's final state and last event, and the handlers that never ran.
+
+All of this is recorded, not inferred, and blames no node.
 """
 
 import linecache
@@ -35,7 +36,7 @@ VALUE_COLUMNS = 200
 
 
 class HangReport(NamedTuple):
-    """The facts as rows, and the steps that lead from the end of the recorded run to them."""
+    """The report as rows, and the steps from the end of the recorded run to the state it shows."""
 
     continuation: list[RecordedStep]
     rows: list[Row]

@@ -5,10 +5,10 @@ take the step, and become faulty again, so that all other steps run the bug as b
 
 Only a step whose result differs with the correct code can matter. The search first corrects each
 of those alone, and then a minimal set of them together. If that fails too, it looks for a step from
-which on the correct code avoids the failure. A step is reported only if such a replay avoids the
-failure without raising.
+which on the correct code avoids the failure. A step is reported as *decisive* only if such a replay
+avoids the failure without raising.
 
-The *start* counts as a step too, since a bug may set up its nodes differently. So does the fair
+The start counts as a step too, since a bug may set up its nodes differently. So does the fair
 continuation of a blocked run, as a whole.
 """
 
@@ -103,7 +103,7 @@ class _Converter:
 
 
 class _Correction(NamedTuple):
-    """A place where the correct code acts differently, with the change that runs it there.
+    """A place where the correct code acts differently, with the deviation that runs it there.
 
     step_index  the index of a step, START, or the length of the run for its continuation
     step        the first step there that differs; None for the start

@@ -1,4 +1,4 @@
-"""A session's steps in a form that can be replayed with changes.
+"""A session's steps in a form that can be replayed with deviations.
 
 The code refers to a `RecordedStep` by its index in `RecordedRun.steps`, from 0. Users see its
 `number`, from 1. The two orders differ in one case: a session records a crash in the middle of a
@@ -6,7 +6,8 @@ step after that step, whereas a run sets the crash point before it, so that all 
 one after the other.
 
 A replay may send other messages than the run, which shifts all later ids. So a message is
-identified by its `Lineage`: the step that sent it, its route, and its position on that route.
+identified by its `Lineage`: the step that sent it, its *route*, which is its sender, receiver, kind
+and layer, and its place on that route.
 """
 
 from collections import Counter
@@ -55,7 +56,7 @@ class Lineage(NamedTuple):
     """Identifies a message across replays, in which its id and contents may differ.
 
     sent_at  the index of the step that sent it
-    ordinal  its position among that step's messages on the same route
+    ordinal  its place among that step's messages on the same route
     """
 
     sent_at: int
@@ -64,7 +65,7 @@ class Lineage(NamedTuple):
 
 
 class RecordedStep(NamedTuple):
-    """An action of the run. `number` is its number in the session; `message` is what it acts on."""
+    """A step of the run, with its `number` in the session, and the `message` that it acts on."""
 
     number: int
     action: SessionAction
@@ -112,7 +113,7 @@ class ReplayedStep(NamedTuple):
 
 
 class RecordedRun(NamedTuple):
-    """The steps up to some step, and the origin of every message by its key."""
+    """The steps up to some step, and the lineage of every message by its key."""
 
     first: State
     steps: list[RecordedStep]
@@ -136,7 +137,7 @@ def route_of(envelope: Envelope) -> Route:
 
 
 def list_lineages(sent_at: int, first_key: int, state: State) -> Iterator[tuple[int, Lineage]]:
-    """Yield the key and origin of each message that a step has put in flight.
+    """Yield the key and lineage of each message that a step has put in flight.
 
     A state numbers its messages with consecutive keys, so they are those from `first_key` on.
     """

@@ -1,10 +1,10 @@
 """Runs the analyses of a run that a fair continuation does not bring to its goal.
 
-The state in which that continuation ends is the *standstill*. It is compared with *unblocked* runs,
-which lack some faults or requests: what a node receives only there is what it may be waiting for
-(see the package `waiting`). A deadlock is sought only if no fault is needed, since otherwise the
-fault is the cause. The weakest finding is which nodes are *stuck*: the goal would hold without
-them. It is kept only if there is no other.
+The `Standstill` in which that continuation ends is compared with runs that lack some faults or
+requests (`UnblockedRun`): what a node receives only there is what it may be waiting for (see the
+package `waiting`). A deadlock is sought only if no fault is needed, since otherwise the fault is
+the cause. The weakest finding is which nodes are blocking: the goal would hold without them. It is
+kept only if there is no other.
 """
 
 from collections.abc import Sequence

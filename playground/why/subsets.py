@@ -1,6 +1,6 @@
 """Minimal subsets, by delta debugging (Zeller and Hildebrandt 2002).
 
-Items are given by their indices, and a test says whether a subset *suffices*, such as the faults
+Items are given by their indices, and a test says whether a subset suffices, such as the faults
 with which a replay still fails. The search keeps a subset that suffices, and tries to remove ever
 smaller chunks from it. The result is minimal in that no single item can be removed; a smaller
 subset of other items may exist.

@@ -1,9 +1,9 @@
 """The happened-before relation (Lamport 1978) on the steps of a recorded run, given by index.
 
 A step happens before the next step of the same node, and before a step that acts on a message
-which it sent. One pass over the run computes each step's *past*: the union of the pasts of those
-two predecessors, and the step itself. With each earlier step goes its number of *hops*, the most
-messages on any path from it, by which the ranking tells a short path from a long one.
+which it sent. One pass over the run computes each step's causal past: the union of the pasts of
+those two predecessors, and the step itself. With each earlier step goes its number of hops, the
+most messages on any path from it, by which the ranking tells a short path from a long one.
 """
 
 from playground.core import Ask, Crash, Envelope, Fire, Recover

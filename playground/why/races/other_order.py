@@ -1,6 +1,6 @@
 """A replay in the other order of a race: what a node does differently, and how to play it.
 
-In the run, a *late* message arrives after a step, its *rival*, or never. In the other order it
+In the run, the late message arrives after its rival (see `race`), or never. In the other order it
 arrives just before the rival. To tell the reader what that changes, one node is compared between
 the run and the replay, first at the two racing steps and then ever further from them. The first
 difference is reported: in what the node sends or outputs, in its fields, or in the order of its
@@ -71,7 +71,7 @@ class OtherScript(NamedTuple):
 class OtherOrder(NamedTuple):
     """The replay of a race in its other order.
 
-    early_delivery  the late messages, and the rival, `early_delivery.before`, ahead of which they now arrive
+    early_delivery  the late messages, and the rival, ahead of which they now arrive
     outcome         the steps and the result of the replay
     blocked         the failure is a goal out of reach, rather than a violation
     """

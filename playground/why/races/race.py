@@ -1,7 +1,8 @@
 """A confirmed race, as it is presented: with step numbers instead of indices.
 
-A race is a late message and its rival, the step that it had to precede. `search` confirms it with a
-replay in the other order, and this module reads from that replay what the reader needs.
+A *race* is a message that came late or never, and its *rival*, the step that it had to precede.
+`search` confirms it with a replay in the other order, and this module reads from that replay what
+the reader needs.
 
 `order` is the happened-before relation on the steps, and knows which of them deliver and drop each
 message. The steps from `end` on were added to continue a blocked run, so the reader has no number
@@ -60,7 +61,7 @@ class Race(NamedTuple):
 
     @property
     def skips_work(self) -> bool:
-        """Whether the node would merely do less. A timeout that is spared is no work."""
+        """Whether the node would merely do less. A timeout that is avoided is no work."""
         only_avoids = bool(self.difference.avoided) and not self.difference.added
         return only_avoids and not is_timeout(self.rival)
 
@@ -78,15 +79,14 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     """Return the race of a replay, or None if it makes no visible difference or no session can play
     it. The run's own steps are those before `end`.
     """
-    # The change that the replay made: `messages` arrive just before the step at index `before`. If
-    # it is `with_follow_ups`, so do the messages that follow from them.
+    # In the replay, `messages` arrive just before the step at index `before`.
     early_delivery = other.early_delivery
     message = early_delivery.messages[0]
     rival = order.steps[early_delivery.before]
     # A step of the network or of time has no node. The message's receiver is compared instead.
     node = find_node(rival) or message.route.dst
-    # In a relayed flip, the message may go to another node, and act on this one only through those
-    # that follow from it. So its own arrival is not compared.
+    # If its follow-ups arrive early too, the message may go to another node, and act on this one
+    # only through those that follow from it. So its own arrival is not compared.
     arrival = None if early_delivery.with_follow_ups else order.arrival.get(message)
     difference = other.compare(order.steps, end, node, arrival)
     if difference is None:

@@ -1,10 +1,11 @@
-"""Lists the races of a run, the most telling first.
+"""Lists the races of a run, the most informative first.
 
-A race is a message and a step that it could have preceded, its *rival*. A minimal counterexample
-needs every one of its steps, so several races may each avoid the failure in their other order. The
-ranking prefers the order that an author least expects: a message that was *overtaken*, as when p
-sends to q and then to r, r forwards to q, and r's message arrives first. Among equals, it prefers
-the message that does the harm, whose late arrival sets off one of the facts that clash.
+A candidate is a message and a step that it could have preceded, its rival (see `race`). A minimal
+counterexample needs every one of its steps, so several races may each avoid the failure in their
+other order. The ranking prefers the order that an author least expects: a message that was
+overtaken, as when p sends to q and then to r, r forwards to q, and r's message arrives first. Among
+equals, it prefers the message that does the harm, whose late arrival sets off one of the facts that
+clash.
 
 Ranks compare field by field, and the highest wins. They only decide which candidates are tried, and
 in which order. Whether a race is real is decided by a replay (see `search`), so a poor rank can
@@ -56,8 +57,8 @@ class RaceRank(NamedTuple):
 class Candidate(NamedTuple):
     """A race that may explain the failure: `message` could have arrived before the step `rival`.
 
-    with_follow_ups  the messages that follow from it must precede the rival too, as when it goes to another
-             node than the rival's
+    with_follow_ups  the messages that follow from it must precede the rival too, as when it goes
+                     to another node than the rival's
     """
 
     rank: RaceRank

@@ -1,10 +1,10 @@
-"""Finds a race that a failing schedule needs: a message that came late or never, and its *rival*,
-the step that it had to precede.
+"""Finds a race that a failing schedule needs: a late message and its rival step (see `race`).
 
-The candidates come from `ranking`. Each is *flipped*: the run is replayed with the message just
-before the rival. One message is often not enough, as when a quorum is needed, so a flip may take
-*companions* along, which are then removed as far as possible. A *relayed* flip also delivers the
-messages that follow from the late one, such as the reply that a timeout has beaten.
+The candidates come from `ranking`. For each, the run is replayed in the other order, with the
+message just before the rival. One message is often not enough, as when a quorum is needed, so extra
+messages may arrive early with it, and are then removed as far as possible. A replay
+`with_follow_ups` also delivers the messages that follow from the late one, such as the reply that a
+timeout has beaten.
 
 A race is reported only if it is confirmed: its replay keeps the assumptions that the run keeps,
 avoids the failure, and violates no other promise. The limits below trade finding a race against the
@@ -14,8 +14,8 @@ A race must also concern the facts that clash. Almost any failure is avoided if 
 never arrives makes a node skip its work. Such a race is named only if that work is the harm itself,
 and no other order does the same work without harm.
 
-For example, p1's timer fires while the reply that would cancel it is in flight. The flip delivers
-the reply just before the timeout. If the replay then keeps the property, that is the race.
+For example, p1's timer fires while the reply that would cancel it is in flight. A replay delivers
+the reply just before the timeout. If it then keeps the property, that is the race.
 
 A step is given by its index, and a message by its `Lineage`.
 """
@@ -43,7 +43,7 @@ MAX_ADDED_DELIVERIES = 30
 """How far a blocked run is continued, since it may end before the late message is even sent."""
 
 MAX_EXTRA_MESSAGES = 8
-"""The most messages that are flipped along with one. Each costs a replay to see if it is needed."""
+"""The most messages that arrive early along with one. Each costs a replay to see if it matters."""
 
 MAX_LATE = 4
 """The most messages that a race may need. More are too many to name in one sentence."""
@@ -53,7 +53,7 @@ ATTACKS = frozenset({"forge", "edit", "replay", "corrupt"})
 
 
 def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race | None]:
-    """Return the most telling race that replays confirm, or None. Raises OutOfSteps."""
+    """Return the best race that replays confirm, or None. Raises OutOfSteps."""
     if not replayer.run.steps or any(fault.kind in ATTACKS for fault in clues.needed):
         return None
     search = _RaceSearch(session, replayer, clues)
@@ -76,7 +76,7 @@ def _find_first(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race
     """Return the best race of the first group of candidates that has one.
 
     First come the messages that were overtaken by a causally later one, and then the others. Last,
-    the candidates that are not relayed get a second try as relayed ones.
+    the candidates without follow-ups get a second try with them.
     """
     overtaken = [each for each in candidates if each.rank.overtaken]
     others = [each for each in candidates if not each.rank.overtaken]
@@ -102,14 +102,14 @@ def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race 
 
 
 class _RaceSearch:
-    """Replays the flips of one run, each at most once.
+    """Replays one run in other orders, each at most once.
 
     _blocked   the failure is a goal out of reach, rather than a violation
     _rivals    the steps that may be a rival
-    _broken    the properties that the run violates, and that a flip may therefore violate too
+    _broken    the properties that the run violates, and that a replay may violate too
     _breached  likewise the assumptions of the model
     _order     the happened-before relation on the steps
-    _tried     the replay of each flip so far, or None if it does not confirm a race
+    _tried     each replay so far, or None if it does not confirm a race
     """
 
     def __init__(self, session: Session, replayer: Replayer, clues: Clues) -> None:
@@ -136,11 +136,11 @@ class _RaceSearch:
         return [each for each in candidates if not self.only_escapes_a_fault(each)]
 
     def only_escapes_a_fault(self, candidate: Candidate) -> bool:
-        """Check whether a flip would only show the obvious: that a goal is reached without a loss,
-        or that all goes well if the nodes get further before a crash.
+        """Check whether a replay would only show the obvious: that a goal is reached without a
+        loss, or that all goes well if the nodes get further before a crash.
         """
         if isinstance(self._order.steps[candidate.rival].action, Crash):
-            # Such a message, like a relayed one, needs further steps of the nodes before the crash.
+            # Such a message, like a follow-up, needs further steps of the nodes before the crash.
             is_sent_after_crash = candidate.message.sent_at > candidate.rival
             return self._blocked or candidate.with_follow_ups or is_sent_after_crash
         return self._blocked and candidate.message in self._order.loss
@@ -171,7 +171,7 @@ class _RaceSearch:
         return not {*self._order.trace_back(late)}.isdisjoint(self._order.trace_back(rival))
 
     def confirm(self, candidate: Candidate) -> Slices[OtherOrder | None]:
-        """Flip a message alone or, failing that, with as few others as will do."""
+        """Deliver a message early: alone or, failing that, with as few others as will do."""
         if self._replayer.spent > self._limit:
             return None
         for extras in self._list_extra_messages(candidate):
@@ -181,17 +181,17 @@ class _RaceSearch:
             other_order = yield from self._shrink(candidate, other_order)
             if len(other_order.early_delivery.messages) > MAX_LATE:
                 return None
-            needed = other_order.early_delivery.messages[1:]  # the remaining companions
+            needed = other_order.early_delivery.messages[1:]  # the remaining extra messages
             if needed and (yield from self._try(candidate, needed)):
-                return None  # the companions will do alone, and are candidates themselves
+                return None  # the extra ones will do alone, and are candidates themselves
             return other_order if self._has_effect(candidate, other_order) else None
         return None
 
     def _list_extra_messages(self, candidate: Candidate) -> Iterator[list[Lineage]]:
-        """Yield the sets of messages to flip along with the candidate's, in the order to try.
+        """Yield the sets of messages to deliver early with the candidate's, in the order to try.
 
         They are: none, the rest of its broadcast, all of its kind, and, if it was overtaken, all
-        for its receiver. A set of more than MAX_COMPANIONS is skipped.
+        for its receiver. A set of more than MAX_EXTRA_MESSAGES is skipped.
         """
         yield []
         message = candidate.message
@@ -216,7 +216,7 @@ class _RaceSearch:
         ]
 
     def _shrink(self, candidate: Candidate, other_order: OtherOrder) -> Slices[OtherOrder]:
-        """Leave out each companion without which the flip still avoids the failure."""
+        """Leave out each extra message without which the replay still avoids the failure."""
         for extra in other_order.early_delivery.messages[1:]:
             fewer = tuple(each for each in other_order.early_delivery.messages if each != extra)
             other_order = (yield from self._try(candidate, fewer)) or other_order
@@ -243,7 +243,7 @@ class _RaceSearch:
         return self._tried[early_delivery]
 
     def _avoids_failure(self, other_order: OtherOrder) -> bool:
-        """Check that a flip has taken place, and avoids the failure without causing another."""
+        """Check that the messages came early, and avoid the failure without causing another."""
         outcome = other_order.outcome
         if outcome.fails or outcome.error:
             return False
@@ -256,14 +256,14 @@ class _RaceSearch:
         return have_arrived and not has_new_bug and breached <= self._breached
 
     def _has_effect(self, candidate: Candidate, other_order: OtherOrder) -> bool:
-        """Check that the rival's node acts on the flipped message, which may now come so early that
+        """Check that the rival's node acts on the late message, which may now come so early that
         it is ignored.
 
         A stale message, which was overtaken or is older than the rival's, is exempt: to be ignored
         if it comes in time is just what avoids the failure.
         """
         node = find_node(self._order.steps[candidate.rival]) or candidate.message.route.dst
-        # The deliveries to that node which the flip has moved ahead of the rival.
+        # The deliveries to that node which now come ahead of the rival.
         steps = [t for t in other_order.earlier_steps if t.delivered and t.delivered.dst == node]
         if not steps:
             return False
@@ -291,7 +291,7 @@ class _RaceSearch:
         return race
 
     def _avoids_harm(self, difference: Difference) -> bool:
-        """Check whether the other order spares a message or output of a step that establishes a
+        """Check whether the other order avoids a message or output of a step that establishes a
         clashing fact, or the message that such a step receives.
         """
         facts = [step for step in self._order.steps if step.number in self._clues.clashing]

@@ -1,13 +1,12 @@
 """Says which race a schedule needs.
 
-A race is a *late* message and its *rival*, the step that it had to precede (see `race`). It is told
-in three rows, such as:
+A `Race` is described in three rows, such as:
 
     4  Commit from c to p1 is sent, but arrives only at event 9
     7  the violation is avoided if it arrives just before p1's timer Timeout fires
        then p1 would not output Aborted
 
-The last row is the *difference*: the messages and outputs that a node has only in that other order
+The last row is the `Difference`: the messages and outputs that a node has only in that other order
 (`added`) or only in the run (`avoided`), or else its fields, or the order of what it does.
 """
 

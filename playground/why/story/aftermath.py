@@ -29,7 +29,7 @@ MESSAGE_NOUNS = {
 
 
 class Aftermath(NamedTuple):
-    """A recorded fact about a fault. Without a `step`, it is about the end of the run.
+    """What a run has recorded about a fault. Without a `step`, it is about the end of the run.
 
     opening  words that tie it to the fault; with them, a node's reason may replace the `text`
     """

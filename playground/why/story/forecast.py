@@ -98,7 +98,7 @@ def describe_final_waits(forecast: Forecast) -> list[Row]:
 def describe_forecast(forecast: Forecast, quoted: Iterable[Reason]) -> Slices[list[Row]]:
     """Quote the new kinds of reasons that are yet to come, and the waits that remain.
 
-    Without a pending request, only decisive reasons are news, and in a forecast that does not
+    Without a pending request, only significant reasons are quoted, and in a forecast that does not
     settle only those for outputs.
     """
     is_open = any(each.pending for each in forecast.first.requests)

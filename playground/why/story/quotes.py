@@ -52,8 +52,8 @@ def choose_quotes(quotes: Sequence[Quote], required: Collection[int], most: int)
     """Return the reasons of the `required` steps, and up to `most` in all, in their order.
 
     Those for the last answer and the last change of leader say how the run ends. Then follows the
-    first of each other kind, which says how the protocol responds: decisive ones before the rest.
-    Any room that is left goes to the latest reasons for outputs.
+    first of each other kind, which says how the protocol responds: significant ones before the
+    rest. Any room that is left goes to the latest reasons for outputs.
     """
     chosen = {each.reason: each for each in reversed(quotes) if each.step in required}
     answer = next((q for q in reversed(quotes) if q.is_answer), None)

@@ -58,9 +58,9 @@ class Survival(NamedTuple):
 def explain_survival(
     session: Session, earlier: Sequence[Row] = (), verdict: str = ""
 ) -> Slices[Survival]:
-    """Tell a run in which nothing fails now, or only what the `verdict` says.
+    """Describe a run in which nothing fails now, or only what the `verdict` says.
 
-    The `earlier` rows tell of a block that has ended.
+    The `earlier` rows describe a block that has ended.
     """
     state = session.state
     if not (state.has_faults or state.world.corrupt or list_unanswered(state) or earlier):
@@ -98,7 +98,7 @@ def _describe_coming_violation(session: Session, settled: State) -> Row | None:
 
 
 def add_story(session: Session, found: Explanation) -> Slices[None]:
-    """Tell the run up to a failure, and who waits for what. A known bug explains it better,
+    """Describe the run up to a failure, and who waits for what. A known bug explains it better,
     as does the cycle of a livelock without faults.
     """
     if found.ended or found.bug or (found.cycle and not found.faults):

@@ -41,7 +41,7 @@ MAX_QUOTES = 7
 """With a fault, its repair and two requests, an answer then has about a dozen lines."""
 
 EDGE_FAULTS = 4
-"""Of many faults, this number of the first and of the last are told."""
+"""Of many faults, this number of the first and of the last are shown."""
 
 MAX_FIELDS = 4
 
@@ -73,7 +73,7 @@ class StoryTimeline:
 
     def list_rows(self, losses: Sequence[Loss], needed: Collection[int] = ()) -> Slices[list[Row]]:
         """Return the rows, in the order of the run. If a failure has `needed` faults, given by
-        their steps, all of them are told, and only they are followed up.
+        their steps, all of them are shown, and only they are followed up.
         """
         fates, gap = self._choose_fates(needed)
         followed = [fate for fate in fates if fate.fault.step.number in needed or not needed]
@@ -110,7 +110,7 @@ class StoryTimeline:
         entries += [row for row in rows if row not in entries]
 
     def _choose_fates(self, needed: Collection[int]) -> tuple[Sequence[f.Fate], range]:
-        """Return the faults to tell, and the steps over which a row only counts the others."""
+        """Return the faults to show, and the steps over which a row only counts the others."""
         inner = (fate.fault.step.number for fate in self._fates[EDGE_FAULTS:-EDGE_FAULTS])
         omitted = {step for step in inner if step not in needed}
         if len(omitted) < 2:  # the count would take the place of a single fault

@@ -11,8 +11,8 @@ So the key behind each step is inferred, and the replay takes whatever step that
 
 Two things cannot be inferred. After a single step that leaves nothing to do, the user may have gone
 on pressing keys in vain. And a script, or a user who picks messages and timers, may pick just what
-`enter` would take. So such a run has two *readings*. In the first, that single step is `finish`. In
-the second it is not, and all steps up to the last picked one are the user's own.
+`enter` would take. So such a run has two interpretations. In the first, that single step is
+`finish`. In the second it is not, and all steps up to the last picked one are the user's own.
 """
 
 from collections.abc import Sequence
@@ -41,7 +41,7 @@ Key = Literal["own", "enter", "live", "finish"]
 
 
 def list_interpretations(session: Session, run: RecordedRun) -> Slices[list[list[Key]]]:
-    """Return the key behind each step, in each reading."""
+    """Return the key behind each step, in each interpretation."""
     keys = yield from _infer_keys(session, run)
     live = LiveSchedule(session.properties, session.seed)
     named = {entry.end.step for entry in session.transcript if _names_delivery(entry.command)}

@@ -1,9 +1,9 @@
 """An index of a recorded run: who sent each message and why, and where it arrived.
 
-Steps are given by their index (see `run`). A message is given by its *number*, which its duplicates
-share. An *arrival* is a step that delivers a message. A message is *sent* if a node has sent it, as
-opposed to an adversary. The *root* of a step is the one that began its chain of messages, such as a
-request or a timeout.
+Steps are given by their index (see `run`). A message is given by its `number`, which its duplicates
+share. An arrival is the step that delivers a message. A message counts as sent only if a node has
+sent it, and not an adversary. Each chain of messages starts at a step such as a request or a
+timeout.
 
 All lists of steps are in ascending order, so that a question about a fault takes a binary search.
 """
@@ -42,7 +42,7 @@ class Content(NamedTuple):
 
 
 class KindInChain(NamedTuple):
-    """The messages of one kind that follow from one root and go to one node, such as votes."""
+    """The messages of one kind in one chain that go to one node, such as votes."""
 
     chain_start: int
     dst: Pid
@@ -97,11 +97,11 @@ class RunIndex:
 
     sent_at     by number, the step in which a node sent the message; START for the initial state
     deliveries  by number, the arrivals of a message and its duplicates
-    by_kind     by intake, the arrivals that were handled, whether or not a node had sent them
+    by_kind     by `KindAtNode`, the arrivals that were handled, whether or not a node had sent them
     repeats     by sender and content, the arrivals of sent messages
     relays      by content, the arrivals of messages that a node sent on receiving an equal one
     routes      by route, the arrivals of sent messages
-    by_chain    likewise by gathering
+    by_chain    likewise by `KindInChain`
     equals      likewise by content
     repairs     the recoveries, healings and withdrawn suspicions
     programs    the nodes that are real programs, whose state is unknown
@@ -133,7 +133,7 @@ class RunIndex:
         return self.sent_at[flight.number]
 
     def find_kind_in_chain(self, flight: InFlightMessage) -> KindInChain:
-        """Return the gathering of a sent message."""
+        """Return the key in `by_chain` of a message that a node has sent."""
         chain_start = self.find_chain_start(self.sent_at[flight.number])
         envelope = flight.envelope
         return KindInChain(chain_start, envelope.dst, type(envelope.message), envelope.path)

@@ -8,13 +8,9 @@ record, as the holder of a lock or in a queue.
 On links with a capacity, a node also waits for the receiver of the full link on which it has to
 send. A deadlock is a cycle of either kind.
 
-The *standstill* is the state in which the blocked run ends. A replay without some requests is a
-`UnblockedRun`, and a `DeliveryProbe` delivers its messages to a client at the standstill. For
-example, c1 holds lock A and wants B, and c2 holds B and wants A. Without c2's requests, c1 is
-granted B, so c1 waits for c2; and the other way round.
-
-A function that returns `Slices[T]` is a generator that yields its progress, so that it can be run a
-little at a time. `yield from` calls it, and gives its result of type T.
+A replay without some requests is an `UnblockedRun`, and a `DeliveryProbe` delivers its messages to
+a client at the `Standstill`. For example, c1 holds lock A and wants B, and c2 holds B and wants A.
+Without c2's requests, c1 is granted B, so c1 waits for c2; and the other way round.
 """
 
 import dataclasses
@@ -129,7 +125,7 @@ def _is_on_record(pid: Pid, run: RecordedRun, standstill: Standstill) -> bool:
 
 
 def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Deviation:
-    """Return the change that leaves out all inputs of these clients, except detector reports."""
+    """Return the deviation that leaves out all inputs of these clients, except detector reports."""
 
     def is_omitted(action: SessionAction) -> bool:
         if not isinstance(action, Ask):

@@ -4,8 +4,8 @@ An unblocked run soon goes its own way. If it elects another leader, that leader
 let a node go on, although nobody waits for them now. So a sender *owes* a message only if
 
 - it has sent that message in the blocked run, where it is held up or lost;
-- it sends the message before it receives any *news*, which is a message that the blocked run does
-  not have, and is down, cut off or a traitor; or
+- it is down, cut off or a traitor, and sends the message before it receives any message that the
+  blocked run does not have; or
 - it has not answered a request of the receiver, and the message can be the answer: it is of a kind
   that is never broadcast.
 
@@ -57,8 +57,9 @@ def _list_broadcast_kinds(unblocked: UnblockedRun) -> Iterator[type[Message]]:
 
 
 def _renew_held_up(envelope: Envelope, standstill: Standstill) -> Envelope | None:
-    """Return a message for a stuck node in the name of the last sender whose message of that kind
-    is held up, if any. The held-up one will not do: a node that is cut off keeps raising its term.
+    """Return a message for a blocking node in the name of the last sender whose message of that
+    kind is held up, if any. The held-up one will not do: a node that is cut off keeps raising its
+    term.
     """
     if envelope.dst not in standstill.blocking_nodes:
         return None

@@ -1,13 +1,12 @@
 """Tries whether the messages of an unblocked run let a node go on at the standstill of a blocked
 one.
 
-The standstill is the state in which the blocked run ends, and an unblocked run is one without the
-cause of the block. A trial puts messages of the unblocked run into the standstill, with all links
-healed, and delivers them to one node. Only that node's handlers run, and the result is discarded.
+A probe puts messages of the `UnblockedRun` into the `Standstill`, with all links healed, and
+delivers them to one node. Only that node's handlers run, and the result is discarded.
 
 A node is *in the goal's way* if the unblocked run would not end in the goal with this node left as
-it is. It is *unfinished* if it is in the goal's way, or lacks an answer or an output that it has in
-the unblocked run. It has *asked for* a kind of message if, in the unblocked run, that kind answers
+it is. It is unfinished if it is in the goal's way, or lacks an answer or an output that it has in
+the unblocked run. It has asked for a kind of message if, in the unblocked run, that kind answers
 a message which it has sent in the blocked one.
 
 Messages let a node *go on* if it
@@ -24,8 +23,7 @@ count as sending, unless a client replies to an answer: an acceptor that would r
 not waiting for one. And a server that gets clients' messages unasked goes on only by finishing, not
 by passing a request on.
 
-`standstill.accepted` are the nodes whose state does not keep the goal from holding. A *route* is a
-sender, a receiver, a kind of message and its layer, whatever the contents.
+`standstill.accepted` are the nodes whose state does not keep the goal from holding.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -43,7 +41,7 @@ from playground.why.waiting.standstill import Standstill, holds_in, list_outputs
 from playground.why.waiting.unblocked_runs import UnblockedRun
 
 MAX_MESSAGES = 8
-"""The most messages of one kind and sender that are kept. Each trial delivers them all again."""
+"""The most messages of one kind and sender that are kept. Each try delivers them all again."""
 
 
 class DeliveryProbe:

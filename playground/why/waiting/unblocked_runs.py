@@ -1,16 +1,16 @@
-"""Unblocked runs, which supply the messages that the nodes of a blocked run may be waiting for.
+"""Runs that supply the messages which the nodes of a blocked run may be waiting for.
 
-A protocol does not say what a node waits for. But a run without the cause of the block shows it:
-there, the node receives messages that it lacks at the *standstill*, the state in which the blocked
-run ends. There are two kinds of repair:
+A protocol does not say what a node waits for. But an *unblocked run*, one without the cause of the
+block, shows it: there, the node receives messages that it lacks at the `Standstill`. There are two
+kinds:
 
-- A *late* repair ends the crashes and partitions at the standstill, and continues fairly. Its
+- One starts at the standstill, repairs the crashes and partitions, and continues fairly. Its
   messages carry the ballots that the nodes have reached by then.
 - That cannot bring back a lost message or lost state. For those, the whole run is replayed without
   its faults, and without each needed one.
 
-Every repair is a real run of the protocol. Its missing messages are only candidates: `probe` tests
-whether they would let a node go on.
+Each is a real run of the protocol. Its missing messages are only candidates: `probe` tests whether
+they would let a node go on.
 """
 
 from collections import Counter
@@ -30,14 +30,14 @@ from playground.why.run import ReplayedStep, route_of
 from playground.why.waiting.standstill import Standstill
 
 CONTINUATION_WORK = LOOKAHEAD_WORK // 2
-"""The budget of the run after a late repair, which only supplies messages and need not end."""
+"""The budget of a run from the standstill, which only supplies messages and need not end."""
 
 MAX_UNDONE_SINGLY = 4
 """The number of needed faults that are also undone one at a time, at a replay each."""
 
 
 class UnblockedRun(NamedTuple):
-    """The steps of an unblocked run from its first change on, and its last state.
+    """The steps of an unblocked run from its first deviation on, and its last state.
 
     faults                the steps of the faults that it undoes or ends
     starts_at_standstill  whether it begins at the standstill
