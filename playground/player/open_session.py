@@ -92,9 +92,7 @@ class OpenSession:
         self.warning = ""
         """Why a resumed run is incomplete or out of date."""
         self._preloaded = 0  # commands that were executed for the user on opening
-        self._unreplayed: Sequence[
-            CommandGroup
-        ] = ()  # all moves, if a reload could not replay them
+        self._unreplayed: Sequence[CommandGroup] = ()  # all, if a reload could not replay them
         self._tips_after_reload: list[int] = []  # the last step of each branch at that time
         self.place: course.CoursePlace | None = None
         """The session's position in a course, if it was opened from one."""

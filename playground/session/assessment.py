@@ -2,14 +2,13 @@
 
 The assessment says whether the violation is a bug, which nodes it concerns, and which of their
 outputs are wrong, so that the screen can mark them. A property only returns a message, so the
-outputs are found by experiment: one is *evidence* if the property's verdict would be different had
-it not been observed. When in doubt, an output is not marked.
+outputs are found by experiment: one counts as evidence if the property's verdict would be different
+had it not been observed. When in doubt, an output is not marked.
 
-A `Clash` is a false verdict with a message that explains the violation. A *dispute* is one that
-also names the nodes whose decisions conflict. An *observation* is a record of past events that a
-property `sees`; a world keeps these records in its `ghosts`. A state remembers each node's first
-decision (`decisions`), last decision (`latest`) and last output (`told`). A violation's `results`
-are its wrong outputs.
+A `Clash` is a false verdict with a message that explains the violation. A `Dispute` is one that
+also names the nodes whose decisions conflict. A world keeps the observations that a property `sees`
+in its `ghosts`. A state remembers each node's first decision (`decisions`), last decision
+(`latest`) and last output (`last_outputs`). A violation's `results` are its wrong outputs.
 """
 
 import re
@@ -171,7 +170,7 @@ def _is_evidence(world: World, violated: Property, why: str, entry: tuple[Pid, O
 
 
 def _forget(recorded: object, entry: tuple[Pid, Output]) -> object:
-    """Remove a fact from a set of observed facts, or its last occurrence from a trace."""
+    """Remove an entry from an observed set, or its last occurrence from a trace."""
     if isinstance(recorded, frozenset):
         return recorded - {entry}
     if isinstance(recorded, tuple) and entry in recorded:

@@ -42,15 +42,14 @@ MAX_DETOURS = 400
 class BivalentSchedule:
     """A fair schedule that keeps the run bivalent.
 
-    It can't foresee a node's choices, so a coin toss may make the run univalent. It then falls back
+    It can't predict a node's choices, so a coin toss may make the run univalent. It then falls back
     to the fair schedule.
     """
 
     def __init__(self) -> None:
         self._fair = FairSchedule()
-        self._round_robin: deque[Pid] = (
-            deque()
-        )  # the nodes, with the one whose turn is next in front
+        # The nodes, with the next one to be served in front.
+        self._round_robin: deque[Pid] = deque()
         self._path: deque[PlannedAction] = deque()  # the planned steps; a choice cancels them
         self._settled = False  # the run has become univalent
         self._bivalent: dict[World, bool] = {}

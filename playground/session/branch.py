@@ -16,10 +16,10 @@ ALL_NODES = 0xFFFE
 class Branch:
     """A sequence of actions that diverges from its parent after step `fork`.
 
-    The trunk has no parent. `chosen_name` is the branch's name, if any, and `first_command` is its
-    first command. One command of the user may take several steps, so `ends` records where each
-    command ended. A branch stores only the steps after the fork; it *owns* those, and its ancestors
-    own the rest. `codes` are their actions, as `History` encodes them.
+    The trunk has no parent. `chosen_name` is empty unless the branch was given a name. One command
+    of the user may take several steps, so `ends` records where each command ended. A branch stores
+    only the steps after the fork; it owns those, and its ancestors own the rest. `codes` are their
+    actions, as `History` encodes them.
     """
 
     number: int

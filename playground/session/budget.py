@@ -3,7 +3,7 @@
 A run that never ends and never repeats itself is usually one in which something grows: a log, a
 queue of retries, or the messages behind a partition. Each step then costs more than the last, so a
 number of steps does not bound the wait, and a number of seconds would make a verdict depend on the
-machine. *Work* is therefore estimated from the state alone. Its weights are fitted to the included
+machine. So *work* is estimated from the state alone. Its weights are fitted to the included
 protocols, so that a unit takes about a microsecond on a server's core.
 """
 
@@ -22,7 +22,7 @@ fractions, which are slow, and the end of a round is an event at every node.
 """
 
 ITEMS_PER_UNIT = 4
-"""How many parts of nodes, messages in flight or observed facts add one unit to a step."""
+"""How many parts of nodes, messages in flight or observed entries add one unit to a step."""
 
 STEPS_PER_ESTIMATE = 16
 """Measuring a state costs about as much as a step, so an estimate serves for several."""

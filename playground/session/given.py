@@ -2,7 +2,7 @@
 
 A set-up may state variables, such as the logs in an exam question, instead of starting from new
 nodes. The protocol's `GivenStates` (`declared` here) fills in the variables that these imply, and
-names a *past*: the events and earlier states that would have led to them. Properties that read past
+names a `past`: the events and earlier states that would have led to them. Properties that read past
 events are shown that past, so that they judge the state as if a run had reached it.
 """
 

@@ -14,13 +14,13 @@ The next action is the first of these that exists:
 
 Three exceptions keep one kind of action from shutting out the others:
 
-- *Backlog.* If the oldest message was already old when the last timer fired, then newer messages
+- Backlog: if the oldest message was already old when the last timer fired, then newer messages
   and reports go first, and a timer fires after every BACKLOG_PER_TIMEOUT old messages per node.
   This applies only to asynchronous models without FIFO links, and only while a timer is set.
-- *Endless traffic.* Whenever the causal depth of the next message is a multiple of MAX_BUSY_DELAYS
+- Endless traffic: whenever the causal depth of the next message is a multiple of MAX_BUSY_DELAYS
   times the number of nodes, reports go first, and so do timers that were started that many delays
   earlier.
-- *Stopped time.* With clocks, a timer that is due again and again at one instant gives way to the
+- Stopped time: with clocks, a timer that is due again and again at one instant gives way to the
   next deadline.
 
 Theory of operation
@@ -45,7 +45,7 @@ Limits
 This is one friendly run. That it reaches a goal says nothing about other schedules, and that it
 misses one does not prove a dead end. It injects no faults and repairs none: it neither heals
 partitions nor recovers nodes, and it repeats no lost request. In a model with rounds or a delay
-bound, time passes even if a message is stuck behind a partition, which takes the run outside the
+bound, time passes even if a message waits behind a partition, which takes the run outside the
 model. `SteadyStateDetector` is a heuristic, and never holds in a model with clocks.
 """
 
@@ -225,14 +225,14 @@ def _stops_time(state: State, fire: Fire) -> bool:
     would never time out.
     """
     # Both are step numbers. After time has passed, each node may need a step for its own timer. A
-    # timer that has fired later than that, and is due yet again, counts as stuck.
+    # timer that has fired later than that, and is due yet again, counts as looping.
     last_firing = state.fired.get((fire.pid, fire.timer), 0)
     last_elapse = state.clock.elapsed
     return state.world.time is not None and last_firing > last_elapse + len(state.world.nodes)
 
 
 def _is_backlog(state: State, key: int) -> bool:
-    """Check whether a message had long been stuck when the last timer fired.
+    """Check whether a message had long been in flight when the last timer fired.
 
     With five nodes, it was sent over 5 * BACKLOG_PER_TIMEOUT steps before that (`clock.step`).
     A long partition leaves hundreds of stale retransmissions, and the cluster should not stall

@@ -6,7 +6,7 @@ therefore a real run, though it names one way out, and not the only one. Ever la
 are tried, and the first that reaches the goal loses each repair that it does not need. If it has a
 repeated request, the end of a fault is preferred, and then a pending timeout.
 
-`why` asks another question, namely which faults of the run's *past* a failure needs.
+`why` asks another question, namely which faults of the run's past a failure needs.
 """
 
 from collections.abc import Iterator

@@ -3,7 +3,7 @@
 A long run may have thousands of messages in flight that cannot be delivered, behind a partition or
 to a crashed node. So the fair and the random schedule do not look at all messages in each step. A
 new message gets the next key, and a schedule remembers up to which key it has looked, and which
-messages were blocked. It must therefore be asked about consecutive states of one run.
+messages were undeliverable. It must therefore be asked about consecutive states of one run.
 
 A seed must give the same run everywhere, so the number and the order of random draws are part of
 the behaviour, even where a draw is not used.
@@ -117,7 +117,7 @@ class FairSchedule:
         return None if key is None else MessageAction("deliver", key)
 
     def _find_older(self, state: State) -> int | None:
-        """Return the oldest message that was blocked and can be delivered now."""
+        """Return the oldest message that was put aside and can be delivered now."""
         obstacles = state.world.down, state.world.cuts
         if obstacles != self._obstacles:
             self._obstacles = obstacles
@@ -304,10 +304,10 @@ class RandomSchedule:
 
     With clocks, time also advances at random while messages are in flight.
 
-    Messages are drawn from an *pool*, a list of keys, until one is deliverable. The entry drawn is:
+    Messages are drawn from a pool, a list of keys, until one is deliverable. The entry drawn is:
 
-        a deliverable message       returned; it goes back in if the step leaves it in flight
-        one that is gone            thrown away
+        a deliverable message         returned; it goes back in if the step leaves it in flight
+        one that is gone              thrown away
         one that is blocked for now   put back
         one that is blocked for good  put back as PLACEHOLDER, so that it is not examined again
 

@@ -25,14 +25,16 @@ TYPED_FIELDS = ("m", "body", "command")
 
 
 def find_kind_and_link(envelope: Envelope) -> tuple[str, Pid, Pid]:
-    """Return a message's kind and link. Messages that share them are *siblings*."""
+    """Return a message's kind and link."""
     return type(envelope.message).__name__, envelope.src, envelope.dst
 
 
 def propose_selectors(
     flight: InFlightMessage, among: Sequence[InFlightMessage]
 ) -> Iterator[Selector]:
-    """Yield the selectors that tell a message from its siblings, with the fewest fields first."""
+    """Yield the selectors that tell a message from others of its kind and link, with the fewest
+    fields first.
+    """
     envelope = flight.envelope
     kind, src, dst = find_kind_and_link(envelope)
     similar = [
@@ -51,8 +53,8 @@ def propose_selectors(
 
 
 def _propose_fields(message: Message, others: Sequence[Envelope]) -> Iterator[Fields]:
-    """Yield the sets of fields that no rival matches. Short values are preferred, then typed texts,
-    and then the first fields, which tend to be a term or a ballot.
+    """Yield the sets of fields that none of the `others` match. Short values are preferred, then
+    typed texts, and then the first fields, which tend to be a term or a ballot.
     """
     held = {path: get_field(message, path) for path in _list_paths(message, type(message))}
     differences = {

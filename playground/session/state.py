@@ -137,7 +137,7 @@ class State(Record):
     ticked: int = 0  # the step of the last tick
     decisions: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the first of each node
     latest: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the last decision of each node
-    last_outputs: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the last output of each node
+    last_outputs: PersistentMap[Pid, OutputRecord] = PersistentMap()  # of each node
     outputs: PersistentMap[int, tuple[Pid, Output]] = PersistentMap()  # all, numbered in order
     outside: tuple[Outside, ...] = ()
     broken: tuple[BrokenProperty, ...] = ()

@@ -1,7 +1,8 @@
 """Reloads an edited protocol and scenario, and replays a session's commands on them.
 
-The old session's transcript is divided into *groups*. A group of the user is one command, and is
-repeated as it was. A group of the script or the workload is read again from the edited files.
+The old session's transcript is divided into groups (`CommandGroup`). A command of the user is a
+group of its own, and is repeated as it was. The commands of a script step, or of the workload, are
+read again from the edited files.
 
 An edit may renumber messages and steps. So a message id is replayed as the message of the same
 kind on the same link. And the replay keeps, for each old group, the point that it has led to in
@@ -15,8 +16,7 @@ later `goto 10` then goes to step 14, the end of the same command, and `goto 5` 
 5.
 
 A `HistoryPoint` is a step together with the branch that first reached it. A `TranscriptEntry`
-is a command with the point that it led to. A function that returns `Slices` is
-a generator, which yields its progress in steps so that a long reload can be shown and stopped.
+is a command with the point that it led to.
 """
 
 from bisect import bisect_left

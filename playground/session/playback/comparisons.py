@@ -1,7 +1,7 @@
 """Compares a node's field with a typed value: `p1.phase == done`, `"p1.n" = "(1, p1)"`.
 
-A text can have several *meanings*, and the field equals it if it equals one of them. A meaning is a
-value, and a view that returns what of the field is compared with it:
+A text can have several meanings, and the field equals it if it equals one of them. A `Meaning` is
+a value, and a view that returns what of the field is compared with it:
 
 typed                  value          view
 p1.phase == DONE       "done"         the field itself
@@ -320,7 +320,7 @@ def _parse_pattern(form: ShortForm, line: str) -> list[str]:
     """Return the words of a short form as the protocol writes them, keeping each `*`.
 
     For example, with the form's example "1 1 2", the pattern "1 *" is read as "1 1", written back
-    by the protocol, and masked again to ["1", "*"].
+    by the protocol, and gets its wildcard again: ["1", "*"].
     """
     typed = line.strip("\"'").split()
     example = form.example.split()
@@ -344,7 +344,7 @@ def _apply_wildcards(words: list[str], pattern: list[str]) -> list[str]:
 def _write_with_wildcards(form: ShortForm, pattern: list[str], value: Any) -> str:
     """Write a value in its short form, with the wildcards of a pattern.
 
-    An empty value is not masked, so that `*` does not match a word such as "empty".
+    An empty value gets no wildcards, so that `*` does not match a word such as "empty".
     """
     written = form.write(value)
     return " ".join(_apply_wildcards(written.split(), pattern)) if value else written

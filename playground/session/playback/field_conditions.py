@@ -6,8 +6,8 @@ passing for an answer:
 
 - A comparison that the types rule out is refused at once, as `p1.term == p2.state` is.
 - A value's text may be ambiguous: `none` is no value or a string, and `LEADER` may be how a card
-  shows `leader`. Each possible parse is a `Meaning`. A comparison keeps them as its `meanings`, the
-  likeliest first, and holds if the field equals any of them.
+  shows `leader`. Each possible parse is a `Meaning`. A comparison keeps them all, the likeliest
+  first, and holds if the field equals any of them.
 - No type excludes a misspelt string, as in `a1.learned == Foo`. The condition then carries a
   `Doubt`, and `doubts.refuse_doubts` refuses an answer that may be due to the spelling.
 """

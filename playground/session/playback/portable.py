@@ -1,8 +1,8 @@
 """Names a saved run's protocol and set-up so that they work in another checkout of the project.
 
-A *program* is a real executable that runs as the nodes. Its name also holds its workload and
-arguments, and its *shims* supply the random values and clocks that it sees. A set-up argument of
-the type `Layers` names another protocol, whose nodes serve as lower layers of this one.
+The name of a real program that runs as the nodes also holds its workload and arguments. Its shims
+supply the random values and clocks that it sees. A set-up argument of the type `Layers` names
+another protocol, whose nodes serve as lower layers of this one.
 """
 
 import os
