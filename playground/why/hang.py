@@ -61,7 +61,7 @@ def _list_roles(*worlds: World) -> list[type[Role]]:
 def observe_hang(
     session: Session, run: RecordedRun, continuation: Sequence[ReplayedStep]
 ) -> Slices[HangReport]:
-    """Collect the facts at the end of these `continuation`, which continue the run."""
+    """Report on the nodes at the end of a `continuation` of the run."""
     later = [
         RecordedStep(s.result.state.step, s.action, None, s.before, s.result) for s in continuation
     ]

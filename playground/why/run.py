@@ -113,7 +113,7 @@ class ReplayedStep(NamedTuple):
 
 
 class RecordedRun(NamedTuple):
-    """The steps up to some step, and the lineage of every message by its key."""
+    """A session's steps up to some point, and the lineage of every message by its key."""
 
     first: State
     steps: list[RecordedStep]

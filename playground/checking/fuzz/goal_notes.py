@@ -86,7 +86,7 @@ class GoalNote:
         if self.reason != "unproved" or not has_users_code(self.session):
             return []
         run = run_to_end(read_run(self.session, self.session.state.step))
-        hang = run_to_end(observe_hang(self.session, run, steps=()))
+        hang = run_to_end(observe_hang(self.session, run, continuation=()))
         return [plain_text(row.text) for row in hang.rows]
 
     def report(self) -> dict[str, Any]:

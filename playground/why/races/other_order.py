@@ -191,9 +191,7 @@ class _NodeComparison:
     def compare_effects(
         self, recorded_steps: Sequence[RecordedStep], steps: Sequence[ReplayedStep]
     ) -> Difference | None:
-        """Find the effects of `recorded_steps` that the replay lacks, and of `steps` that the run
-        lacks.
-        """
+        """Find the effects of these recorded and replayed steps that the other side lacks."""
         replayed = list_effects(steps, self._pid)
         actual = list_effects(recorded_steps, self._pid)
         added = dict.fromkeys(effect for effect in replayed if effect not in self._in_run)

@@ -85,8 +85,8 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     rival = order.steps[early_delivery.before]
     # A step of the network or of time has no node. The message's receiver is compared instead.
     node = find_node(rival) or message.route.dst
-    # If its follow-ups arrive early too, the message may go to another node, and act on this one
-    # only through those that follow from it. So its own arrival is not compared.
+    # If the messages that follow from it arrive early too, it may go to another node, and act on
+    # this one only through those. So its own arrival is not compared.
     arrival = None if early_delivery.with_follow_ups else order.arrival.get(message)
     difference = other.compare(order.steps, end, node, arrival)
     if difference is None:

@@ -60,9 +60,8 @@ def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race
     candidates = search.list_candidates()
     if not candidates or not (yield from search.fails_unchanged()):
         return None
-    if (
-        yield from search.fails_without_delays()
-    ):  # then no delay is to blame, at most a longer path
+    # If so, no delay is to blame, at most a longer path.
+    if (yield from search.fails_without_delays()):
         candidates = [each for each in candidates if search.is_triangle(each)]
     race = yield from _find_first(search, candidates)
     if race and race.is_missing and race.skips_work:

@@ -10,6 +10,6 @@
     contrast        what a replay without the faults would give
     report          puts these together
 
-Each row quotes one node's own sentence, or states what the run has recorded. Nothing is
-merged, since two nodes may say the same for different causes.
+Each row quotes one node's own sentence, or states what the run has recorded. Nothing is merged,
+since two nodes may say the same for different causes.
 """

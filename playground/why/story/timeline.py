@@ -170,7 +170,7 @@ class StoryTimeline:
         """Check whether a crash or a partition comes after all answers and all goals."""
         if not (isinstance(step.action, Crash | Cut) and step.before.requests):
             return False
-        state = self._session.history.at(step.number - 1)  # a step's own states check no goals
+        state = self._session.history.at(step.number - 1)  # a recorded step's states check no goals
         is_answered = all(each.reply is not None for each in state.requests)
         return is_answered and self._session.reached(state)
 
@@ -191,10 +191,10 @@ class StoryTimeline:
         forecast = yield from look_ahead(self._session, self._session.history.at(step.number - 1))
         final = {(each.pid, each.kind): each for each in list_final_waits(forecast)}
         present = list_lasting_waits(forecast)
-        # A tally that would still grow says less than the one at which the node would be stuck.
-        stuck = [final.get((each.pid, each.kind), each) for each in present]
+        # A tally that would still grow says less than the one at which the node would stop.
+        final_tallies = [final.get((each.pid, each.kind), each) for each in present]
         unended = {(each.pid, each.kind) for each in self._final_waits}
-        ended = (each for each in stuck if (each.pid, each.kind) not in unended)
+        ended = (each for each in final_tallies if (each.pid, each.kind) not in unended)
         waits = [each for each in ended if each not in self.quoted]
         self.quoted.update(waits)
         opening = "meanwhile, " if set(waits) <= set(present) else "had this lasted, in the end "

@@ -1,7 +1,6 @@
 """Names events, faults and messages with as few details as tell them apart in a diagram.
 
-The details of an event are the parts of its label, such
-as a ballot and a value.
+The details of an event are the parts of its label, such as a ballot and a value.
 """
 
 from collections.abc import Collection, Sequence

@@ -4,7 +4,7 @@ A run records steps, not keys: `enter` is the delivery of a message or the firin
 `F` is a number of steps. To repeat those would repeat the very timeout that a fault has caused.
 So the key behind each step is inferred, and the replay takes whatever step that key then takes:
 
-    own     no key would have made the step, so the user chose it. It is repeated if possible
+    own     no key would have taken the step, so the user chose it. It is repeated if possible
     enter   a single step: the oldest message, or else the step of the live schedule
     live    one of several steps that one command took under the live schedule
     finish  likewise, but they end where `F` does. The replay goes on until it settles
@@ -74,9 +74,8 @@ def _infer_keys(session: Session, run: RecordedRun) -> Slices[list[Key]]:
     live = LiveSchedule(session.properties, session.seed)
     ends = {*session.ends(), session.state.step}
     keys: list[Key] = []
-    live_steps: list[
-        RecordedStep
-    ] = []  # the last steps of the current command, as far as they are live
+    # The last steps of the current command, as far as they are live.
+    live_steps: list[RecordedStep] = []
     reached = set()  # a recorded run checks no property, but `F` stops once the goals are reached
     for step, state in session.history.list_states(0):
         yield 0

@@ -72,9 +72,8 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
     clients = naturally(standstill.clients)
     bystanders: list[Pid] = []
     while len(clients) > 1:
-        unblocked_runs: dict[
-            Pid, UnblockedRun
-        ] = {}  # for each client, the replay without its requests
+        # For each client, the replay without its requests.
+        unblocked_runs: dict[Pid, UnblockedRun] = {}
         freed: dict[Pid, Pid] = {}  # and the client that waits for it, if any
         for blocker in clients:
             outcome = yield from replayer.replay(

@@ -1,9 +1,9 @@
 """Tells a node that waits for absent nodes from one that the running nodes could serve.
 
 An unblocked run brings back the crashed and the cut-off nodes, so a wait names those. That misleads
-if enough of their peers are running, and the block comes from an answer that is ignored: the
-latest on its route has had no effect. For example, a candidate that discards the votes of the one
-other running server only seems to wait for the third.
+if enough of their peers are running, and the block comes from an answer that is ignored: the latest
+on its route has had no effect. For example, a candidate that discards the votes of the one other
+running server only seems to wait for the third.
 
 A retransmission is ignored too, and rightly. So the peers count only if the awaited messages, sent
 in their names, would let the node go on. A peer whose answer has been counted does not pass that.

@@ -1,5 +1,4 @@
-"""Tries whether the messages of an unblocked run let a node go on at the standstill of a blocked
-one.
+"""Tries whether the messages of an unblocked run let a node of the blocked one go on.
 
 A probe puts messages of the `UnblockedRun` into the `Standstill`, with all links healed, and
 delivers them to one node. Only that node's handlers run, and the result is discarded.
