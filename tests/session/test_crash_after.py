@@ -16,7 +16,7 @@ def run(lines):
     return session
 
 
-def list_told(session):
+def list_last_outputs(session):
     envelopes = [flight.envelope for flight in session.state.in_flight()]
     return [each.dst for each in envelopes if type(each.message).__name__ == "Decision"]
 
@@ -35,7 +35,7 @@ def test_the_last_event_is_cut_short_if_the_node_ran_in_it(after, logged, told):
     session = run(f"{DECIDED}; crash c after={after}")
     assert "c" in session.world.down
     assert session.world.nodes["c"].log[-1] == logged
-    assert list_told(session) == told
+    assert list_last_outputs(session) == told
 
 
 @pytest.mark.parametrize(

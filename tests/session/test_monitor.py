@@ -160,8 +160,8 @@ def test_who_looks_at_no_node_is_not_asked_though_it_counts_them() -> None:
 
 
 def test_a_property_of_two_worlds_sees_both() -> None:
-    moves = setting("d", 4), setting("d", 12), setting("k", 1), setting("d", 10)
-    assert asked(calm, *moves) == [True, False, True]
+    settings = setting("d", 4), setting("d", 12), setting("k", 1), setting("d", 10)
+    assert asked(calm, *settings) == [True, False, True]
 
 
 def test_a_property_of_each_node_sees_it_before_and_after() -> None:

@@ -60,7 +60,7 @@ def fine(system):
 '''
 
 
-def tell(name, script):
+def read_story(name, script):
     return read(play(name, script)).splitlines()
 
 
@@ -69,7 +69,7 @@ def find(lines, pattern):
 
 
 def test_a_lost_command_comes_before_the_verdict_and_its_overwrite_is_quoted():
-    lines = tell("raft", OVERWRITTEN)
+    lines = read_story("raft", OVERWRITTEN)
     assert lines[0] == "p1's Submit A: committed in slot 2."
     [step] = re.fullmatch(r"p1's Submit C \(event 34\): lost at event (\d+)\.", lines[1]).groups()
     order = ["partitioned", "p2 wins", "meanwhile, p1 .*C", "heals", rf"{step}  p1 overwrites .*C"]
@@ -84,14 +84,14 @@ def test_no_verdict_is_green_beside_a_lost_command():
 
 
 def test_a_command_that_was_only_in_memory_is_lost_in_the_crash():
-    lines = tell("raft", "ask p2 Submit command=B; crash p2")
+    lines = read_story("raft", "ask p2 Submit command=B; crash p2")
     assert lines[0] == "p2's Submit B: lost at event 2."
     assert "    2  p2's Submit B is lost: it was only in p2's memory" in lines
 
 
 @pytest.mark.parametrize("ending", ["", "; heal; finish"])
 def test_a_split_of_pbft_names_the_quorum(ending):
-    lines = tell("pbft", SPLIT + ending)
+    lines = read_story("pbft", SPLIT + ending)
     assert find(lines, r"r[01] has \d of the 3 .*quorum")
 
 
@@ -106,7 +106,7 @@ def test_the_end_of_a_long_run_is_told_although_many_reasons_precede_it():
 
 def test_a_layer_speaks():
     commands = "leader * p1; ask p1 Propose value=A; crash p3; finish"
-    assert find(tell("omega_consensus", commands), "p1 announces A")
+    assert find(read_story("omega_consensus", commands), "p1 announces A")
 
 
 def test_a_known_bug_has_its_decisive_event_instead():
@@ -115,39 +115,41 @@ def test_a_known_bug_has_its_decisive_event_instead():
 
 
 def test_a_wait_that_would_end_by_itself_is_not_put_down_to_the_fault():
-    lines = tell("paxos", "ask p1 Propose value=A; crash a3; recover a3; finish")
+    lines = read_story("paxos", "ask p1 Propose value=A; crash a3; recover a3; finish")
     assert not any("meanwhile" in line for line in lines)
 
 
-def test_a_lasting_wait_has_the_tally_at_which_it_would_be_stuck():
-    lines = tell("paxos", "ask p1 Propose value=A; cut {p1,a1} | {p2,a2,a3}; run live 2; heal")
+def test_a_lasting_wait_has_the_tally_at_which_it_would_stop():
+    lines = read_story(
+        "paxos", "ask p1 Propose value=A; cut {p1,a1} | {p2,a2,a3}; run live 2; heal"
+    )
     assert find(lines, "p1 has 1 of the 2 promises")
 
 
 def test_an_answer_after_a_forgery_is_not_credited_to_its_request():
     commands = "ask p1 Submit command=A; fire p1 ElectionTimeout; run live 30; "
     commands += "ask p2 Submit command=B; drop Forward p2>p1; forge Forward p2>p1 command=B; finish"
-    lines = tell("raft", commands)
+    lines = read_story("raft", commands)
     assert "the forgery of event 35 has the same command" in lines[find(lines, "p2's Submit B")]
 
 
 def test_a_forgery_is_not_tied_to_an_unrelated_answer():
-    lines = tell("abd_atomic", "ask w1 Write value=A; forge Query r1>S3 r=(1, 1); finish")
+    lines = read_story("abd_atomic", "ask w1 Write value=A; forge Query r1>S3 r=(1, 1); finish")
     assert lines[0] == "w1's Write A: written."
 
 
 def test_the_answer_of_another_node_is_not_taken_for_that_of_the_one_asked():
-    lines = tell("two_phase_commit", "ask c Begin; crash p2; recover p2")
+    lines = read_story("two_phase_commit", "ask c Begin; crash p2; recover p2")
     assert lines[0].startswith("c's Begin: decided abort at another node, but not at c")
 
 
 def test_a_wait_that_is_yet_to_come_is_not_stated_as_present():
-    lines = tell("two_phase_commit", "ask c Begin; crash c")
+    lines = read_story("two_phase_commit", "ask c Begin; crash c")
     assert "Who waits for what, if the run goes on live:" in lines
 
 
 def test_the_forecast_has_the_retransmission_that_makes_up_for_a_loss():
-    lines = tell("paxos", "ask p1 Propose value=A; drop Prepare p1>a1; drop Prepare p1>a2")
+    lines = read_story("paxos", "ask p1 Propose value=A; drop Prepare p1>a1; drop Prepare p1>a2")
     assert find(lines, "goes on live:$") < find(lines, "p1 resends Prepare")
 
 
@@ -157,7 +159,7 @@ def test_a_recovery_without_the_disk_has_one_row():
 
 
 def test_an_answer_that_a_fault_has_changed_is_named():
-    lines = tell("two_phase_commit", "ask c Begin; drop Prepare c>p1; finish")
+    lines = read_story("two_phase_commit", "ask c Begin; drop Prepare c>p1; finish")
     assert lines[0] == "c's Begin: decided abort."
     assert lines[-2] == "Without the fault, the answer to c's Begin would be: decided commit."
 
@@ -192,7 +194,9 @@ def test_a_request_whose_only_message_is_lost_is_told_from_the_records(tmp_path)
 
 
 def test_a_failure_of_a_protocol_without_reasons_has_the_same_rows():
-    lines = tell("central_mutex", "ask c1 Enter; ask c2 Enter; run live 3; crash s; recover s")
+    lines = read_story(
+        "central_mutex", "ask c1 Enter; ask c2 Enter; run live 3; crash s; recover s"
+    )
     assert lines[1:4] == [
         "What happened:",
         "    6  s crashes",
@@ -201,7 +205,7 @@ def test_a_failure_of_a_protocol_without_reasons_has_the_same_rows():
 
 
 def test_a_run_without_faults_is_told_if_a_request_has_no_answer():
-    lines = tell("paxos", "ask p1 Propose value=A; run fifo 5")
+    lines = read_story("paxos", "ask p1 Propose value=A; run fifo 5")
     assert lines[:2] == [
         "p1's Propose A: no answer yet. If the run goes on live: decided A.",
         HEADING,
@@ -209,12 +213,12 @@ def test_a_run_without_faults_is_told_if_a_request_has_no_answer():
 
 
 def test_a_message_that_another_node_receives_is_not_said_to_miss_its_sender():
-    lines = tell("links", "ask p1 Transmit to=p2 body=a; duplicate m1; finish")
+    lines = read_story("links", "ask p1 Transmit to=p2 body=a; duplicate m1; finish")
     assert "but not at" not in lines[0]
 
 
 def test_a_livelock_that_faults_cause_has_the_nodes_reasons():
-    lines = tell("paxos_commit", "ask p1 Begin; run live 2; crash a1; crash a2; finish")
+    lines = read_story("paxos_commit", "ask p1 Begin; run live 2; crash a1; crash a2; finish")
     assert HEADING in lines and find(lines, "1 of the 2 promises")
 
 
@@ -234,17 +238,17 @@ def test_a_run_is_not_called_finished_while_a_goal_is_open():
 
 
 def test_a_partition_that_discards_messages_says_which():
-    lines = tell("rowaa", "ask c1 Write value=B; cut {S3} | {c1,c2,S1,S2}; heal; finish")
+    lines = read_story("rowaa", "ask c1 Write value=B; cut {S3} | {c1,c2,S1,S2}; heal; finish")
     assert find(lines, "the partition loses WriteAll to S3") < find(lines, "presumes S3 crashed")
 
 
-def test_a_suspicion_that_is_yet_to_come_is_foreseen_although_heartbeats_never_end():
-    lines = tell("fixed_timeout", "crash p3")
+def test_a_suspicion_that_is_yet_to_come_is_forecast_although_heartbeats_never_end():
+    lines = read_story("fixed_timeout", "crash p3")
     assert find(lines, "goes on live:$") < find(lines, "suspects p3")
 
 
 def test_a_node_whose_whole_state_is_on_disk_is_not_said_to_lose_any():
-    lines = tell("abd_regular", "ask w1 Write value=A; crash S1; recover S1")
+    lines = read_story("abd_regular", "ask w1 Write value=A; crash S1; recover S1")
     assert find(lines, "S1 recovers with all its state, which is on disk")
 
 
@@ -252,18 +256,18 @@ PROPOSALS = "; ".join(f"ask v{n} Propose value={value}" for n, value in enumerat
 
 
 def test_another_node_s_decision_does_not_date_an_answer():
-    lines = tell("tendermint", f"{PROPOSALS}; run live 19; crash v4; finish")
+    lines = read_story("tendermint", f"{PROPOSALS}; run live 19; crash v4; finish")
     assert "v4's Propose D: decided A at another node, but not at v4." in lines
     assert not any("v2's" in line and "before the first fault" in line for line in lines)
 
 
 def test_a_node_that_is_about_to_learn_the_decision_is_said_to():
-    lines = tell("two_phase_commit", "ask c Begin; crash p2; recover p2")
+    lines = read_story("two_phase_commit", "ask c Begin; crash p2; recover p2")
     assert lines[0].endswith("not at c yet. If the run goes on live, c gets an answer too.")
 
 
 def test_a_partial_heal_is_called_one():
-    lines = tell("reliable_broadcast", "cut {p1} | {p2} | {p3}; heal p1>p2; heal")
+    lines = read_story("reliable_broadcast", "cut {p1} | {p2} | {p3}; heal p1>p2; heal")
     assert find(lines, "heals in part") < find(lines, "heals; no message was waiting")
 
 
@@ -289,5 +293,5 @@ def test_a_first_election_is_no_change_of_leader():
 
 def test_a_forecast_repeats_a_rule_that_only_the_time_before_the_fault_has_seen():
     commands = "leader * p1; ask p1 Submit command=A; finish; crash p2; ask p1 Submit command=B"
-    lines = tell("multi_paxos", commands)
+    lines = read_story("multi_paxos", commands)
     assert find(lines, "goes on live:$") < find(lines, "decides B .* p1 and p3, a majority")

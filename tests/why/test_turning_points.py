@@ -13,12 +13,12 @@ DEPOSED = (
 )
 
 
-def tell(name, script):
+def read_story(name, script):
     return [line.strip() for line in read(play(name, script)).splitlines()]
 
 
 def test_a_protocol_without_reasons_has_its_timeouts_and_its_new_leader_told():
-    lines = tell("pbft_mac", DEPOSED)
+    lines = read_story("pbft_mac", DEPOSED)
     assert lines[:2] == ["c1's Call write A: completed.", "What happened:"]
     assert "15  on its Retry timer, c1 sends Request to r0, r1, r2 and r3" in lines
     assert "23  on its Timeout timer, r0 sends ViewChange to r1, r2 and r3" in lines
@@ -27,17 +27,17 @@ def test_a_protocol_without_reasons_has_its_timeouts_and_its_new_leader_told():
 
 def test_a_node_that_has_missed_a_message_is_followed_to_its_result():
     proposals = "; ".join(f"ask v{n} Propose value={value}" for n, value in enumerate("ABCD", 1))
-    lines = tell("tendermint", f"{proposals}; drop Proposal v1>v2; run live 40")
+    lines = read_story("tendermint", f"{proposals}; drop Proposal v1>v2; run live 40")
     assert "30  on Relay from v1, v2 outputs Decided A" in lines
 
 
 def test_a_report_that_names_a_new_leader_counts_as_a_timeout():
-    lines = tell("zab", "leader * p1; ask p1 Submit command=A; finish; crash p1; run live 60")
+    lines = read_story("zab", "leader * p1; ask p1 Submit command=A; finish; crash p1; run live 60")
     assert any("to follow p2, and sends" in line for line in lines)
 
 
 def test_a_timeout_that_the_run_has_had_before_the_fault_is_left_out():
-    lines = tell("omega", "run live 30; crash p1; run live 40")
+    lines = read_story("omega", "run live 30; crash p1; run live 40")
     assert not any("Beat timer" in line for line in lines)
     assert any("p2 becomes leader" in line for line in lines)
 
