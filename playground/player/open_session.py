@@ -52,7 +52,7 @@ from playground.views.property_rows import PropertyRow
 
 if TYPE_CHECKING:
     from playground.player.review import Review
-    from playground.session.journal.reload import CommandGroup, ReloadedSession
+    from playground.session.journal.reload import ReloadedSession, TranscriptGroup
     from playground.session.playback import save
     from playground.teaching.grading import attempt as attempts
     from playground.teaching.grading import challenge as grading
@@ -92,7 +92,7 @@ class OpenSession:
         self.warning = ""
         """Why a resumed run is incomplete or out of date."""
         self._preloaded = 0  # commands that were executed for the user on opening
-        self._unreplayed: Sequence[CommandGroup] = ()  # all, if a reload could not replay them
+        self._unreplayed: Sequence[TranscriptGroup] = ()  # all, if a reload failed on some
         self._tips_after_reload: list[int] = []  # the last step of each branch at that time
         self.place: course.CoursePlace | None = None
         """The session's position in a course, if it was opened from one."""
@@ -143,7 +143,9 @@ class OpenSession:
         create_nodes(protocol, setup)
         return cls.free_play(protocol, setup)
 
-    def make_successor(self, replay: ReloadedSession, moves: Sequence[CommandGroup]) -> OpenSession:
+    def make_successor(
+        self, replay: ReloadedSession, moves: Sequence[TranscriptGroup]
+    ) -> OpenSession:
         """Return this session's successor, after `moves` were replayed on edited files.
 
         Its journal replaces this session's, unless that is the first to hold moves that could not
@@ -170,7 +172,7 @@ class OpenSession:
         return opened
 
     @property
-    def unreplayed(self) -> Sequence[CommandGroup]:
+    def unreplayed(self) -> Sequence[TranscriptGroup]:
         """The commands that the last reload failed to replay, until the user takes a step."""
         is_unchanged = self._tips_after_reload == self.session.history.mark().tips
         return self._unreplayed if is_unchanged else ()

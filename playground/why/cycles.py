@@ -27,13 +27,13 @@ Each costs up to two replays.
 """
 
 
-class Progress(NamedTuple):
+class AttemptProgress(NamedTuple):
     """How far an attempt gets: to send a message of this `kind`, or to the goal if it is None."""
 
     kind: str | None
 
 
-GOAL = Progress(None)
+GOAL = AttemptProgress(None)
 
 
 class Preemption(NamedTuple):
@@ -45,7 +45,7 @@ class Preemption(NamedTuple):
     step: RecordedStep
     pid: Pid
     victim: Pid
-    progress: Progress
+    progress: AttemptProgress
     answered_otherwise: list[RecordedStep]
 
 
@@ -96,7 +96,7 @@ def find_preemptions(replayer: Replayer, cycle: list[RecordedStep]) -> Slices[li
 
 def _find_progress(
     replayer: Replayer, omitted: frozenset[int], cycle_kinds: set[type[Message]]
-) -> Slices[tuple[dict[Pid, Progress], list[ReplayedStep]]]:
+) -> Slices[tuple[dict[Pid, AttemptProgress], list[ReplayedStep]]]:
     """Replay without the `omitted` steps, up to the next attempt.
 
     Return the progress of each node's attempt, and the replayed steps.
@@ -107,7 +107,7 @@ def _find_progress(
     shared = replayer.run.steps[: min(omitted, default=None)]
     whole: list[RecordedStep | ReplayedStep] = [*shared, *steps]
     causes = trace_causes(whole)[len(shared) :]  # for each step, where its chain of messages began
-    progress_by_node: dict[Pid, Progress] = {}
+    progress_by_node: dict[Pid, AttemptProgress] = {}
     for taken, cause in zip(steps, causes, strict=True):
         attempt = whole[cause].action
         if not isinstance(attempt, Fire | Ask):
@@ -117,7 +117,7 @@ def _find_progress(
         for envelope in taken.result.step.sent:
             kind = type(envelope.message)
             if envelope.src == attempt.pid and kind not in cycle_kinds:
-                progress_by_node.setdefault(attempt.pid, Progress(kind.__name__))
+                progress_by_node.setdefault(attempt.pid, AttemptProgress(kind.__name__))
     return progress_by_node, steps
 
 

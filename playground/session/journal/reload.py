@@ -1,6 +1,6 @@
 """Reloads an edited protocol and scenario, and replays a session's commands on them.
 
-The old session's transcript is divided into groups (`CommandGroup`). A command of the user is a
+The old session's transcript is divided into groups (`TranscriptGroup`). A command of the user is a
 group of its own, and is repeated as it was. The commands of a script step, or of the workload, are
 read again from the edited files.
 
@@ -45,7 +45,7 @@ from playground.text.errors import BadInput
 from playground.values import replace, text
 
 
-class CommandGroup(NamedTuple):
+class TranscriptGroup(NamedTuple):
     """A unit of replay: one user command, or the commands of one script step or of the workload.
 
     The latter are `scripted`: they are read again from the edited files.
@@ -70,21 +70,21 @@ class MappedPoint(NamedTuple):
 class _ReplayedGroup(NamedTuple):
     """An old group, the new session's step before its replay, and where that replay has led."""
 
-    old: CommandGroup
+    old: TranscriptGroup
     step_before: int
     outcome: MappedPoint
 
 
-def group_transcript(session: Session, playback: Playback | None) -> list[CommandGroup]:
+def group_transcript(session: Session, playback: Playback | None) -> list[TranscriptGroup]:
     """Divide a session's transcript into the scripted groups and the user's commands."""
     entries = session.transcript
     # The entry with an index leads from the point with that index to the next.
     points = [HistoryPoint(session.history.branch.owner(0), 0), *(entry.end for entry in entries)]
 
-    def list_user_groups(first: int, stop: int) -> list[CommandGroup]:
-        return [CommandGroup(points[i], [entries[i]]) for i in range(first, stop)]
+    def list_user_groups(first: int, stop: int) -> list[TranscriptGroup]:
+        return [TranscriptGroup(points[i], [entries[i]]) for i in range(first, stop)]
 
-    groups: list[CommandGroup] = []
+    groups: list[TranscriptGroup] = []
     divided = 0  # the number of entries that are already part of a group
     for end, lines in _list_scripted_groups(session, playback):
         commands = [parse(each) for each in lines]
@@ -94,7 +94,7 @@ def group_transcript(session: Session, playback: Playback | None) -> list[Comman
             break
         groups += list_user_groups(divided, first)
         divided = first + len(commands)
-        groups.append(CommandGroup(points[first], entries[first:divided], scripted=True))
+        groups.append(TranscriptGroup(points[first], entries[first:divided], scripted=True))
     return groups + list_user_groups(divided, len(entries))
 
 
@@ -138,7 +138,7 @@ def _list_scripted_groups(
 
 
 def reload(
-    session: Session, playback: Playback | None, groups: Sequence[CommandGroup]
+    session: Session, playback: Playback | None, groups: Sequence[TranscriptGroup]
 ) -> LongTask[ReloadedSession]:
     """Replay groups on the files as they are now.  If the task is stopped, or raises BadInput
     because they can't be loaded, the old session remains usable."""
@@ -147,7 +147,7 @@ def reload(
 
 
 def _reload(
-    old: Session, script: Playback | None, groups: Sequence[CommandGroup]
+    old: Session, script: Playback | None, groups: Sequence[TranscriptGroup]
 ) -> Slices[ReloadedSession]:
     overrides = find_overrides(old.world.rules.model, old.protocol.model(old.nodes))
     with reload_edited(old.protocol.module):
@@ -182,7 +182,7 @@ class ReloadedSession:
         # By old branch, the groups that extended it, in the order of their last steps.
         self._replayed: dict[Branch, list[_ReplayedGroup]] = defaultdict(list)
 
-    def run(self, groups: Iterable[CommandGroup]) -> Slices[None]:
+    def run(self, groups: Iterable[TranscriptGroup]) -> Slices[None]:
         """Repeat the old groups in order, yielding the progress in steps.
 
         A group that only goes to a point which has been replayed, as an undo does, goes to its
@@ -217,7 +217,7 @@ class ReloadedSession:
             yield done
         self.session.listeners.remove(self.lines.append)
 
-    def _try(self, group: CommandGroup, done: int) -> Slices[None]:
+    def _try(self, group: TranscriptGroup, done: int) -> Slices[None]:
         """Execute a group, or record why it fails."""
         try:
             yield from self._execute(group, done)
@@ -225,7 +225,7 @@ class ReloadedSession:
             self.stopped = error.brief
             self.problems.append(self.stopped)
 
-    def _record(self, group: CommandGroup, step_before: int) -> None:
+    def _record(self, group: TranscriptGroup, step_before: int) -> None:
         """Remember where a group has led, for each old branch that it extended.
 
         `step_before` is where the new session was before the group.
@@ -239,7 +239,7 @@ class ReloadedSession:
             # Only a group that got further on the branch is added, which keeps the list sorted.
             if not replayed or replayed[-1].old.end.step < last.end.step:
                 replayed.append(
-                    _ReplayedGroup(CommandGroup(group.start, [last]), step_before, outcome)
+                    _ReplayedGroup(TranscriptGroup(group.start, [last]), step_before, outcome)
                 )
 
     def _map_point(self, old: HistoryPoint) -> MappedPoint | None:
@@ -274,7 +274,7 @@ class ReloadedSession:
         is_shared = self.session.history.branch.owner(step) is branch.owner(step)
         self.session.do(c.GoToCommand(str(step) if is_shared else f"b{branch.number}.{step}"))
 
-    def _execute(self, group: CommandGroup, done: int) -> Slices[None]:
+    def _execute(self, group: TranscriptGroup, done: int) -> Slices[None]:
         """Run a group's script step, workload or command. `done` is the progress so far."""
         if group.scripted and self.playback is not None:
             yield from self._run_script_step(self.playback, done)
@@ -314,7 +314,7 @@ class ReloadedSession:
         return replace(command, which=c.Selector(id=name))
 
 
-def _is_navigation(group: CommandGroup) -> bool:
+def _is_navigation(group: TranscriptGroup) -> bool:
     """Check whether a group that added no step is an undo, redo or goto.
 
     The alternative is a command that stays in place, such as a bookmark.

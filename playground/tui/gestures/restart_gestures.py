@@ -150,7 +150,7 @@ class RestartGestures(GesturePart):
             self.screen.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
 
     def _finish_reload(
-        self, replay: reload.ReloadedSession | None, moves: Sequence[reload.CommandGroup]
+        self, replay: reload.ReloadedSession | None, moves: Sequence[reload.TranscriptGroup]
     ) -> None:
         if replay is None:
             self.play.notice("stopped; nothing was reloaded", wrong=False)
