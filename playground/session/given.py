@@ -113,13 +113,11 @@ def read_given(protocol: ProtocolFile, nodes: Nodes, setup: Mapping[str, Any]) -
     with report_refusals(protocol, setup):
         past = tuple(declared.past(nodes))
     by_pid = {node.pid: node for node in nodes}
-    changed = [
-        value for node in nodes for value in _list_differing_values(declared, reset_all(node), node)
-    ]
+    changed = [value for node in nodes for value in _diff_values(declared, reset_all(node), node)]
     earlier: list[GivenValue] = []
     for pid, happened in past:
         if isinstance(happened, Role):
-            earlier += _list_differing_values(declared, by_pid[pid], happened)
+            earlier += _diff_values(declared, by_pid[pid], happened)
     stated_pids = {pid for pid, _ in stated}
     return GivenState(
         stated=tuple(_list_stated_values(declared, nodes, stated)),
@@ -140,7 +138,7 @@ def _list_stated_values(
                 yield _spell(declared, node, name)
 
 
-def _list_differing_values(declared: GivenStates, old: Role, new: Role) -> Iterator[GivenValue]:
+def _diff_values(declared: GivenStates, old: Role, new: Role) -> Iterator[GivenValue]:
     """Yield the values of `new` that differ from those of `old`."""
     for name in new.variables():
         if getattr(old, name) != getattr(new, name):

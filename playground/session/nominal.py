@@ -74,7 +74,7 @@ class NominalClock(Record):
         """
         running = self.running
         started = self.started
-        uses_restart_timer = self.uses_restart_timer
+        restarts = self.uses_restart_timer
         depth = None
         for node_step in node_steps:
             pid = node_step.pid
@@ -82,7 +82,7 @@ class NominalClock(Record):
             for timer in node_step.restarted:
                 if (pid, timer) in running:
                     starting[timer] = running[pid, timer].duration
-                    uses_restart_timer = True
+                    restarts = True
             for effect in node_step.effects:
                 if type(effect) is SetTimer:
                     timer = effect.timer
@@ -101,9 +101,7 @@ class NominalClock(Record):
                 started += 1
         if running is self.running:
             return self
-        return replace(
-            self, started=started, running=running, uses_restart_timer=uses_restart_timer
-        )
+        return replace(self, started=started, running=running, uses_restart_timer=restarts)
 
     def without(self, down: frozenset[Pid]) -> NominalClock:
         """Drop the timers of crashed nodes."""

@@ -37,9 +37,7 @@ def propose_selectors(
     """
     envelope = flight.envelope
     kind, src, dst = find_kind_and_link(envelope)
-    similar = [
-        each.envelope for each in among if find_kind_and_link(each.envelope) == (kind, src, dst)
-    ]
+    similar = [f.envelope for f in among if find_kind_and_link(f.envelope) == (kind, src, dst)]
     older = among[: among.index(flight)]
     if any(each.envelope == envelope for each in older):  # a selector would take that copy
         return

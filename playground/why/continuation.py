@@ -1,9 +1,8 @@
 """Continues a replay under a fair schedule, to see whether it reaches a goal.
 
 A *fair continuation* goes on from the end of a run by delivering every message and firing every
-timer in turn. It is the lookahead that decides a goal's verdict in `playground.session.verdicts`,
-so `why` and the verdicts agree. Here its steps are also recorded, and count against the budget of
-replays.
+timer in turn. It is the lookahead that decides a goal's verdict in `session.verdicts`, so `why` and
+the verdicts agree. Here its steps are also recorded, and count against the replays' budget.
 """
 
 from collections.abc import Callable
@@ -35,22 +34,18 @@ class Continuation(NamedTuple):
 
 
 def continue_fairly(
-    state: State,
-    goal: Property,
-    step_index: int,
-    spend: Callable[[], int],
-    work: int = LOOKAHEAD_WORK,
+    state: State, goal: Property, index: int, spend: Callable[[], int], work: int = LOOKAHEAD_WORK
 ) -> Slices[Continuation]:
     """Run until the goal is reached or out of reach, or the `work` is spent.
 
-    step_index  the place in the recorded run that the new steps are given, which is its end
-    spend       counts one step against the budget of replays, and returns the total
+    index  the place in the recorded run that the new steps are given, which is its end
+    spend  counts one step against the budget of replays, and returns the total
     """
     # By step number, because the lookahead may start over with a second schedule.
     recorded: dict[int, ReplayedStep] = {}
 
     def record(before: State, action: SessionAction, result: Transition) -> None:
-        recorded[before.step] = ReplayedStep(step_index, before, action, result)
+        recorded[before.step] = ReplayedStep(index, before, action, result)
 
     budget = WorkBudget(work)
     future = yield from _count(look_ahead_with_owed_inputs(state, (goal,), record, budget), spend)

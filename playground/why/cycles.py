@@ -39,14 +39,14 @@ GOAL = AttemptProgress(None)
 class Preemption(NamedTuple):
     """A step of `pid` without which the attempt of `victim` makes this `progress`.
 
-    answered_otherwise  the deliveries of the victim's first message whose answers it alters
+    altered  the deliveries of the victim's first message whose answers it alters
     """
 
     step: RecordedStep
     pid: Pid
     victim: Pid
     progress: AttemptProgress
-    answered_otherwise: list[RecordedStep]
+    altered: list[RecordedStep]
 
 
 def find_cycle(steps: list[RecordedStep]) -> Slices[list[RecordedStep]]:
@@ -78,19 +78,15 @@ def find_preemptions(replayer: Replayer, cycle: list[RecordedStep]) -> Slices[li
     for index in reversed(in_cycle[-MAX_ATTEMPTS:]):
         pid = attempts[index]
         later = frozenset(other for other in attempts if other > index)
-        progress_without, replayed = yield from _find_progress(
-            replayer, later | {index}, cycle_kinds
-        )
-        if not progress_without:
+        if_omitted, replayed = yield from _find_progress(replayer, later | {index}, cycle_kinds)
+        if not if_omitted:
             continue
-        progress_with, _ = yield from _find_progress(replayer, later, cycle_kinds)
-        for victim, progress in progress_without.items():
-            if progress_with.get(victim) not in (progress, GOAL):
-                answered_otherwise = _list_answered_otherwise(steps[index:], victim, replayed)
-                found.setdefault(
-                    (pid, victim),
-                    Preemption(steps[index], pid, victim, progress, answered_otherwise),
-                )
+        if_kept, _ = yield from _find_progress(replayer, later, cycle_kinds)
+        for victim, progress in if_omitted.items():
+            if if_kept.get(victim) not in (progress, GOAL):
+                altered = _list_altered(steps[index:], victim, replayed)
+                preemption = Preemption(steps[index], pid, victim, progress, altered)
+                found.setdefault((pid, victim), preemption)
     return sorted(found.values(), key=lambda each: each.step.number)
 
 
@@ -121,7 +117,7 @@ def _find_progress(
     return progress_by_node, steps
 
 
-def _list_answered_otherwise(
+def _list_altered(
     steps: list[RecordedStep], victim: Pid, replayed: list[ReplayedStep]
 ) -> list[RecordedStep]:
     """Return the steps that answer a message of the victim otherwise than the replay does.

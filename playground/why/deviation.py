@@ -50,19 +50,19 @@ class EarlyDelivery(NamedTuple):
 class Deviation:
     """How a replay differs from the run. Steps are given by index.
 
-    omitted           steps that are left out
-    step_functions    steps that are taken in another way
-    extra_deliveries  messages that a fault had kept from arriving
-    overdue           messages that arrive just before a step, which had made them late
-    first             another initial state
-    at_end            alters the last state, before the fair continuation
-    early_delivery    puts a race into its other order
-    undelayed_from    from this step on, every message arrives at once unless a fault befalls it
+    omitted         steps that are left out
+    step_functions  steps that are taken in another way
+    deliveries      messages that a fault had kept from arriving
+    overdue         messages that arrive just before a step, which had made them late
+    first           another initial state
+    at_end          alters the last state, before the fair continuation
+    early_delivery  puts a race into its other order
+    undelayed_from  from this step on, every message arrives at once unless a fault befalls it
     """
 
     omitted: frozenset[int] = frozenset()
     step_functions: Mapping[int, StepFunction] = field(default_factory=dict)
-    extra_deliveries: tuple[ExtraDeliveries, ...] = ()
+    deliveries: tuple[ExtraDeliveries, ...] = ()
     overdue: Mapping[int, frozenset[Lineage]] = field(default_factory=dict)
     first: State | None = None
     at_end: Callable[[State], State] | None = None
@@ -80,11 +80,9 @@ def combine(deviations: Iterable[Deviation]) -> Deviation:
     return Deviation(
         omitted=frozenset(index for part in parts for index in part.omitted),
         step_functions={
-            index: step_function
-            for part in parts
-            for index, step_function in part.step_functions.items()
+            index: take for part in parts for index, take in part.step_functions.items()
         },
-        extra_deliveries=tuple(each for part in parts for each in part.extra_deliveries),
+        deliveries=tuple(each for part in parts for each in part.deliveries),
         overdue={index: late for part in parts for index, late in part.overdue.items()},
         first=next((part.first for part in parts if part.first), None),
         at_end=next((part.at_end for part in parts if part.at_end), None),

@@ -3,8 +3,7 @@
 The search takes the last state and undoes whatever it can while the property still gives the same
 message: observed events, messages in flight, crashes, and assignments to fields and clocks. What
 cannot be undone is a *fact*, and the facts together clash. For example, if Agreement fails, every
-decision but two different ones can be undone, and so can all fields that the property does not
-read.
+decision but two different ones can be undone, as can all fields that it does not read.
 
 The state under test (`_Probe`) thus always violates the property with the original message. It may
 be a state that no run reaches; if the property raises on it, nothing is concluded.
@@ -89,7 +88,7 @@ class Assignment(NamedTuple):
     new: Any
 
 
-def list_changed_variables(before: World, after: World) -> Iterator[tuple[Variable, Any, Any]]:
+def diff_variables(before: World, after: World) -> Iterator[tuple[Variable, Any, Any]]:
     """Yield each visible variable that differs between two worlds, with both values."""
     if after.nodes is before.nodes:
         return
@@ -126,9 +125,7 @@ def _date_crash_effects(run: RecordedRun, facts: list[Fact]) -> Iterator[Fact]:
     """
     pairs = pairwise(run.steps)
     # A crash point comes before the step that it interrupts, but has the higher step number.
-    interrupted = {
-        step.number: (crash, step) for crash, step in pairs if crash.number > step.number
-    }
+    interrupted = {s.number: (crash, s) for crash, s in pairs if crash.number > s.number}
     for fact in facts:
         if fact.step not in interrupted:
             yield fact
@@ -146,7 +143,7 @@ def _is_established(fact: Fact, before: World, after: World) -> bool:
     if fact.kind == "field":
         return any(
             (variable.pid, variable.dotted, new) == (fact.pid, fact.name, fact.value)
-            for variable, _, new in list_changed_variables(before, after)
+            for variable, _, new in diff_variables(before, after)
         )
     if fact.kind == "observation":
         return _count_entries(after, fact) > _count_entries(before, fact)
@@ -318,7 +315,7 @@ def _find_fields(run: RecordedRun, probe: _Probe) -> Slices[list[Fact]]:
     histories: dict[Variable, list[Assignment]] = defaultdict(list)
     for step, before, after in run.worlds():
         yield 0
-        for variable, old, new in list_changed_variables(before, after):
+        for variable, old, new in diff_variables(before, after):
             histories[variable].append(Assignment(step, old, new))
     facts = []
     for variable in sorted(histories, key=lambda variable: histories[variable][-1].step):

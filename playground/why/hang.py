@@ -120,11 +120,9 @@ def _describe_last_events(pid: Pid, events: list[_NodeEvent]) -> Iterator[Row]:
         yield cite(None, ("last event: ", "dim"), "none")
         return
     yield from _describe_event("last event: ", pid, events[-1])
-    informative = next(
-        (each for each in reversed(events) if _is_informative(pid, each)), events[-1]
-    )
-    if informative is not events[-1]:
-        yield from _describe_event("earlier: ", pid, informative)
+    earlier = next((each for each in reversed(events) if _is_informative(pid, each)), events[-1])
+    if earlier is not events[-1]:
+        yield from _describe_event("earlier: ", pid, earlier)
 
 
 def _is_informative(pid: Pid, event: _NodeEvent) -> bool:

@@ -46,9 +46,8 @@ def find_late_timers(replayer: Replayer) -> Slices[dict[Timeout, int]]:
                 state = advance(state, Elapse(left) if left > 0 else first.fire, monitor).state
             return advance(state, Elapse(end - time_of(state.world).now), monitor)
 
-        return (
-            yield from replayer.replay(Deviation(step_functions=dict.fromkeys(waits, wait)))
-        ).fails
+        deviation = Deviation(step_functions=dict.fromkeys(waits, wait))
+        return (yield from replayer.replay(deviation)).fails
 
     return {late[index]: numbers[late[index]] for index in (yield from shrink(len(late), suffices))}
 

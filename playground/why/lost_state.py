@@ -23,7 +23,7 @@ from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
 from playground.values import replace
 from playground.why.deviation import Deviation
-from playground.why.facts import Variable, list_changed_variables
+from playground.why.facts import Variable, diff_variables
 from playground.why.faults import Fault
 from playground.why.replay import Replayer
 from playground.why.run import UNWATCHED, RecordedRun, RecordedStep
@@ -64,9 +64,7 @@ def find_lost_state(
     `stall` is the cause that the verdict names, if the failure is a stuck goal.
     """
     loss = _find_loss(replayer.run, fault)
-    stays_down = all(
-        loss.pid in step.after.world.down for step in replayer.run.steps[loss.step_index :]
-    )
+    stays_down = all(loss.pid in s.after.world.down for s in replayer.run.steps[loss.step_index :])
     is_enough_to_recover = stall is not None and stall.despite is None
     if not loss.values or (stays_down and is_enough_to_recover):
         return None
@@ -74,10 +72,10 @@ def find_lost_state(
 
     def suffices(kept: list[int]) -> Slices[bool]:
         # The replay calls this in place of its usual step function, for that one step.
-        step_function = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
+        keeping = partial(_step_keeping, loss.pid, [loss.values[i] for i in kept])
         at_end = partial(_end_faults, replayer.monitor) if repaired else None
         return replayer.is_remedy(
-            Deviation(step_functions={loss.step_index: step_function}, at_end=at_end)
+            Deviation(step_functions={loss.step_index: keeping}, at_end=at_end)
         )
 
     # Few failures depend on the fields of a node that stays down, which one replay shows.
@@ -122,13 +120,12 @@ def _without_crash(recorded: RecordedStep, pid: Pid) -> World:
     world = recorded.before.world
     if pid not in world.crash_points or recorded.result.action is None:
         return world
-    return step(
-        replace(world, crash_points=world.crash_points.without(pid)), recorded.result.action
-    )
+    disarmed = replace(world, crash_points=world.crash_points.without(pid))
+    return step(disarmed, recorded.result.action)
 
 
 def _list_lost_values(pid: Pid, before: World, after: World) -> Values:
-    return [(v, old) for v, old, _ in list_changed_variables(before, after) if v.pid == pid]
+    return [(v, old) for v, old, _ in diff_variables(before, after) if v.pid == pid]
 
 
 def _erase(world: World, pid: Pid) -> World:

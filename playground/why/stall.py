@@ -43,18 +43,17 @@ def explain_stall(
     found.standstill = standstill
     if found.verdict == "blocked" and not needed:
         found.deadlock = yield from find_deadlock(replayer, standstill)
-    unblocked_runs = yield from list_unblocked_runs(
+    runs = yield from list_unblocked_runs(
         replayer, stalled.last, found.faults, needed, found.release
     )
     if found.deadlock:
-        unblocked_runs = [*found.deadlock.unblocked_runs, *unblocked_runs]
-    kinds = list_usual_kinds(standstill, unblocked_runs, len(needed))
-    waits = yield from find_waits(replayer, standstill, unblocked_runs, kinds)
+        runs = [*found.deadlock.unblocked_runs, *runs]
+    kinds = list_usual_kinds(standstill, runs, len(needed))
+    waits = yield from find_waits(replayer, standstill, runs, kinds)
     row = found.row
     cut_off = {*list_cut_off(stalled.last)}
-    holds_for_others = bool(standstill.blocking_nodes) and cut_off.issuperset(
-        standstill.blocking_nodes
-    )
+    blocking = standstill.blocking_nodes
+    holds_for_others = bool(blocking) and cut_off.issuperset(blocking)
     if row.cut_off and (row.is_local or holds_for_others or found.advises_request):
         waits = [wait for wait in waits if not cut_off.isdisjoint(wait.pids)]
     if _lacks_only_requests(found):

@@ -7,7 +7,7 @@ import pytest
 from playground.protocol import Map
 from playground.values import replace
 from playground.why import analysis
-from playground.why.facts import list_changed_variables
+from playground.why.facts import diff_variables
 from tests.cli.running import Cli
 from tests.maelstrom.programs import EXAMPLES, echo_program, opened, violations, wrap
 
@@ -163,7 +163,7 @@ def test_a_service_that_starts_in_a_step_has_no_changes() -> None:
     session = opened("counter_stale_read.py", "g-counter", "ask c0 add delta=1", "finish", nodes=1)
     after = session.world
     before = replace(after, nodes=Map({"n0": after.nodes["n0"], "c0": after.nodes["c0"]}))
-    assert "seq-kv" in after.nodes and not list(list_changed_variables(before, after))
+    assert "seq-kv" in after.nodes and not list(diff_variables(before, after))
 
 
 @pytest.mark.parametrize("reads", [2, 3])

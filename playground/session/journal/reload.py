@@ -86,7 +86,7 @@ def group_transcript(session: Session, playback: Playback | None) -> list[Transc
 
     groups: list[TranscriptGroup] = []
     divided = 0  # the number of entries that are already part of a group
-    for end, lines in _list_scripted_groups(session, playback):
+    for end, lines in _list_scripted(session, playback):
         commands = [parse(each) for each in lines]
         wanted = HistoryPoint(session.history.branch.owner(end), end)
         first = _find_commands(entries, points, divided, commands, wanted)
@@ -119,9 +119,7 @@ def _find_commands(
     return min(on_branch or starts, default=None)
 
 
-def _list_scripted_groups(
-    session: Session, playback: Playback | None
-) -> list[tuple[int, list[str]]]:
+def _list_scripted(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
     """Return the last step and the commands of each scripted group, including undone ones.
 
     Without a script, the only such group is the workload, in which each command takes one step.

@@ -308,12 +308,10 @@ def _read_pattern(field: Field, form: ShortForm, typed: str) -> Meaning:
     """Read the short form of a field, or of one entry. In it, `*` stands for any word."""
     words = _parse_pattern(form, typed)
     if field.key is None:
-        return Meaning(" ".join(words), ShortForm, partial(_write_with_wildcards, form, words))
+        return Meaning(" ".join(words), ShortForm, partial(_write_pattern, form, words))
     if len(words) > 1:
         raise BadInput(f"an entry is one word, not {typed}")
-    return Meaning(
-        words[0], ShortForm, partial(_write_entry_with_wildcards, form, field.key.value, words)
-    )
+    return Meaning(words[0], ShortForm, partial(_write_entry_pattern, form, field.key.value, words))
 
 
 def _parse_pattern(form: ShortForm, line: str) -> list[str]:
@@ -341,7 +339,7 @@ def _apply_wildcards(words: list[str], pattern: list[str]) -> list[str]:
     return [ANY_WORD if wanted == ANY_WORD else word for word, wanted in pairs]
 
 
-def _write_with_wildcards(form: ShortForm, pattern: list[str], value: Any) -> str:
+def _write_pattern(form: ShortForm, pattern: list[str], value: Any) -> str:
     """Write a value in its short form, with the wildcards of a pattern.
 
     An empty value gets no wildcards, so that `*` does not match a word such as "empty".
@@ -350,8 +348,6 @@ def _write_with_wildcards(form: ShortForm, pattern: list[str], value: Any) -> st
     return " ".join(_apply_wildcards(written.split(), pattern)) if value else written
 
 
-def _write_entry_with_wildcards(
-    form: ShortForm, key: Any, pattern: list[str], entry: Any
-) -> str | None:
+def _write_entry_pattern(form: ShortForm, key: Any, pattern: list[str], entry: Any) -> str | None:
     """Write one entry of a map in its short form, or return None if it is missing."""
-    return None if entry is None else _write_with_wildcards(form, pattern, Map({key: entry}))
+    return None if entry is None else _write_pattern(form, pattern, Map({key: entry}))

@@ -15,8 +15,6 @@ from playground.why.run import Lineage, RecordedRun, RecordedStep
 class CausalOrder:
     """Relates the steps from `first` on. Earlier ones are all treated like the start.
 
-    A message is given by its `Lineage`.
-
     sent     the messages that are in flight at `first`, or are sent later
     arrival  the step that delivers a message
     loss     the step that drops it
@@ -70,10 +68,9 @@ class CausalOrder:
         """Return the step that sent a message, the one that sent its trigger, and so on."""
         chain: list[int] = []
         while message is not None:
-            chain.append(message.sent_at)
-            message = (
-                self.steps[message.sent_at].message if message.sent_at in self.indices else None
-            )
+            index = message.sent_at
+            chain.append(index)
+            message = self.steps[index].message if index in self.indices else None
         return chain
 
     def find_overtaker(self, message: Lineage, last: int) -> int | None:

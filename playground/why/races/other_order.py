@@ -24,7 +24,7 @@ from playground.session.spelling import spell
 from playground.session.transitions import is_choice
 from playground.text.errors import BadInput
 from playground.why.deviation import EarlyDelivery
-from playground.why.facts import Variable, list_changed_variables
+from playground.why.facts import Variable, diff_variables
 from playground.why.replay import ReplayOutcome
 from playground.why.run import RecordedStep, ReplayedStep
 
@@ -226,7 +226,7 @@ class _NodeComparison:
         replayed = steps_so_far[-1].result.state.world
         fields = [
             Contrast(variable, other, actual)
-            for variable, other, actual in list_changed_variables(replayed, step.after.world)
+            for variable, other, actual in diff_variables(replayed, step.after.world)
             if variable.pid == self._pid
         ]
         set_by_rival = self._list_set_by_rival()
@@ -240,7 +240,7 @@ class _NodeComparison:
         return {
             variable
             for step in steps
-            for variable, _, _ in list_changed_variables(step.before.world, step.result.state.world)
+            for variable, _, _ in diff_variables(step.before.world, step.result.state.world)
         }
 
 

@@ -4,16 +4,13 @@ A candidate is a message and a step that it could have preceded, its rival (see 
 counterexample needs every one of its steps, so several races may each avoid the failure in their
 other order. The ranking prefers the order that an author least expects: a message that was
 overtaken, as when p sends to q and then to r, r forwards to q, and r's message arrives first. Among
-equals, it prefers the message that does the harm, whose late arrival sets off one of the facts that
-clash.
+equals, it prefers the message that does the harm, whose late arrival sets off a clashing fact.
 
 Ranks compare field by field, and the highest wins. They only decide which candidates are tried, and
 in which order. Whether a race is real is decided by a replay (see `search`), so a poor rank can
 make an explanation less helpful, but never false.
 
-A step is given by its index, and a message by its `Lineage`. `order` is the happened-before
-relation: `order.past(step)` has the steps that led to a step, and `order.trace_back(message)` the
-chain of steps whose messages triggered this one.
+A step is given by its index, and `order` is the happened-before relation (`CausalOrder`).
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -175,9 +172,7 @@ class _Ranker:
         order = self._order
         step = order.steps[rival]
         direct = find_node(step) in (message.route.dst, None)  # None if no one node takes it
-        later_causes = (
-            order.steps[index] for index in order.past(message.sent_at) if index > rival
-        )
+        later_causes = (order.steps[i] for i in order.past(message.sent_at) if i > rival)
         under_way = not any(map(is_timeout, later_causes))
         arrival = order.arrival.get(message, self._end)
         # A delivery is as old as its message.

@@ -1,10 +1,9 @@
 """Finds a race that a failing schedule needs: a late message and its rival step (see `race`).
 
-The candidates come from `ranking`. For each, the run is replayed in the other order, with the
-message just before the rival. One message is often not enough, as when a quorum is needed, so extra
-messages may arrive early with it, and are then removed as far as possible. A replay
-`with_follow_ups` also delivers the messages that follow from the late one, such as the reply that a
-timeout has beaten.
+For each candidate from `ranking`, a replay delivers the message just before the rival, which is a
+step's index. One message is often not enough, as when a quorum is needed, so extra messages may
+arrive early with it, and are then removed as far as possible. A replay `with_follow_ups` also
+delivers the messages that follow from the late one, such as the reply that a timeout has beaten.
 
 A race is reported only if it is confirmed: its replay keeps the assumptions that the run keeps,
 avoids the failure, and violates no other promise. The limits below trade finding a race against the
@@ -16,8 +15,6 @@ and no other order does the same work without harm.
 
 For example, p1's timer fires while the reply that would cancel it is in flight. A replay delivers
 the reply just before the timeout. If it then keeps the property, that is the race.
-
-A step is given by its index, and a message by its `Lineage`.
 """
 
 from collections.abc import Iterator
@@ -79,10 +76,10 @@ def _find_first(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race
     """
     overtaken = [each for each in candidates if each.rank.overtaken]
     others = [each for each in candidates if not each.rank.overtaken]
-    with_follow_ups = [
+    extended = [
         each._replace(with_follow_ups=True) for each in candidates if not each.with_follow_ups
     ]
-    retried = [each for each in with_follow_ups if not search.only_escapes_a_fault(each)]
+    retried = [each for each in extended if not search.only_escapes_a_fault(each)]
     for group in overtaken, others, retried:
         if race := (yield from _find_best(search, group)):
             return race
@@ -229,27 +226,21 @@ class _RaceSearch:
         rival = candidate.rival
         # The steps after the rival that lead to these messages, and must be taken first.
         causes = {index for m in messages for index in order.past(m.sent_at) if index > rival}
-        early_delivery = EarlyDelivery(
-            rival, messages, tuple(sorted(causes)), candidate.with_follow_ups
-        )
-        if early_delivery not in self._tried:
+        delivery = EarlyDelivery(rival, messages, tuple(sorted(causes)), candidate.with_follow_ups)
+        if delivery not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
-            outcome = yield from self._replayer.replay(
-                Deviation(omitted=drops, early_delivery=early_delivery)
-            )
-            other_order = OtherOrder(early_delivery, outcome, self._blocked)
-            self._tried[early_delivery] = other_order if self._avoids_failure(other_order) else None
-        return self._tried[early_delivery]
+            outcome = yield from self._replayer.replay(Deviation(drops, early_delivery=delivery))
+            other_order = OtherOrder(delivery, outcome, self._blocked)
+            self._tried[delivery] = other_order if self._avoids_failure(other_order) else None
+        return self._tried[delivery]
 
-    def _avoids_failure(self, other_order: OtherOrder) -> bool:
+    def _avoids_failure(self, other: OtherOrder) -> bool:
         """Check that the messages came early, and avoid the failure without causing another."""
-        outcome = other_order.outcome
+        outcome = other.outcome
         if outcome.fails or outcome.error:
             return False
-        have_arrived = all(
-            other_order.has_arrived(self._order.sent[m])
-            for m in other_order.early_delivery.messages
-        )
+        late = other.early_delivery.messages
+        have_arrived = all(other.has_arrived(self._order.sent[m]) for m in late)
         has_new_bug = any(b.bug and b.property not in self._broken for b in outcome.last.broken)
         breached = {each.breach.assumption for each in outcome.last.outside}
         return have_arrived and not has_new_bug and breached <= self._breached
@@ -266,21 +257,18 @@ class _RaceSearch:
         steps = [t for t in other_order.earlier_steps if t.delivered and t.delivered.dst == node]
         if not steps:
             return False
-        is_stale = not candidate.with_follow_ups and (
-            candidate.rank.overtaken or candidate.rank.older
-        )
+        rank = candidate.rank
+        is_stale = not candidate.with_follow_ups and (rank.overtaken or rank.older)
         return is_stale or steps[-1].result.step.has_effect(steps[-1].before.world, node)
 
-    def is_clear(self, other_order: OtherOrder) -> bool:
+    def is_clear(self, other: OtherOrder) -> bool:
         """Check that a race makes a convincing explanation: only one kind of message is late, and
         the other order reaches the goals, rather than being safe because nothing happens.
         """
         goals = (p for p in self._other_properties if p.kind == "eventually")
-        completes = self._blocked or all(p.name in other_order.outcome.last.goals for p in goals)
-        return (
-            completes
-            and len({message.route.kind for message in other_order.early_delivery.messages}) == 1
-        )
+        completes = self._blocked or all(p.name in other.outcome.last.goals for p in goals)
+        kinds = {message.route.kind for message in other.early_delivery.messages}
+        return completes and len(kinds) == 1
 
     def read(self, other_order: OtherOrder) -> Race | None:
         """Return the race for the reader, or None if it is irrelevant or cannot be shown."""

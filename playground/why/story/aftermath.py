@@ -9,7 +9,7 @@ from playground.protocol import Pid
 from playground.session.step_record import describe_rejection
 from playground.text.english import join_words
 from playground.text.layer_names import name_variable
-from playground.why.facts import list_changed_variables
+from playground.why.facts import diff_variables
 from playground.why.faults import Fault
 from playground.why.phrases import describe_cause, format_value, name_nodes
 from playground.why.rows import MAX_DIFFERENCES
@@ -128,9 +128,7 @@ def _describe_assignments(step: RecordedStep, pid: Pid) -> str:
     world = step.after.world
     assignments = join_words(
         f'"{name_variable(world.nodes[pid], each.dotted)}" to {format_value(value)}'
-        for each, _, value in islice(
-            list_changed_variables(step.before.world, world), MAX_DIFFERENCES
-        )
+        for each, _, value in islice(diff_variables(step.before.world, world), MAX_DIFFERENCES)
     )
     return f"sets {assignments}" if assignments else ""
 

@@ -19,10 +19,10 @@ def describe_contrast(fates: Fates) -> list[Row]:
         nodes = _name_compared(found.world)
         until = "" if found.until is None else f" up to time {format_time(found.until)}"
         return [make_row(f"Without {without}, {nodes} would get the same results{until}.")]
-    for request, counterpart in found.answers:
-        if _is_news(request, counterpart):
+    for request, replayed in found.answers:
+        if _is_news(request, replayed):
             name = date_request(request, fates.each[0].fault.step.number)
-            answer = format_first_reply(counterpart)
+            answer = format_first_reply(replayed)
             return [make_row(f"Without {without}, the answer to {name} would be: {answer}.")]
     return []
 
@@ -32,14 +32,12 @@ def _name_compared(world: World) -> str:
     return " ".join(["the", *kinds, "nodes"])
 
 
-def _is_news(request: ClientRequest, counterpart: ClientRequest) -> bool:
+def _is_news(request: ClientRequest, replayed: ClientRequest) -> bool:
     """Two answers that repeat their request's command can differ only in their slots."""
     if request.reply is None:
         return True
     rule = reply_rule(request.reply)
-    return not (rule and rule.same) and format_first_reply(request) != format_first_reply(
-        counterpart
-    )
+    return not (rule and rule.same) and format_first_reply(request) != format_first_reply(replayed)
 
 
 def _choose_replay(fates: Fates) -> tuple[str, ReplayComparison | None]:

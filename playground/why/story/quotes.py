@@ -27,9 +27,7 @@ class Quote(NamedTuple):
         """Whether its node changes or refuses, unlike one that only resends or ignores."""
         before, after = self.recorded.before.world, self.recorded.after.world
         has_changed = before.nodes[self.reason.pid] != after.nodes[self.reason.pid]
-        return has_changed or any(
-            is_refusal(each.message) for each in self.recorded.result.step.sent
-        )
+        return has_changed or any(is_refusal(e.message) for e in self.recorded.result.step.sent)
 
     @property
     def is_answer(self) -> bool:

@@ -18,6 +18,7 @@ from playground.text.styled_text import plain_text
 from playground.why.phrases import describe_faults, describe_step, name_nodes
 from playground.why.rows import Row, cite, make_heading
 from playground.why.run import RecordedRun, RecordedStep
+from playground.why.story import turning_points
 from playground.why.story.aftermath import count_kinds, describe_aftermath, name_kinds
 from playground.why.story.forecast import (
     describe_waits,
@@ -28,12 +29,6 @@ from playground.why.story.forecast import (
 from playground.why.story.losses import Loss
 from playground.why.story.quotes import Quote, choose_quotes
 from playground.why.story.requests import name_request
-from playground.why.story.turning_points import (
-    find_effective_step,
-    find_new_leader,
-    find_result,
-    list_timeouts,
-)
 from playground.why.survival import findings as f
 from playground.why.survival.run_index import read_envelope
 
@@ -122,12 +117,11 @@ class StoryTimeline:
 
     def _add_fault(self, fate: f.Fate) -> None:
         """A crash in the middle of an event is placed at that event, whenever it was ordered."""
-        self._add(
-            find_effective_step(self._run, fate.fault).number, EVENT, self._describe_fault(fate)
-        )
+        step = turning_points.find_onset(self._run, fate.fault).number
+        self._add(step, EVENT, self._describe_fault(fate))
 
     def _add_aftermath(self, fate: f.Fate) -> None:
-        step = find_effective_step(self._run, fate.fault).number
+        step = turning_points.find_onset(self._run, fate.fault).number
         is_whole = self._run.last.step == self._session.state.step
         for row in self._list_aftermath(fate):
             if row.step or is_whole:  # else "still down" may no longer be true
@@ -140,7 +134,7 @@ class StoryTimeline:
 
     def _add_result(self, fate: f.Fate) -> None:
         """Say how the node that a fault has hit comes to its result, if possible in its words."""
-        if not (found := find_result(self._run, fate.fault)):
+        if not (found := turning_points.find_result(self._run, fate.fault)):
             return
         pid, (step, text, _) = found
         assert step is not None
@@ -156,9 +150,9 @@ class StoryTimeline:
         step = fate.fault.step
         if isinstance(step.action, Recover):
             return self._describe_repair(step)
-        if (effective := find_effective_step(self._run, fate.fault)).number > step.number:
+        if (onset := turning_points.find_onset(self._run, fate.fault)).number > step.number:
             text = describe_step(step), "warn"
-            return cite(effective.number, text, f", as set at event {step.number}")._replace(
+            return cite(onset.number, text, f", as set at event {step.number}")._replace(
                 also=(step.number,)
             )
         setting = _describe_setting(fate)
@@ -227,12 +221,14 @@ class StoryTimeline:
 
     def _add_turning_points(self, first_fault: int) -> Slices[None]:
         steps = self._run.steps
-        timeouts = list_timeouts(steps, first_fault, {each.reason.pid for each in self._quotes})
+        timeouts = turning_points.list_timeouts(
+            steps, first_fault, {each.reason.pid for each in self._quotes}
+        )
         shown = {step for step, _ in self._entries}
         for step, text, _ in timeouts:
             if step and step not in shown:
                 self._add(step, REASON, cite(step, text))
-        for step, text, _ in (yield from find_new_leader(steps, first_fault)):
+        for step, text, _ in (yield from turning_points.find_new_leader(steps, first_fault)):
             if step and step not in self._first_quotes:
                 self._add(step, RESULT, cite(step, text))
 

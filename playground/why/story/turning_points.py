@@ -29,7 +29,7 @@ def takes_over(step: RecordedStep, pid: Pid) -> bool:
     return is_up and find_pane(after, pid).leads and not find_pane(before, pid).leads
 
 
-def find_effective_step(run: RecordedRun, fault: Fault) -> RecordedStep:
+def find_onset(run: RecordedRun, fault: Fault) -> RecordedStep:
     """Return the step in which a crash point is reached, or else the fault's own step."""
     if fault.kind == "crash" and isinstance(crash := fault.step.action, Crash):
         return run.steps[find_crash(run, fault.step_index, crash.pid) or fault.step_index]
@@ -45,7 +45,7 @@ def find_result(run: RecordedRun, fault: Fault) -> tuple[Pid, Aftermath] | None:
     else:
         return None
     results = [run.last.decisions.get(pid), *(each.replies.get(pid) for each in run.last.requests)]
-    since = max(fault.step.number, find_effective_step(run, fault).number)
+    since = max(fault.step.number, find_onset(run, fault).number)
     later = (each for each in results if each and each.step > since)
     if (first := min(later, key=lambda each: each.step, default=None)) is None:
         return None

@@ -1,8 +1,7 @@
 """Says what a known bug is, and what it makes a node do at the decisive event.
 
 That is the `step` at which the correct code avoids the failure (see `known_bug`). Its two results,
-`wrong` with the bug and `right` without it, are compared. A `Point` is one statement for a slide,
-in several wordings from which the first that fits is taken.
+`wrong` with the bug and `right` without it, are compared.
 """
 
 import re

@@ -4,13 +4,8 @@ First comes the mechanism: a bug, a cycle, or who waits for whom. Then follows w
 lost state, the needed faults, a race, or the bug's decisive event. Last comes why the protocol is
 not to blame.
 
-Each becomes a `Point`: a heading with alternative clauses, the fullest first, of which a slide
-takes the first that fits. `Explanation` describes the findings. Its `stalled` is set if the failure
-is a goal out of reach, rather than a violation.
-
-Its `needed` faults are None if they are unknown, and [] if the run fails without any. `ended`
-is set for a goal that failed only for a while, and `bug.steps` are the steps at which a known bug
-matters.
+Each becomes a `Point`. `Explanation.stalled` is set if the failure is a goal out of reach, rather
+than a violation.
 """
 
 from collections.abc import Iterator
@@ -168,7 +163,7 @@ def _describe_preemptions(preemptions: list[Preemption]) -> Point:
         detailed.append(f"{subject} preempts {each.victim}")
     brief = [f"{each.pid} preempts {each.victim}" for each in preemptions]
     clauses = [f"{', then '.join(parts)}, again and again" for parts in (detailed, brief)]
-    steps = (step for each in preemptions for step in (each.step, *each.answered_otherwise))
+    steps = (step for each in preemptions for step in (each.step, *each.altered))
     return make_point("The cycle", clauses, (step.number for step in steps))
 
 

@@ -139,11 +139,10 @@ class KeyReplay:
         """
         if any(keys[fault.step_index] != "own" for fault in self._undone):
             return False
+        first = self._undone[0].step_index
         last = max(index for index, key in enumerate(keys) if key == "own")
         try:
-            for key, group in groupby(
-                range(self._undone[0].step_index, last + 1), keys.__getitem__
-            ):
+            for key, group in groupby(range(first, last + 1), keys.__getitem__):
                 if key != "own":
                     yield from self._press(key, [*group])
                     continue

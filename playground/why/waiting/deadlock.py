@@ -28,7 +28,7 @@ from playground.session.long_run import Slices
 from playground.session.transitions import SessionAction
 from playground.values import naturally, replace, text
 from playground.why.deviation import Deviation
-from playground.why.facts import list_changed_variables
+from playground.why.facts import diff_variables
 from playground.why.replay import Replayer
 from playground.why.run import RecordedRun, route_of
 from playground.why.waiting.probe import DeliveryProbe
@@ -73,17 +73,13 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
     bystanders: list[Pid] = []
     while len(clients) > 1:
         # For each client, the replay without its requests.
-        unblocked_runs: dict[Pid, UnblockedRun] = {}
+        runs: dict[Pid, UnblockedRun] = {}
         freed: dict[Pid, Pid] = {}  # and the client that waits for it, if any
         for blocker in clients:
-            outcome = yield from replayer.replay(
-                _omit_requests(replayer.run, [blocker, *bystanders])
-            )
-            unblocked_runs[blocker] = UnblockedRun(outcome.steps, outcome.last)
+            run = yield from replayer.replay(_omit_requests(replayer.run, [blocker, *bystanders]))
+            runs[blocker] = UnblockedRun(run.steps, run.last)
             others = set(clients) - {blocker}
-            if waiting := (
-                yield from _find_freed(replayer, standstill, unblocked_runs[blocker], others)
-            ):
+            if waiting := (yield from _find_freed(replayer, standstill, runs[blocker], others)):
                 freed[blocker] = waiting
         if blockers := _find_cycle(freed):
             # `freed` leads from a client to the one that waits for it, so reverse the cycle.
@@ -91,9 +87,9 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
             cycle = (blockers[0], *reversed(blockers[1:]))
             if not all(_is_on_record(pid, replayer.run, standstill) for pid in cycle):
                 return None
-            without_next = tuple(unblocked_runs[blocker] for blocker in reversed(blockers))
+            without_next = tuple(runs[blocker] for blocker in reversed(blockers))
             return Deadlock(cycle, without_next, tuple(bystanders))
-        bystander = _find_bystander(standstill, unblocked_runs, freed)
+        bystander = _find_bystander(standstill, runs, freed)
         if bystander is None:
             break
         bystanders.append(bystander)
@@ -102,13 +98,11 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
 
 
 def _find_bystander(
-    standstill: Standstill, unblocked_runs: Mapping[Pid, UnblockedRun], freed: Mapping[Pid, Pid]
+    standstill: Standstill, runs: Mapping[Pid, UnblockedRun], freed: Mapping[Pid, Pid]
 ) -> Pid | None:
     """Return the first client without whose requests nothing changes for the other clients."""
-    for pid, unblocked in unblocked_runs.items():
-        if pid not in freed and _are_unchanged(
-            unblocked_runs.keys() - {pid}, unblocked, standstill
-        ):
+    for pid, unblocked in runs.items():
+        if pid not in freed and _are_unchanged(runs.keys() - {pid}, unblocked, standstill):
             return pid
     return None
 
@@ -119,7 +113,7 @@ def _is_on_record(pid: Pid, run: RecordedRun, standstill: Standstill) -> bool:
     A protocol may keep the name in a value of any shape, so the value's notation is searched.
     """
     name = re.compile(rf"(?<!\w){re.escape(pid)}(?!\w)")
-    changed = list_changed_variables(run.first.world, standstill.state.world)
+    changed = diff_variables(run.first.world, standstill.state.world)
     return any(variable.pid != pid and name.search(text(now)) for variable, _, now in changed)
 
 

@@ -58,8 +58,7 @@ def _list_broadcast_kinds(unblocked: UnblockedRun) -> Iterator[type[Message]]:
 
 def _renew_held_up(envelope: Envelope, standstill: Standstill) -> Envelope | None:
     """Return a message for a blocking node in the name of the last sender whose message of that
-    kind is held up, if any. The held-up one will not do: a node that is cut off keeps raising its
-    term.
+    kind is held up, if any. The held-up one will not do: a cut-off node keeps raising its term.
     """
     if envelope.dst not in standstill.blocking_nodes:
         return None

@@ -29,7 +29,7 @@ from playground.why.replay import Replayer
 from playground.why.run import ReplayedStep, route_of
 from playground.why.waiting.standstill import Standstill
 
-CONTINUATION_WORK = LOOKAHEAD_WORK // 2
+REPAIR_WORK = LOOKAHEAD_WORK // 2
 """The budget of a run from the standstill, which only supplies messages and need not end."""
 
 MAX_UNDONE_SINGLY = 4
@@ -61,19 +61,17 @@ def list_unblocked_runs(
     `faults` are all faults of the run, and `needed` those without which it would not be blocked.
     `release` is the way out that the verdict names.
     """
-    unblocked_runs = []
+    runs = []
     lasting = [fault for fault in faults if _lasts(fault, standstill)]
     for actions in _list_repair_sets(standstill.world, release):
-        if continued := (yield from continue_after(replayer, standstill, actions)):
-            ended = tuple(
-                fault.step.number for fault in lasting if not _lasts(fault, continued.last)
-            )
-            unblocked_runs.append(continued._replace(faults=ended))
+        if run := (yield from continue_after(replayer, standstill, actions)):
+            ended = tuple(fault.step.number for fault in lasting if not _lasts(fault, run.last))
+            runs.append(run._replace(faults=ended))
     for kept in _list_kept_faults(needed):
         outcome = yield from replayer.replay(undo_others(faults, kept))
         undone = {fault.step.number for fault in needed} - {fault.step.number for fault in kept}
-        unblocked_runs.append(UnblockedRun(outcome.steps, outcome.last, tuple(sorted(undone))))
-    return unblocked_runs
+        runs.append(UnblockedRun(outcome.steps, outcome.last, tuple(sorted(undone))))
+    return runs
 
 
 def _list_kept_faults(needed: list[Fault]) -> Iterator[list[Fault]]:
@@ -101,20 +99,18 @@ def continue_after(
     replayer: Replayer, state: State, actions: Sequence[SessionAction]
 ) -> Slices[UnblockedRun | None]:
     """Take some actions and continue fairly. Return None if there are none, or one is refused."""
-    step_index = len(replayer.run.steps)
+    index = len(replayer.run.steps)
     steps = []
     for action in actions:
         try:
             result = advance(state, action, replayer.monitor)
         except CannotStep:
             return None
-        steps.append(ReplayedStep(step_index, state, action, result))
+        steps.append(ReplayedStep(index, state, action, result))
         state = result.state
     if not steps:
         return None
-    end = yield from continue_fairly(
-        state, replayer.property, step_index, replayer.spend, CONTINUATION_WORK
-    )
+    end = yield from continue_fairly(state, replayer.property, index, replayer.spend, REPAIR_WORK)
     return UnblockedRun(steps + end.steps, end.last, starts_at_standstill=True)
 
 
