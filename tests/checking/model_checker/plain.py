@@ -96,7 +96,7 @@ def explore(
                 return report
         report.reached |= {p.name for p in goals if p(world)}
         stuck = True
-        for action, left in _moves(place):
+        for action, left in _edges(place):
             stuck = False
             report.transitions += 1
             after = _Place(step(world, action), left)
@@ -118,7 +118,7 @@ def _spends_a_timer(action: Action) -> bool:
     return isinstance(action, Fire) and not isinstance(action.timer.bare, Choice)
 
 
-def _moves(place: _Place) -> Iterator[tuple[Action, Faults]]:
+def _edges(place: _Place) -> Iterator[tuple[Action, Faults]]:
     world, left = place
     for by in _spans(world, left):
         yield Elapse(by), left

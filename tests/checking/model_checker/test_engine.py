@@ -312,12 +312,12 @@ def test_on_random_walks_each_packed_step_matches_the_core(instance: Instance, s
         space = Space(Behaviour(start), instance.faults, exact)
         packed, world = space.first, start
         for _ in range(30):
-            moves = list(space.moves(packed))
-            if not moves:
+            edges = list(space.edges(packed))
+            if not edges:
                 break
-            move = random.choice(moves)
-            packed = space.after(packed, move)
-            world = asked(world, move.actions)
+            edge = random.choice(edges)
+            packed = space.after(packed, edge)
+            world = asked(world, edge.actions)
             # Packed states do not record tampering.
             assert space.unpack(packed) == replace_record(world, tampered=False)
 
@@ -350,12 +350,12 @@ def test_for_every_protocol_each_packed_step_matches_the_core(
     space = Space(Behaviour(start), faults, exact, widths=Widths(copies=6))
     random, packed, world = Random(seed), space.first, start
     for _ in range(60):
-        moves = list(space.moves(packed))
-        if not moves:
+        edges = list(space.edges(packed))
+        if not edges:
             break
-        move = random.choice(moves)
-        packed = space.after(packed, move)
-        world = asked(world, move.actions)
+        edge = random.choice(edges)
+        packed = space.after(packed, edge)
+        world = asked(world, edge.actions)
         assert space.unpack(packed) == world
 
 

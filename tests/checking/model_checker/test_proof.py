@@ -72,8 +72,8 @@ def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, 
     for random in map(Random, range(seeds)):
         run = [space.first]
         for _ in range(random.randrange(4, 16)):
-            if moves := list(space.moves(run[-1])):
-                run.append(space.after(run[-1], random.choice(moves)))
+            if edges := list(space.edges(run[-1])):
+                run.append(space.after(run[-1], random.choice(edges)))
         before, after = (space.unpack(world) for world in run[-2:])
         end, step = sight(after, sees), (sight(before, ()), sight(after, ()))
         never = [

@@ -153,8 +153,8 @@ def compared(start, faults):
     worlds, todo, missing = {space.first: start}, [space.first], set()
     for world in todo:
         missing.add(sight(worlds[world], sees))
-        for move in space.moves(world) if len(todo) < MOST else ():
-            if (after := space.after(world, move)) not in worlds:
+        for edge in space.edges(world) if len(todo) < MOST else ():
+            if (after := space.after(world, edge)) not in worlds:
                 worlds[after] = space.unpack(after)
                 todo.append(after)
             if (one := sight(worlds[world], ())) != (other := sight(worlds[after], ())):

@@ -23,7 +23,7 @@ from playground.checking.model_checker.errors import (
     Raised,
     Stopped,
 )
-from playground.checking.model_checker.packed.networks import Overflow, PackedMove, ParentMap
+from playground.checking.model_checker.packed.networks import Overflow, PackedEdge, ParentMap
 from playground.checking.model_checker.packed.space import LARGE_CLUSTER, MAX_CACHED_STEPS, Space
 from playground.checking.model_checker.properties.checks import (
     Checks,
@@ -320,23 +320,24 @@ class Search:
     def _build_violation(self, broken: PackedViolation) -> Violation:
         if self.symmetry is not None:
             return self._unpermute_violation(self.symmetry, broken)
-        moves = self.path(broken.world)
-        if broken.move is not None:
-            moves.append(broken.move)
-        trace = actions_of(self.space, moves)
+        edges = self.path(broken.world)
+        if broken.edge is not None:
+            edges.append(broken.edge)
+        trace = actions_of(self.space, edges)
         return self._replay(broken, trace)
 
     def _replay(self, broken: PackedViolation, trace: tuple[Action, ...]) -> Violation:
-        """No run has fewer moves. But a move may be two events, as a step and a crash in it are."""
-        moves = 0 if broken.move is None else 1
+        """No run has fewer edges. But an edge may be two events, as a step and a crash in it
+        are."""
+        edges = 0 if broken.edge is None else 1
         world = broken.world
         while (parent := self.seen[world]) is not None:
             world = parent
-            moves += 1
-        minimal: Minimality = "shortest" if len(trace) <= moves else "short"
+            edges += 1
+        minimal: Minimality = "shortest" if len(trace) <= edges else "short"
         return Violation.of(self.space.start, broken.property, trace, minimal)
 
-    def path(self, world: int) -> list[PackedMove]:
+    def path(self, world: int) -> list[PackedEdge]:
         return find_path(self.space, self.seen, world)
 
     def _unpermute_violation(self, symmetry: Symmetry, broken: PackedViolation) -> Violation:
@@ -346,7 +347,7 @@ class Search:
         """
         start = self.space.start
         try:
-            actions = symmetry.path(self.seen, broken.world, broken.move)
+            actions = symmetry.path(self.seen, broken.world, broken.edge)
             if self.space.copies:
                 actions = insert_duplicates(start, actions)
             return self._replay(broken, actions)

@@ -42,7 +42,7 @@ from playground.checking.model_checker.liveness.lookahead import find_suspects, 
 from playground.checking.model_checker.liveness.rank_shifts import ShiftDetector
 from playground.checking.model_checker.liveness.ruling import Prospect
 from playground.checking.model_checker.packed.behaviour import Behaviour
-from playground.checking.model_checker.packed.networks import Overflow, PackedMove, Widths
+from playground.checking.model_checker.packed.networks import Overflow, PackedEdge, Widths
 from playground.checking.model_checker.properties.checks import PackedViolation
 from playground.checking.model_checker.result import Bounds, Progress, Result, Violation, mark_cut
 from playground.checking.model_checker.timekeeping import read_clock
@@ -368,13 +368,13 @@ class _Search(Search):
                 return unknown
             unknown = still_unknown[::-1]
 
-    def path(self, world: int) -> list[PackedMove]:
-        """Return the moves to this world, starting with the inputs as one move."""
-        moves = find_path(self.space, self.seen, world)
+    def path(self, world: int) -> list[PackedEdge]:
+        """Return the edges to this world, starting with the inputs as one edge."""
+        edges = find_path(self.space, self.seen, world)
         root = world
         while (parent := self.seen[root]) is not None:
             root = parent
-        return [PackedMove(self.initial[root], 0), *moves]
+        return [PackedEdge(self.initial[root], 0), *edges]
 
     def _build_violation(self, broken: PackedViolation) -> Violation:
         found = _prefer_plain_crashes(self.space.start, super()._build_violation(broken))

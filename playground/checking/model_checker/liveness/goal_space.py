@@ -11,7 +11,7 @@ adds the failure detector's report to p2. The crash is only in the inherited `ta
 input and the report are in `fault_free_table` too.
 
 A world is one integer (`packed.layout`). `i` is the index of a node, a *body* is its state, and
-`bits` are the bits on which its moves depend. A budget's `at` is the position of its lowest bit.
+`bits` are the bits on which its edges depend. A budget's `at` is the position of its lowest bit.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -22,7 +22,7 @@ from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.packed.detector_space import DetectorSpace
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    PackedMove,
+    PackedEdge,
     StepCache,
     Steps,
     Table,
@@ -53,7 +53,7 @@ class GoalSpace(DetectorSpace):
             StepCache(self._fault_free_steps(i)) for i in range(len(self.pids))
         ]
         self._fault_free_common = StepCache(
-            lambda world: self._compile_moves(self._fault_free_common_moves(world)),
+            lambda world: self._compile_edges(self._fault_free_common_edges(world)),
             remember=False,
         )
 
@@ -93,37 +93,37 @@ class GoalSpace(DetectorSpace):
         common = [(ALL_BITS, self._fault_free_common)] if self.rounds or self.timed else []
         return own + common + self._report_table
 
-    def _first_moves(self, i: int, bits: int) -> Iterator[PackedMove]:
+    def _first_edges(self, i: int, bits: int) -> Iterator[PackedEdge]:
         """Also yield the input that a node's user owes, such as the release of a lock."""
-        yield from super()._first_moves(i, bits)
+        yield from super()._first_edges(i, bits)
         pid = self.pids[i]
         body = self.body(i, bits)
         if body.down or body.options or body.program or pid in self.start.corrupt:
             return
         if (owed := owed_input(body.role)) is not None:
             body_number = self.body_fields[i].of(bits)
-            yield from self._event_moves(i, bits, body_number, Ask(pid, owed), cost=0)
+            yield from self._event_edges(i, bits, body_number, Ask(pid, owed), cost=0)
 
-    def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[PackedMove]:
-        return _filter_fault_free(super()._report_moves(i, asks, bits))
+    def _report_edges(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[PackedEdge]:
+        return _filter_fault_free(super()._report_edges(i, asks, bits))
 
-    def _fault_free_common_moves(self, world: int) -> Iterator[PackedMove]:
+    def _fault_free_common_edges(self, world: int) -> Iterator[PackedEdge]:
         if self.time_steps is not None and not self.is_choosing(world):
-            return self.time_steps.moves(world, until=None)  # a goal may be reached at any time
-        return _filter_fault_free(self.common_moves(world))
+            return self.time_steps.edges(world, until=None)  # a goal may be reached at any time
+        return _filter_fault_free(self.common_edges(world))
 
     def _fault_free_steps(self, i: int) -> Callable[[int], Steps]:
-        return lambda bits: self._compile_moves(_filter_fault_free(self.local_moves(i, bits)))
+        return lambda bits: self._compile_edges(_filter_fault_free(self.local_edges(i, bits)))
 
-    def _link_fault_moves(
+    def _link_fault_edges(
         self, i: int, bits: int, arriving: list[Envelope]
-    ) -> Iterator[PackedMove]:
+    ) -> Iterator[PackedEdge]:
         """Also yield the loss of each message to a crashed node that may still recover."""
-        yield from super()._link_fault_moves(i, bits, arriving)
+        yield from super()._link_fault_edges(i, bits, arriving)
         if self.body(i, bits).down and self._has_budget(bits, "recoveries"):
             for e in arriving:
-                yield PackedMove((Drop(e),), self.network.take(e, bits))
+                yield PackedEdge((Drop(e),), self.network.take(e, bits))
 
 
-def _filter_fault_free(moves: Iterable[PackedMove]) -> Iterator[PackedMove]:
-    return (move for move in moves if not any(isinstance(a, FaultAction) for a in move.actions))
+def _filter_fault_free(edges: Iterable[PackedEdge]) -> Iterator[PackedEdge]:
+    return (edge for edge in edges if not any(isinstance(a, FaultAction) for a in edge.actions))

@@ -15,7 +15,7 @@ from playground.checking.model_checker.properties.checks import PackedViolation
 from playground.checking.model_checker.result import LOST_GOAL_VERDICT, Bounds, Result, Violation
 from playground.checking.model_checker.start import narrow_observations
 from playground.checking.model_checker.timekeeping import read_clock
-from playground.checking.model_checker.traces.trace import find_move
+from playground.checking.model_checker.traces.trace import find_edge
 from playground.core import World
 from playground.protocol import Property
 
@@ -52,7 +52,7 @@ class _Search(Search):
                     after = space.network.after(world, step)
                     if not holds(goal, after):
                         return PackedViolation(
-                            goal, LOST_GOAL_VERDICT, world, find_move(space, world, after)
+                            goal, LOST_GOAL_VERDICT, world, find_edge(space, world, after)
                         )
         return None
 

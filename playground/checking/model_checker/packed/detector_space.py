@@ -1,8 +1,8 @@
 """A state space in which nodes also get the reports of a perfect failure detector.
 
-A report depends on which other nodes are down, so it is no local move of its receiver, and has a
+A report depends on which other nodes are down, so it is no local edge of its receiver, and has a
 transition table of its own. A world is one integer (`layout`), `i` is the index of a node, and
-`bits` are the bits of a world on which that node's moves depend.
+`bits` are the bits of a world on which that node's edges depend.
 """
 
 from collections.abc import Iterator
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    PackedMove,
+    PackedEdge,
     StepCache,
     Steps,
     Table,
@@ -53,17 +53,17 @@ class DetectorSpace(Space):
     def table(self) -> Table:
         return super().table() + self._report_table
 
-    def moves(self, world: int) -> Iterator[PackedMove]:
-        yield from super().moves(world)
+    def edges(self, world: int) -> Iterator[PackedEdge]:
+        yield from super().edges(world)
         for i, asks in self._list_reports(world) if self._has_reports else ():
-            yield from self._report_moves(i, asks, world & self.mask(i))
+            yield from self._report_edges(i, asks, world & self.mask(i))
 
     def forget(self) -> None:
         super().forget()
         self._report_caches.clear()
 
     def _report_steps(self, world: int) -> Steps:
-        """Return the compiled moves for the reports that are due, cached per receiver."""
+        """Return the compiled edges for the reports that are due, cached per receiver."""
         found: Steps = ()
         for i, asks in self._list_reports(world):
             cache = self._report_caches.get((i, asks))
@@ -97,10 +97,10 @@ class DetectorSpace(Space):
         return known
 
     def _compile_reports(self, i: int, asks: tuple[Ask, ...], bits: int) -> Steps:
-        return self._compile_moves(self._report_moves(i, asks, bits))
+        return self._compile_edges(self._report_edges(i, asks, bits))
 
-    def _report_moves(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[PackedMove]:
-        """Yield the moves in which node `i` handles one of `asks` that affects it, and perhaps
+    def _report_edges(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[PackedEdge]:
+        """Yield the edges in which node `i` handles one of `asks` that affects it, and perhaps
         crashes meanwhile.
         """
         if self.body(i, bits).options or not self._has_budget(bits, "reports"):
@@ -108,9 +108,9 @@ class DetectorSpace(Space):
         number = self.body_fields[i].of(bits)
         cost = self._budget_delta("reports")
         for ask in asks:
-            move = self._local_move(i, bits, number, ask, cost)
+            edge = self._local_edge(i, bits, number, ask, cost)
             # If the delta is only the budget's cost, the report has left the node as it was.
-            has_effect = move.delta != cost or move.sent
+            has_effect = edge.delta != cost or edge.sent
             if has_effect:
-                yield move
-                yield from self._crash_point_moves(i, bits, number, ask, cost)
+                yield edge
+                yield from self._crash_point_edges(i, bits, number, ask, cost)

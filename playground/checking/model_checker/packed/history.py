@@ -12,7 +12,7 @@ from typing import Any
 from playground.checking.model_checker.packed.networks import (
     BitAllocator,
     PackedBag,
-    PackedMove,
+    PackedEdge,
     ParentMap,
     PlainNetwork,
     SequenceField,
@@ -53,9 +53,9 @@ class HistoryNetwork:
     def guard(self) -> int:
         return self.below.guard
 
-    def compile(self, move: PackedMove) -> Any:
-        network_step = self.below.compile(move)
-        append = self.history.append(move.traced) if move.traced else None
+    def compile(self, edge: PackedEdge) -> Any:
+        network_step = self.below.compile(edge)
+        append = self.history.append(edge.traced) if edge.traced else None
         return network_step, append
 
     def after(self, world: int, step: Any) -> int:

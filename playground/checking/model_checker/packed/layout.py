@@ -115,7 +115,7 @@ class BitLayout:
         self.fact_tables = [FactTable("ghost", fact_width, no_facts) for _ in self.pids]
         self._totals = _finite_budgets(faults)
         self.budgets = {name: BitField(bits, n.bit_length()) for name, n in self._totals.items()}
-        # Moves are cached per node, so the nodes that are down in a group need a shared counter.
+        # Edges are cached per node, so the nodes that are down in a group need a shared counter.
         groups = binding_groups(self.start, faults.crashes)
         self.outages = [
             (group, BitField(bits, len(group.members).bit_length())) for group in groups
@@ -257,7 +257,7 @@ class BitLayout:
         return HistoryNetwork(network, bits, widths.history, self.behaviour.traces)
 
     def _owner(self, action: Action) -> int:
-        """Return the index of the node among whose moves one of `Faults.extra` is listed."""
+        """Return the index of the node among whose edges one of `Faults.extra` is listed."""
         if isinstance(action, Forge):
             return self.pids.index(action.envelope.dst)
         if isinstance(action, Ask | Crash | Recover | SetClock):

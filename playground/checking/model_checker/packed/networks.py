@@ -1,6 +1,6 @@
 """Networks packed into the bits of a world, and the inner loops of the search.
 
-A world is one integer, and a move changes it by adding a number. The ways to store the messages in
+A world is one integer, and an edge changes it by adding a number. The ways to store the messages in
 flight:
 
     PackedBag     a counter per distinct message; delivery decrements it
@@ -8,14 +8,14 @@ flight:
     SetNetwork    one bit per message, which delivery clears: further copies are not counted
     PackedFifo    a field per link, which holds the index of its queue
 
-Each compiles a `PackedMove` to a *step*: the form that its own inner loop, `advance`, applies
+Each compiles a `PackedEdge` to a *step*: the form that its own inner loop, `advance`, applies
 fastest. These loops run once per transition, so each is written out in full, without calls. All
 networks have the same methods:
 
     heads     the messages that may arrive at a node next
     take      the number to add to a world to remove a message
     put       the world with further messages
-    compile   the step for a move
+    compile   the step for an edge
     after     the world after a step
     contents  all messages in flight
 
@@ -33,7 +33,7 @@ from playground.core.world import Rules
 from playground.protocol import Pid
 
 Steps = tuple[Any, ...]
-"""Compiled moves. Their form is known only to the network that has compiled them."""
+"""Compiled edges. Their form is known only to the network that has compiled them."""
 
 Traces = tuple[tuple[Any, ...], ...]
 """A sequence of events for each observed trace."""
@@ -73,8 +73,8 @@ class Widths(NamedTuple):
         return self._replace(**{name: 2 * getattr(self, name)})
 
 
-class PackedMove(NamedTuple):
-    """A transition of a packed world.
+class PackedEdge(NamedTuple):
+    """An edge of the state graph, which leads from one packed world to another.
 
     actions  the core actions that it consists of
     delta    the difference that it adds to the world, apart from `sent` and `traced`
@@ -248,8 +248,8 @@ class PackedBag:
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
         return world + self._sum_counters(sent)
 
-    def compile(self, move: PackedMove) -> Any:
-        return move.delta + self._sum_counters(move.sent) if move.sent else move.delta
+    def compile(self, edge: PackedEdge) -> Any:
+        return edge.delta + self._sum_counters(edge.sent) if edge.sent else edge.delta
 
     def after(self, world: int, step: Any) -> int:
         result: int = world + step
@@ -329,16 +329,16 @@ class MonotonicBag(PackedBag):
         return -self._slot(envelope).one if self._is_access(envelope) else 0
 
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
-        return self.after(world, self.compile(PackedMove((), 0, tuple(sent))))
+        return self.after(world, self.compile(PackedEdge((), 0, tuple(sent))))
 
-    def compile(self, move: PackedMove) -> Any:
+    def compile(self, edge: PackedEdge) -> Any:
         """Return the number to add to a world, and the bits to set in it."""
         messages = 0
-        for envelope in move.sent:
+        for envelope in edge.sent:
             one = self._slot(envelope).one
             # An access to shared memory is counted instead, in the number to add.
             messages |= 0 if self._is_access(envelope) else one
-        return move.delta + self._sum_counters(filter(self._is_access, move.sent)), messages
+        return edge.delta + self._sum_counters(filter(self._is_access, edge.sent)), messages
 
     def after(self, world: int, step: Any) -> int:
         delta, sent = step
@@ -408,8 +408,8 @@ class PackedFifo:
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
         return self.after(world, (0, self._appends(sent)))
 
-    def compile(self, move: PackedMove) -> Any:
-        return move.delta, self._appends(move.sent)
+    def compile(self, edge: PackedEdge) -> Any:
+        return edge.delta, self._appends(edge.sent)
 
     def after(self, world: int, step: Any) -> int:
         delta, appends = step

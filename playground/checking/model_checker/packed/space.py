@@ -1,9 +1,9 @@
-"""The transition table of packed worlds: the moves of each node, compiled and cached.
+"""The transition table of packed worlds: the edges of each node, compiled and cached.
 
-A *step* is a `PackedMove` that the network has compiled for its inner loop, usually to one integer
+A *step* is a `PackedEdge` that the network has compiled for its inner loop, usually to one integer
 that is added to the world, which is an integer too. The table is a list of (mask, cache), and the
 steps from a world are those under `cache[world & mask]` for each entry. A miss asks
-`MoveGenerator`, so the caches can be cleared or regrouped at any time without changing the set of
+`EdgeGenerator`, so the caches can be cleared or regrouped at any time without changing the set of
 successors.
 
 There are three levels, of which each is filled from the one below:
@@ -17,7 +17,7 @@ messages m1 and m2 in its inbox, and later m2 and m3 in the same state, level 2 
 but level 3 computes the delivery of m2 only once.
 
 `i` is the index of a node, and `bits` are the bits of a world under `mask(i)`: the node's *own*
-bits, such as its state, the budgets and the time, and those of its messages. The *common* moves
+bits, such as its state, the budgets and the time, and those of its messages. The *common* edges
 involve all nodes: the end of a round and the passing of time. They have their own entry.
 """
 
@@ -27,10 +27,10 @@ from typing import NamedTuple
 
 from playground.checking.model_checker.faults import Faults
 from playground.checking.model_checker.packed.behaviour import Behaviour
-from playground.checking.model_checker.packed.moves import MoveGenerator
+from playground.checking.model_checker.packed.edges import EdgeGenerator
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    PackedMove,
+    PackedEdge,
     StepCache,
     Steps,
     Table,
@@ -78,8 +78,8 @@ class _NodeGroup(NamedTuple):
     cache: StepCache
 
 
-class Space(MoveGenerator):
-    """The reachable worlds and the steps between them. `MoveGenerator` describes the options."""
+class Space(EdgeGenerator):
+    """The reachable worlds and the steps between them. `EdgeGenerator` describes the options."""
 
     def __init__(
         self,
@@ -97,7 +97,7 @@ class Space(MoveGenerator):
         self._state_steps: dict[tuple[int, int], _NodeSteps] = {}
         self._node_caches = [StepCache(self._make_step_function(i)) for i in range(len(self.pids))]
         self._groups = self._single_node_groups()
-        # Common moves usually depend on the whole world, and a search expands each world only once,
+        # Common edges usually depend on the whole world, and a search expands each world only once,
         # so a cache would never hit. The exception is a timed model without bounded delays: there
         # the nodes' states and the time alone fix the next deadline.
         is_cacheable = self.timed and not self.start.rules.model.delay
@@ -166,8 +166,8 @@ class Space(MoveGenerator):
         masks = 2 * self.bits.offsets  # each field has a mask and a unit
         return (masks + cached * self.bits.used // 2) // BITS_PER_BYTE
 
-    def after(self, world: int, move: PackedMove) -> int:
-        return self.network.after(world, self.network.compile(move))
+    def after(self, world: int, edge: PackedEdge) -> int:
+        return self.network.after(world, self.network.compile(edge))
 
     def _make_step_function(self, i: int) -> Callable[[int], Steps]:
         """Return the function that fills node `i`'s cache, given the bits under its mask.
@@ -176,11 +176,11 @@ class Space(MoveGenerator):
         3 is skipped. An uncached node skips it too.
         """
         if self.fifo or self.capacity or i in self._uncached:
-            return lambda bits: self._compile_moves(self.local_moves(i, bits))
+            return lambda bits: self._compile_edges(self.local_edges(i, bits))
         return partial(self._assemble_steps, i)
 
     def _assemble_steps(self, i: int, bits: int) -> Steps:
-        """Return node `i`'s compiled `local_moves`, assembled from steps that are cached per
+        """Return node `i`'s compiled `local_edges`, assembled from steps that are cached per
         message.
 
         This is valid on unordered, unbounded links, where a delivery does not depend on the other
@@ -189,9 +189,9 @@ class Space(MoveGenerator):
         own = bits & self._own_masks[i]
         parts = self._state_steps.get((i, own))
         if parts is None:
-            first = self._compile_moves(self._first_moves(i, own))
-            timeouts = self._compile_moves(self._timeout_moves(i, own))
-            last = self._compile_moves(self._last_moves(i, own))
+            first = self._compile_edges(self._first_edges(i, own))
+            timeouts = self._compile_edges(self._timeout_edges(i, own))
+            last = self._compile_edges(self._last_edges(i, own))
             parts = self._state_steps[i, own] = _NodeSteps(first, timeouts, last, {})
         steps, timeouts, last, deliveries = parts
         arriving = list(self.network.heads(i, bits))
@@ -199,13 +199,13 @@ class Space(MoveGenerator):
             more = deliveries.get(e)
             if more is None:
                 cost = self.network.take(e, bits)
-                more = deliveries[e] = self._compile_moves(self.arrival_moves(i, own, e, cost))
+                more = deliveries[e] = self._compile_edges(self.arrival_edges(i, own, e, cost))
             steps += more
         steps += timeouts
         # Losses are separate steps only in a `patient` search. They and duplicates are not cached
         # per message.
         if self.patient or self.faults.duplicates != 0:
-            steps += self._compile_moves(self._link_fault_moves(i, bits, arriving))
+            steps += self._compile_edges(self._link_fault_edges(i, bits, arriving))
         return steps + last
 
     def _single_node_groups(self) -> list[_NodeGroup]:
@@ -221,10 +221,10 @@ class Space(MoveGenerator):
         return collect_steps
 
     def _common_steps(self, world: int) -> Steps:
-        return self._compile_moves(self.common_moves(world))
+        return self._compile_edges(self.common_edges(world))
 
-    def _compile_moves(self, moves: Iterable[PackedMove]) -> Steps:
+    def _compile_edges(self, edges: Iterable[PackedEdge]) -> Steps:
         self.behaviour.poll()
-        steps = tuple([self.network.compile(move) for move in moves])
+        steps = tuple([self.network.compile(edge) for edge in edges])
         self._compiled += len(steps)
         return steps

@@ -14,7 +14,7 @@ A *body* is one state of a node. A world holds the number of each node's body.
 from collections.abc import Iterator
 
 from playground.checking.model_checker.packed.layout import BitLayout
-from playground.checking.model_checker.packed.networks import PackedMove
+from playground.checking.model_checker.packed.networks import PackedEdge
 from playground.core import Elapse
 from playground.protocol import Instant, Pid
 
@@ -30,12 +30,12 @@ class TimeSteps:
         self._delay = layout.start.rules.model.delay
         self._deadlines_by_state: dict[tuple[int, int], tuple[Instant | None, ...]] = {}
 
-    def moves(self, world: int, until: Instant | None) -> Iterator[PackedMove]:
+    def edges(self, world: int, until: Instant | None) -> Iterator[PackedEdge]:
         """Yield the time steps that stay within a time limit."""
         now = self._now(world)
         for by in self._list_step_sizes(world, now):
             if until is None or now + by <= until:
-                yield self._make_move(world, now, by)
+                yield self._make_edge(world, now, by)
 
     def is_cut_off(self, world: int) -> bool:
         """Return whether the time limit cuts off a step from this world."""
@@ -99,7 +99,7 @@ class TimeSteps:
         layout = self._layout
         return {pid for i, pid in enumerate(layout.pids) if layout.body(i, world).down}
 
-    def _make_move(self, world: int, now: Instant, by: Instant) -> PackedMove:
+    def _make_edge(self, world: int, now: Instant, by: Instant) -> PackedEdge:
         """Advance the time, and remove the messages to crashed nodes that are overdue by then."""
         layout = self._layout
         cleared = world
@@ -109,7 +109,7 @@ class TimeSteps:
             for e in list(layout.network.contents(world)):
                 if e.dst in down and e.at is not None and e.at < oldest_allowed:
                     cleared += layout.network.take(e, cleared)  # `take` returns a difference
-        # The time is stored as the number of a moment, in a bit field that begins at bit `at`. A
-        # move is the difference that it adds to the world: here, the time and the removals.
+        # The time is stored as the number of a moment, in a bit field that begins at bit `at`. An
+        # edge is the difference that it adds to the world: here, the time and the removals.
         time_delta = (layout.moments.number(now + by) - layout.now.of(world)) << layout.now.at
-        return PackedMove((Elapse(by),), time_delta + cleared - world)
+        return PackedEdge((Elapse(by),), time_delta + cleared - world)

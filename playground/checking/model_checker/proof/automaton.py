@@ -1,7 +1,7 @@
 """The transition graph of a single node.
 
 A proof looks at one node at a time, so a *state* here is a packed world that has only this node's
-fields, the budgets and the time. Its edges are the node's moves in `Space`, but a delivery does not
+fields, the budgets and the time. Its edges are the node's edges in `Space`, but a delivery does not
 consume its message: it only *needs* it. Edges are computed when a state first meets a message, and
 serve every region (a set of sent messages, with a set of states for each node).
 
@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from playground.checking.model_checker.errors import UnsupportedModel
 from playground.checking.model_checker.packed.fields import SIGNATURES
-from playground.checking.model_checker.packed.networks import PackedMove, Traces
+from playground.checking.model_checker.packed.networks import PackedEdge, Traces
 from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.proof.effort import CALL_COST, STATE_COST, ProofEffort
 from playground.checking.model_checker.proof.messages import Messages
@@ -135,10 +135,10 @@ class Automaton:
         messages = self._messages
         calls_before = space.behaviour.calls
         if state not in self._edges:
-            self._edges[state] = [*self._as_edges(state, 0, space.local_moves(self.i, state))]
+            self._edges[state] = [*self._as_edges(state, 0, space.local_edges(self.i, state))]
         tried = self._tried.get(state, 0)
         for bit, envelope in messages.iter_envelopes(inbox & ~tried):
-            for edge in self._as_edges(state, bit, self._arrival_moves(state, bit, envelope)):
+            for edge in self._as_edges(state, bit, self._arrival_edges(state, bit, envelope)):
                 self._edges[state].append(edge)
                 if edge.after not in self._cause:
                     self._cause[edge.after] = bit
@@ -149,10 +149,10 @@ class Automaton:
         new_calls = space.behaviour.calls - calls_before
         self._effort.spend(CALL_COST * new_calls + STATE_COST * lookups)
 
-    def _arrival_moves(self, state: int, bit: int, envelope: Envelope) -> Iterator[PackedMove]:
+    def _arrival_edges(self, state: int, bit: int, envelope: Envelope) -> Iterator[PackedEdge]:
         if bit & self._messages.forged:
-            return self._space.forged_arrival_moves(self.i, state, envelope)
-        return self._space.arrival_moves(self.i, state, envelope)
+            return self._space.forged_arrival_edges(self.i, state, envelope)
+        return self._space.arrival_edges(self.i, state, envelope)
 
     def _require_termination(self, state: int, bit: int, envelope: Envelope) -> None:
         """Deliver a message again and again, until it is ignored or a state recurs. Raise
@@ -161,10 +161,10 @@ class Automaton:
         body = self._space.body_fields[self.i]
         seen = {body.of(state)}
         while len(seen) <= MAX_DUPLICATES:
-            move = next(self._arrival_moves(state, bit, envelope), None)
-            if move is None:
+            packed = next(self._arrival_edges(state, bit, envelope), None)
+            if packed is None:
                 return
-            state += move.delta
+            state += packed.delta
             if body.of(state) in seen:
                 return
             seen.add(body.of(state))
@@ -172,29 +172,30 @@ class Automaton:
             f"each duplicate of {type(envelope.message).__name__} changes {self.pid} again"
         )
 
-    def _as_edges(self, state: int, needs: int, moves: Iterable[PackedMove]) -> Iterator[Edge]:
-        """Convert moves to edges. A step interrupted by a crash counts as having sent everything if
-        it leaves the same state as a crash after the step, since the rest may be lost anyway.
+    def _as_edges(
+        self, state: int, needs: int, packed_edges: Iterable[PackedEdge]
+    ) -> Iterator[Edge]:
+        """Convert the edges of `Space`. A step interrupted by a crash counts as having sent
+        everything if it leaves the same state as a crash after the step, since the rest may be lost
+        anyway.
 
         For example, a node that broadcasts and crashes after its first send gets an edge with all
-        the messages, if it ends in the same state either way. A move's last action is its event,
+        the messages, if it ends in the same state either way. An edge's last action is its event,
         and a `Crash` before that is a crash point.
         """
-        wholes = dict[
-            Action, PackedMove
-        ]()  # the uninterrupted moves, which precede their crash points
-        for move in moves:
-            after = state + move.delta
-            sent = move.sent
-            event = move.actions[-1]
-            is_interrupted = any(isinstance(action, Crash) for action in move.actions[:-1])
+        wholes = dict[Action, PackedEdge]()  # the uninterrupted ones precede their crash points
+        for packed in packed_edges:
+            after = state + packed.delta
+            sent = packed.sent
+            event = packed.actions[-1]
+            is_interrupted = any(isinstance(action, Crash) for action in packed.actions[:-1])
             if not is_interrupted:
-                wholes[event] = move
+                wholes[event] = packed
             elif (whole := wholes.get(event)) and self._crashes_to(state, whole, after):
                 sent += whole.sent
-            yield Edge(needs, after, self._messages.bits(sent), move.traced)
+            yield Edge(needs, after, self._messages.bits(sent), packed.traced)
 
-    def _crashes_to(self, state: int, whole: PackedMove, after: int) -> bool:
-        """Return whether the uninterrupted move `whole`, followed by a crash, leads to `after`."""
+    def _crashes_to(self, state: int, whole: PackedEdge, after: int) -> bool:
+        """Return whether the uninterrupted edge `whole`, followed by a crash, leads to `after`."""
         done = state + whole.delta
-        return any(done + crash.delta == after for crash in self._space.crash_moves(self.i, done))
+        return any(done + crash.delta == after for crash in self._space.crash_edges(self.i, done))

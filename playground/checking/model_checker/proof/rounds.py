@@ -134,7 +134,7 @@ class RoundRegions(Regions):
         for state in ready:
             if not self.space.body(node.i, state).options:  # a pending choice must come first
                 self.effort.spend(CALL_COST)
-                move = self.space.tick_move(node.i, state)
-                targets[self.messages.bits(move.sent), move.traced].add(state + move.delta)
-                steps.add((state, state + move.delta))
+                edge = self.space.tick_edge(node.i, state)
+                targets[self.messages.bits(edge.sent), edge.traced].add(state + edge.delta)
+                steps.add((state, state + edge.delta))
         return node.list_exits(targets), frozenset(steps)

@@ -22,7 +22,7 @@ from typing import NamedTuple
 from playground.checking.model_checker.errors import AsymmetricProperty
 from playground.checking.model_checker.packed.networks import (
     ALL_BITS,
-    PackedMove,
+    PackedEdge,
     StepCache,
     Steps,
     Table,
@@ -37,12 +37,12 @@ MIN_BATCH_SIZE = 16
 
 
 class PackedViolation(NamedTuple):
-    """A violation of a property in `world`, or by the step `move` from it."""
+    """A violation of a property in `world`, or by the `edge` from it."""
 
     property: Property
     verdict: Verdict
     world: int
-    move: PackedMove | None = None
+    edge: PackedEdge | None = None
 
 
 class _Group:
@@ -77,7 +77,7 @@ class Checks:
         self._verdicts = {id(p): VerdictCache(p, space) for p in properties}  # names may repeat
         # Each is (the watched bits before the step, the number that the step adds to those bits).
         self._passed_steps: set[tuple[int, int]] = set()
-        # For each node, its moves that change a watched bit.
+        # For each node, its edges that change a watched bit.
         nodes = range(len(space.pids))
         self._watched_caches = [StepCache(self._make_step_finder(i)) for i in nodes]
         for p in self._between.members:
@@ -106,9 +106,9 @@ class Checks:
         for world in worlds:
             before = world & watched
             for mask, cache in table:
-                for delta, move in cache[world & mask]:
+                for delta, edge in cache[world & mask]:
                     if (before, delta) not in done:
-                        if broken := self._check_step(world, move):
+                        if broken := self._check_step(world, edge):
                             return broken
                         if self._between.read != watched:  # the read set grew, so start again
                             return self.check_steps(worlds)
@@ -201,34 +201,34 @@ class Checks:
                 table.append((space.mask(i), cache))
         if space.rounds or read & space.now.mask:
             relevant = StepCache(
-                lambda w: self._keep_watched(w, space.common_moves(w)), remember=False
+                lambda w: self._keep_watched(w, space.common_edges(w)), remember=False
             )
             table.append((ALL_BITS, relevant))
         return read, table
 
     def _make_step_finder(self, i: int) -> Callable[[int], Steps]:
-        return lambda bits: self._keep_watched(bits, self.space.local_moves(i, bits))
+        return lambda bits: self._keep_watched(bits, self.space.local_edges(i, bits))
 
-    def _keep_watched(self, bits: int, moves: Iterable[PackedMove]) -> Steps:
-        """Return (delta, move) for each different change that a move makes to the watched bits.
+    def _keep_watched(self, bits: int, edges: Iterable[PackedEdge]) -> Steps:
+        """Return (delta, edge) for each different change that an edge makes to the watched bits.
 
-        Properties cannot tell two moves with the same change apart, so the first stands for both.
+        Properties cannot tell two edges with the same change apart, so the first stands for both.
         """
         read = self._between.read
-        found: dict[int, PackedMove] = {}
-        for move in moves:
-            delta = ((bits + move.delta) & read) - (bits & read)
+        found: dict[int, PackedEdge] = {}
+        for edge in edges:
+            delta = ((bits + edge.delta) & read) - (bits & read)
             if delta:
-                found.setdefault(delta, move)
+                found.setdefault(delta, edge)
         return tuple(found.items())
 
-    def _check_step(self, world: int, move: PackedMove) -> PackedViolation | None:
-        after = world + move.delta
+    def _check_step(self, world: int, edge: PackedEdge) -> PackedViolation | None:
+        after = world + edge.delta
         images = [*zip(self._images(world), self._images(after), strict=True)]
         for p in self._between.members:
             verdict = self._evaluate_step(p, world, after)
             if not verdict:
-                return PackedViolation(p, verdict, world, move)
+                return PackedViolation(p, verdict, world, edge)
             if not all(self._evaluate_step(p, *other) for other in images):
                 raise AsymmetricProperty(p.name)
             # The verdict is not needed. This widens the watched bits to what the property reads in

@@ -1,8 +1,8 @@
-"""The strategy of `search --walks`: any move within the fault budgets, all equally likely.
+"""The strategy of `search --walks`: any action within the fault budgets, all equally likely.
 
-Each step lists the moves whose budget is not spent, and draws from them without replacement until
-one is enabled and worth taking. Only the drawn moves are tested, since a test may run a handler.
-A walk never spends more of a budget than an exhaustive search with the same faults may.
+Each step lists the actions whose budget is not spent, and draws from them without replacement until
+one is enabled and worth taking. Only the drawn ones are tested, since a test may run a handler. A
+walk never spends more of a budget than an exhaustive search with the same faults may.
 """
 
 from collections.abc import Iterator
@@ -26,12 +26,12 @@ from playground.core import (
 )
 from playground.core.crash_bounds import binding_groups, budget_of, crash_budgets, has_room
 
-Move = tuple[Action, str]
+Candidate = tuple[Action, str]
 """An action and the budget that pays for it."""
 
 NO_BUDGET = "free"
 EXTRA_BUDGET = "extra"
-"""The unlimited budgets of ordinary moves, and of `Faults.extra`, each of which occurs once."""
+"""The unlimited budgets of ordinary actions, and of `Faults.extra`, each of which occurs once."""
 
 MID_STEP_CRASH_CHANCE = 0.25
 """The chance that a step with several effects is interrupted, while a crash is allowed. A higher
@@ -74,43 +74,43 @@ class UniformStrategy:
         }
         self._crash_budget = budget_of(run.runner.start, faults.crashes)
         self._groups = binding_groups(run.runner.start, faults.crashes)
-        self._extra: list[Move] = [(action, EXTRA_BUDGET) for action in faults.extra]
-        self._forgeries: list[Move] = [(Forge(e), "forgeries") for e in faults.forgeable]
+        self._extra: list[Candidate] = [(action, EXTRA_BUDGET) for action in faults.extra]
+        self._forgeries: list[Candidate] = [(Forge(e), "forgeries") for e in faults.forgeable]
 
     def step(self) -> bool:
         """Take a step, or return False if none is possible."""
-        moves = self._moves()
-        while moves:
-            move = moves.pop(int(self._random.random() * len(moves)))
-            action, budget = move
+        candidates = self._list_candidates()
+        while candidates:
+            candidate = candidates.pop(int(self._random.random() * len(candidates)))
+            action, budget = candidate
             if self._run.is_enabled(action) and self._try_taking(action, budget):
                 self._left[budget] -= 1
                 if budget == EXTRA_BUDGET:
-                    self._extra.remove(move)
+                    self._extra.remove(candidate)
                 return True
         return False
 
-    def _moves(self) -> list[Move]:
-        """List the moves whose budget is not spent. Some of them may not be enabled."""
+    def _list_candidates(self) -> list[Candidate]:
+        """List the candidates whose budget is not spent. Some of them may not be enabled."""
         run = self._run
         left = self._left
-        moves: list[Move] = [(Deliver(e), NO_BUDGET) for e in run.network]
-        moves += self._extra
+        candidates: list[Candidate] = [(Deliver(e), NO_BUDGET) for e in run.network]
+        candidates += self._extra
         if left["drops"]:
-            moves += [(Drop(e), "drops") for e in run.network]
+            candidates += [(Drop(e), "drops") for e in run.network]
         if left["duplicates"]:
-            moves += [(Duplicate(e), "duplicates") for e in run.network]
+            candidates += [(Duplicate(e), "duplicates") for e in run.network]
         if left["forgeries"]:
-            moves += self._forgeries
-        moves += self._node_moves()
+            candidates += self._forgeries
+        candidates += self._node_candidates()
         if run.model.timing == "rounds":
-            moves.append((Tick(), NO_BUDGET))
+            candidates.append((Tick(), NO_BUDGET))
             # A node that crashes in a round may lose what it has sent in that round.
-            moves += [(Drop(e), NO_BUDGET) for e in run.network if e.src in run.down]
-        moves += self._time_moves()
-        return moves
+            candidates += [(Drop(e), NO_BUDGET) for e in run.network if e.src in run.down]
+        candidates += self._time_candidates()
+        return candidates
 
-    def _node_moves(self) -> Iterator[Move]:
+    def _node_candidates(self) -> Iterator[Candidate]:
         """Yield each node's recovery, or else its timeouts or choices, next input and crash."""
         run = self._run
         left = self._left
@@ -129,7 +129,7 @@ class UniformStrategy:
             if left.get(budget) and has_room(self._groups, run.down, pid):
                 yield Crash(pid), budget
 
-    def _time_moves(self) -> Iterator[Move]:
+    def _time_candidates(self) -> Iterator[Candidate]:
         """Yield the advances of time, to the next deadline or by the grain, and clock drift."""
         run = self._run
         until = self._faults.until

@@ -14,7 +14,7 @@ The reduction is sound if renaming commutes with every step, and no property can
 apart. There is a test for each, and every counterexample is replayed with the real names.
 
 - Steps: for a symmetry that the user declares, `_check_commutation` tries up to MAX_TRIALS worlds,
-  each of which offers a new move. `detection.py` instead verifies every transition.
+  each of which offers a new edge. `detection.py` instead verifies every transition.
 - Properties: they are also checked on a world's `images`, which are its other renamings.
 
 Each renaming for either test is a *sample*. In a large group, both tests end after MAX_SAMPLES.
@@ -34,7 +34,7 @@ from playground.checking.model_checker.packed.history import HistoryNetwork
 from playground.checking.model_checker.packed.networks import (
     Memo,
     PackedBag,
-    PackedMove,
+    PackedEdge,
     ParentMap,
     Table,
 )
@@ -67,7 +67,7 @@ def symmetric_nodes(start: World, role: str) -> tuple[Pid, ...]:
 
 
 MAX_TRIALS = 1_000
-"""The most worlds, besides the first, in which renaming is tested to commute with the moves."""
+"""The most worlds, besides the first, in which renaming is tested to commute with the edges."""
 
 MAX_SMALL_GROUP = 4
 """The largest group for which properties are checked under all permutations, not just swaps."""
@@ -122,8 +122,8 @@ class Symmetry:
         self._part_masks: list[int] = []  # the parts that are renamed: each node, then the history
         self._unrenamed_mask = 0
 
-        # What the symmetry has been tested on. `_examined_bits` only saves listing moves again.
-        self._tested_moves = set[tuple[int, int, tuple[Action, ...]]]()  # (node, state, move)
+        # What the symmetry has been tested on. `_examined_bits` only saves listing edges again.
+        self._tested_edges = set[tuple[int, int, tuple[Action, ...]]]()  # (node, state, edge)
         self._examined_bits = set[tuple[int, int]]()  # (node, the bits under its mask)
         self._image_orders = self._list_image_orders()
         self._sample_count = 0
@@ -189,8 +189,8 @@ class Symmetry:
                 self.trials = 0  # a large group has many swaps, so it is trusted from here on
                 self._image_orders = []
             for mask, cache in table:
-                # Test only where a cache misses, since a hit can offer no new move.
-                if self.trials and world & mask not in cache and self._record_new_moves(world):
+                # Test only where a cache misses, since a hit can offer no new edge.
+                if self.trials and world & mask not in cache and self._record_new_edges(world):
                     self.trials -= 1
                     self._check_commutation(world)
                 steps = cache[world & mask]
@@ -209,34 +209,34 @@ class Symmetry:
                         new.append(after)
         return count
 
-    def _record_new_moves(self, world: int) -> bool:
-        """Record each node's state with each of its moves. Return whether any such pair is new,
+    def _record_new_edges(self, world: int) -> bool:
+        """Record each node's state with each of its edges. Return whether any such pair is new,
         which makes the world worth a trial.
         """
         space = self.space
-        before = len(self._tested_moves)
+        before = len(self._tested_edges)
         for i, body in enumerate(space.body_fields):
             bits = world & space.mask(i)
             if (i, bits) not in self._examined_bits:
                 self._examined_bits.add((i, bits))
-                self._tested_moves.add((i, body.of(bits), ()))  # for the end of a round
-                self._tested_moves |= {
-                    (i, body.of(bits), m.actions) for m in space.local_moves(i, bits)
+                self._tested_edges.add((i, body.of(bits), ()))  # for the end of a round
+                self._tested_edges |= {
+                    (i, body.of(bits), edge.actions) for edge in space.local_edges(i, bits)
                 }
-        return len(self._tested_moves) > before
+        return len(self._tested_edges) > before
 
     def _check_commutation(self, world: int) -> None:
         """Test the symmetry in one world: swapping two interchangeable nodes must commute with the
-        moves, and leave the initial world unchanged. Raises AsymmetricNodes otherwise.
+        edges, and leave the initial world unchanged. Raises AsymmetricNodes otherwise.
         """
         after = self.space.after
-        moves = [move for move in self.space.moves(world) if _is_testable(move)]
+        edges = [edge for edge in self.space.edges(world) if _is_testable(edge)]
         for a, b in pairwise(self._group):
             order = self._swap(a, b)
             other = self._rename_sample(world, order)
-            others = [move for move in self.space.moves(other) if _is_testable(move)]
-            reached = {after(other, move) for move in others}
-            expected = {self._rename_sample(after(world, move), order) for move in moves}
+            others = [edge for edge in self.space.edges(other) if _is_testable(edge)]
+            reached = {after(other, edge) for edge in others}
+            expected = {self._rename_sample(after(world, edge), order) for edge in edges}
             changes_start = world == self.space.first and other != world
             if expected != reached or changes_start:
                 role = type(self.space.start.nodes[a]).__name__
@@ -250,12 +250,12 @@ class Symmetry:
             self._refresh_masks()
         return self._rename(world, order)
 
-    def path(self, seen: ParentMap, world: int, last: PackedMove | None) -> tuple[Action, ...]:
+    def path(self, seen: ParentMap, world: int, last: PackedEdge | None) -> tuple[Action, ...]:
         """Return the actions that lead to a world, with the renamings undone.
 
         Say that a2 promises, and the result is stored with a1 and a2 swapped. Then the stored "a1"
-        is the real a2, and a later move of "a1" must be reported as one of a2. `last` is a further
-        move from `world`, if the path is to end with one.
+        is the real a2, and a later edge of "a1" must be reported as one of a2. `last` is a further
+        edge from `world`, if the path is to end with one.
         """
         worlds = [world]
         while (before := seen[worlds[-1]]) is not None:
@@ -265,8 +265,8 @@ class Symmetry:
         real_names: Names = self._invert(self._canonical_order(self.space.first))
         actions: list[Action] = []
         for before, after in pairwise(worlds):
-            move, reached = self._find_move(before, after)
-            actions += (rename_action(action, real_names) for action in move.actions)
+            edge, reached = self._find_edge(before, after)
+            actions += (rename_action(action, real_names) for action in edge.actions)
             # `after` is `reached` renamed, so undo that renaming first, and then the earlier ones.
             undo = self._invert(self._canonical_order(reached))
             previous_names = {pid: undo.get(pid, pid) for pid in self._group}
@@ -275,12 +275,12 @@ class Symmetry:
             actions += (rename_action(action, real_names) for action in last.actions)
         return tuple(actions)
 
-    def _find_move(self, before: int, after: int) -> tuple[PackedMove, int]:
-        """Return a move between two canonical worlds, and its result before the renaming."""
-        for move in self.space.moves(before):
-            reached = self.space.after(before, move)
+    def _find_edge(self, before: int, after: int) -> tuple[PackedEdge, int]:
+        """Return an edge between two canonical worlds, and its result before the renaming."""
+        for edge in self.space.edges(before):
+            reached = self.space.after(before, edge)
             if self.canonical(reached) == after:
-                return move, reached
+                return edge, reached
         raise CoreMismatch("an event of the search cannot be reconstructed")
 
     def _canonical_order(self, world: int) -> tuple[Pid, ...] | None:
@@ -352,10 +352,10 @@ class Symmetry:
         return {} if order is None else dict(zip(self._group, order, strict=True))
 
 
-def _is_testable(move: PackedMove) -> bool:
-    """Return whether a move is used to test the symmetry. Forgeries are not, nor are mid-step
+def _is_testable(edge: PackedEdge) -> bool:
+    """Return whether an edge is used to test the symmetry. Forgeries are not, nor are mid-step
     crashes, where the order of node names determines which messages are lost.
     """
     return not any(
-        isinstance(a, Forge) or (isinstance(a, Crash) and a.after is not None) for a in move.actions
+        isinstance(a, Forge) or (isinstance(a, Crash) and a.after is not None) for a in edge.actions
     )

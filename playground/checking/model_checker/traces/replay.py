@@ -147,8 +147,8 @@ def _elicit(attempt: ShrinkAttempt, wanted: Envelope) -> ShrinkAttempt:
         trial = attempt.fork()
         fired = set[Action]()
         for _ in range(MAX_ADDED_STEPS):
-            moves = (move for move in order(trial, wanted.src) if move not in fired)
-            taken = next(filter(trial.take, moves), None)
+            candidates = (each for each in order(trial, wanted.src) if each not in fired)
+            taken = next(filter(trial.take, candidates), None)
             if taken is None:
                 break
             if isinstance(taken, Fire):

@@ -4,50 +4,50 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import reduce
 
 from playground.checking.model_checker.errors import CoreMismatch, Raised
-from playground.checking.model_checker.packed.networks import PackedMove, ParentMap
+from playground.checking.model_checker.packed.networks import PackedEdge, ParentMap
 from playground.checking.model_checker.packed.space import Space
 from playground.checking.model_checker.traces.causality import reorder
 from playground.core import Action, Deliver, Duplicate, Envelope, World, step
 
 
 def trace_back(
-    space: Space, path_to: Callable[[int], list[PackedMove]], worlds: Iterable[int], raised: Raised
+    space: Space, path_to: Callable[[int], list[PackedEdge]], worlds: Iterable[int], raised: Raised
 ) -> None:
     """Find the world in which a handler raised, and store the trace to it in the exception."""
     for world in worlds:
         try:
-            for _ in space.moves(world):
+            for _ in space.edges(world):
                 pass
         except Raised as again:
             # `moment` has the actions of the failing step. It leads to no world, so its delta is 0.
-            *before, failing = actions_of(space, [*path_to(world), PackedMove(again.moment, 0)])
+            *before, failing = actions_of(space, [*path_to(world), PackedEdge(again.moment, 0)])
             raised.actions = (*reorder(space.start, before), failing)
             return
 
 
-def find_path(space: Space, seen: ParentMap, world: int) -> list[PackedMove]:
-    """Return the moves from the initial world to this one, following the parent links in `seen`."""
-    moves: list[PackedMove] = []
+def find_path(space: Space, seen: ParentMap, world: int) -> list[PackedEdge]:
+    """Return the edges from the initial world to this one, following the parent links in `seen`."""
+    edges: list[PackedEdge] = []
     while (before := seen[world]) is not None:
-        moves.append(find_move(space, before, world))
+        edges.append(find_edge(space, before, world))
         world = before
-    return moves[::-1]
+    return edges[::-1]
 
 
-def find_move(space: Space, before: int, after: int) -> PackedMove:
-    for move in space.moves(before):
-        if space.after(before, move) == after:
-            return move
+def find_edge(space: Space, before: int, after: int) -> PackedEdge:
+    for edge in space.edges(before):
+        if space.after(before, edge) == after:
+            return edge
     raise CoreMismatch("an event of the search cannot be reconstructed")
 
 
-def actions_of(space: Space, moves: Sequence[PackedMove]) -> tuple[Action, ...]:
-    """Return the core actions of some moves.
+def actions_of(space: Space, edges: Sequence[PackedEdge]) -> tuple[Action, ...]:
+    """Return the core actions of some edges.
 
     With `space.copies`, a packed message stays in flight and may arrive any number of times. The
     core needs a Duplicate for each further arrival.
     """
-    actions = tuple(action for move in moves for action in move.actions)
+    actions = tuple(action for edge in edges for action in edge.actions)
     return insert_duplicates(space.start, actions) if space.copies else actions
 
 
