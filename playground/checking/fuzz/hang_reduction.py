@@ -4,7 +4,7 @@ A run has a *hang* if it misses a goal once its faults have stopped and it has s
 *stall* if further requests do not help either. A hang fails only if it is judged to be a bug. A
 stall fails if the live schedule ends or repeats itself without the goal, even without a proof.
 
-Shrinking has two stages. The first shrinks the steps before the faults stop. If the run settles in
+Shrinking has two passes. The first shrinks the steps before the faults stop. If the run settles in
 a dead end, the second adds the steps in which it does, and keeps those that the dead end needs.
 Every dead end is judged with the repairs, since a shorter run may merely wait for one of them.
 """

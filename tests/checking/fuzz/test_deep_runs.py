@@ -101,7 +101,7 @@ def test_a_conflict_ignores_the_common_prefix_the_terms_and_the_order_of_nodes()
 
 def test_a_conflict_tells_which_rival_has_spread_and_which_was_observed():
     old, new = [(1, "A")], [(2, "B")]
-    stages = [
+    situations = [
         conflict(old, [], []),
         conflict(old, [], new),
         conflict(old, old, new),
@@ -109,7 +109,7 @@ def test_a_conflict_tells_which_rival_has_spread_and_which_was_observed():
         conflict(old, old, new, committed="A"),
         conflict(old, old, new, committed="B"),
     ]
-    assert len(set(map(tuple, stages))) == len(stages)
+    assert len(set(map(tuple, situations))) == len(situations)
 
 
 def test_a_transaction_is_also_tried_with_reads_only():

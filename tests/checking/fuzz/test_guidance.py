@@ -8,12 +8,12 @@ from playground.checking.fuzz.batches import fuzzer_for
 from playground.checking.fuzz.planning import Scope, make_plan
 from playground.checking.fuzz.runs import fuzzer as fuzzer_module
 from playground.checking.fuzz.runs.adversary import Adversary
+from playground.checking.fuzz.runs.cascades import run_cascade
 from playground.checking.fuzz.runs.guidance import archive
 from playground.checking.fuzz.runs.guidance.colours import Colouring, colour_node
 from playground.checking.fuzz.runs.guidance.shapes import Shapes
 from playground.checking.fuzz.runs.strategies import Strategy
 from playground.checking.fuzz.runs.twins import corrupt_as_twins, translate_twins
-from playground.checking.fuzz.runs.waves import run_wave
 from playground.checking.model_checker.random_runs.runner import Run
 from playground.checking.model_checker.random_runs.safety import Checker
 from playground.core import Forge, perform
@@ -171,7 +171,7 @@ def test_forgeries_bring_the_correct_nodes_to_the_same_states_as_twins(name):
         corrupt_as_twins(adversary)
         adversary.ask_workload()
         for _ in range(12):
-            run_wave(Strategy(adversary))
+            run_cascade(Strategy(adversary))
         for action in translate_twins(adversary, run.log):
             step = perform(world, action)
             assert not list(find_breaches(world, action, step))

@@ -1,4 +1,4 @@
-"""The random runner agrees with `core.step`, and the fuzzer's moves stay inside the model."""
+"""The random runner agrees with `core.step`, and the fuzzer's tactics stay inside the model."""
 
 from collections import Counter
 from random import Random

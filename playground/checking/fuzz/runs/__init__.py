@@ -3,10 +3,10 @@
 fuzzer          numbered batches of runs
 run_kinds       the kinds of run, and their shares of a batch
 phases          how each kind of run begins and goes on
-strategies      ways to combine moves into a phase; `waves`, `epochs` and `failures` are three more
+strategies      ways to combine tactics into a phase, as do `cascades`, `epochs` and `failures`
 elections       an epoch's change of leader
 exchanges       an epoch's deliveries
-adversary       the moves that strategies are made of
+adversary       the tactics that strategies are made of
 rates           the probabilities of faults
 policy          the random settings that a run passes on
 guidance        picks the earlier runs that are worth continuing

@@ -1,15 +1,15 @@
-"""The moves that strategies are made of.  A move that the model forbids does nothing.
+"""The tactics that strategies are made of. A tactic that the model forbids does nothing.
 
-Most moves take a `side`: the nodes that are connected at present, to which the move is confined.
-Partitions need no action of their own, since a message that is not delivered stays in flight.  It
-is *fresh* until a strategy passes it over, and *delayed* from then on.  Where a round or a delay
-bound forbids further delay, it is delivered or lost just before time passes.
+Most tactics take a `side`: the nodes that are connected at present, to which the tactic is
+confined. Partitions need no action of their own, since a message that is not delivered stays in
+flight. It is *fresh* until a strategy passes it over, and *delayed* from then on. Where a round or
+a delay bound forbids further delay, it is delivered or lost just before time passes.
 
 A *traitor* is a Byzantine node, and a *forgery* a message that it makes up.  An *oracle* is a
 failure detector, a leader elector or a membership service, whose reports reach nodes as inputs.
 
-A *move* is a method such as `crash` or `suspect`, which draws its own details and takes any number
-of actions. A *crash point* makes a node crash after some of the effects of its next step, as
+A *tactic* is a method such as `crash` or `suspect`, which draws its own details and takes any
+number of actions. A *crash point* makes a node crash after some of the effects of its next step, as
 between two messages of a broadcast. `run.now` is None in a model without clocks.
 """
 
@@ -47,7 +47,7 @@ from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
 
 MAX_PROBES = 4
-"""The number of candidates that a move tries in order to find one with an effect."""
+"""The number of candidates that a tactic tries in order to find one with an effect."""
 
 MAX_REPETITIONS = 300
 """The limit on consecutive choices, and on batches of messages in one round."""
@@ -106,7 +106,7 @@ class Adversary:
     fresh      messages that the strategy has neither delivered nor delayed yet
     unasked    what is left of the workload
     requests   further inputs, drawn while `serial`, the count of new inputs, is below `quota`
-    side       the nodes that the last wave (see `waves`) left connected
+    side       the nodes that the last of the `cascades` left connected
     strayed    whether it has had an input that may rightly put a goal out of reach
     operation  the only kind of input that the run gets, such as removing a server, if it has one
     recovery   the last recovery in which a node sent messages

@@ -245,7 +245,7 @@ def _disturb(strategy: Strategy) -> None:
     else:
         servers = adversary.limits.counted
         outsiders = [pid for pid in pids if pid not in quorum or pid not in servers]
-        move = random.choice((adversary.ask, adversary.trigger_timeout))
-        move(outsiders or pids)
+        tactic = random.choice((adversary.ask, adversary.trigger_timeout))
+        tactic(outsiders or pids)
         strategy.side = [*outsiders, random.choice(quorum)]
     run_exchange(strategy, DISTURBANCE_INTERRUPT_RATE)

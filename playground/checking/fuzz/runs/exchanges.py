@@ -26,8 +26,8 @@ BYZANTINE_INTERRUPTED_HOPS = (0, 1, 2, 2, 3, 3, 5)
 """The whole hops of an exchange that is interrupted. Byzantine protocols have more phases."""
 
 FORGERY_BURSTS = 3
-"""The turns that traitors get to forge before each hop. Other strategies give them one before each
-delivery, and a hop has several deliveries."""
+"""The chances that traitors get to forge before each hop. Other strategies give them one before
+each delivery, and a hop has several deliveries."""
 
 HAS_RACES = (False, False, True)
 """Whether a run delivers only the fastest kind of message on each link, which slows progress."""

@@ -70,16 +70,16 @@ def run_failures(strategy: Strategy) -> None:
 
 
 def _start_something(adversary: Adversary, senders_fail: bool) -> None:
-    """Make a move in a run that has fallen quiet."""
-    moves = adversary.ask, adversary.trigger_timeout, adversary.deliver_delayed
+    """Apply a tactic in a run that has fallen quiet."""
+    tactics = adversary.ask, adversary.trigger_timeout, adversary.deliver_delayed
     if adversary.run.model.timing == "rounds":
         weights = 1, 9, 0  # timeouts end the round
     elif senders_fail:
         weights = 3, 1, 1  # requests meet the failure, and so do late messages of the failed node
     else:
         weights = 1, 3, 0  # timers fire while the one message is still under way
-    (move,) = adversary.random.choices(moves, weights)
-    move(adversary.run.pids)
+    (tactic,) = adversary.random.choices(tactics, weights)
+    tactic(adversary.run.pids)
 
 
 def _maybe_fail_sender(adversary: Adversary, failure_rate: float) -> None:

@@ -129,7 +129,7 @@ class Fuzzer:
                 self._empty_caches(emptied_at, poll)
                 guide.move_to(self.runner, self._checker)
                 gc.collect()  # campaigns pause the collector
-            kind = mix.choose_kind(len(guide.stages))
+            kind = mix.choose_kind(len(guide.deep))
             effort.runs += 1
             steps_before = effort.steps
             # The first liveness checks are for shallow bugs, which fresh runs find sooner.

@@ -5,10 +5,10 @@ guide sees the state, and saves the run if that state is rare. A later run may r
 so long runs come about a few phases at a time, and only where the earlier phases led somewhere.
 
 A run is *fresh* (`explore_afresh`), *resumed* (`resume_run`) or *deep* (`deepen_run`). A deep run
-adds mostly *epochs*, each of which follows one leader's term (`epochs`). A *wave* starts one thing
-and delivers its consequences hop by hop (`waves`). *Twins* are two honest copies of a node that
-together act as one traitor (`twins`). The tuples of lengths, strides and quotas are drawn from at
-random, so a repeated value is more likely.
+adds mostly *epochs*, each of which follows one leader's term (`epochs`). A *cascade* starts one
+thing and delivers its consequences hop by hop (`cascades`). *Twins* are two honest copies of a node
+that together act as one traitor (`twins`). The tuples of lengths, strides and quotas are drawn from
+at random, so a repeated value is more likely.
 
 A run whose goals are checked gets only the workload and repetitions of it. Other inputs, such as
 removing a server, may rightly put a goal out of reach.
@@ -18,13 +18,13 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from playground.checking.fuzz.runs.adversary import Adversary
+from playground.checking.fuzz.runs.cascades import run_cascade
 from playground.checking.fuzz.runs.epochs import run_epoch
 from playground.checking.fuzz.runs.guidance.guide import Guide
 from playground.checking.fuzz.runs.inputs import AskTemplate
 from playground.checking.fuzz.runs.strategies import Strategy
 from playground.checking.fuzz.runs.traitors import pick_corruptions
 from playground.checking.fuzz.runs.twins import can_have_twins, corrupt_as_twins
-from playground.checking.fuzz.runs.waves import run_wave
 from playground.core import Ask, Crash
 
 Phase = Callable[[Strategy], None]
@@ -33,7 +33,7 @@ PORTFOLIO: tuple[tuple[Phase, int], ...] = (
     (Strategy.race, 1),
     (Strategy.scatter, 6),
     (Strategy.partition, 6),
-    (run_wave, 6),
+    (run_cascade, 6),
     (run_epoch, 3),
 )
 """The kinds of phase, each with the number of phases in a short run."""
@@ -69,18 +69,18 @@ UNANIMOUS_SHARE = 0.2
 EARLY_WORKLOAD_SHARE = 0.3
 """The share of runs that begin with the whole workload, so that its requests are concurrent."""
 
-WAVE_SHARE = 0.6
-"""The share of resumed runs that go on with waves. The others draw from the portfolio."""
+CASCADE_SHARE = 0.6
+"""The share of resumed runs that go on with cascades. The others draw from the portfolio."""
 
-MAX_RESUMED_WAVES = 4
+MAX_RESUMED_CASCADES = 4
 MAX_RESUMED_PHASES = 2
 """A resumed run adds little, so that many continuations of one rare state can be tried."""
 
 DEEP_PHASES = (2, 4)
 """The least and the most phases that a deep run adds."""
 
-DEEP_WAVE_SHARE = 0.15
-"""The share of a deep run's phases that are waves, for variety. The others are epochs."""
+DEEP_CASCADE_SHARE = 0.15
+"""The share of a deep run's phases that are cascades, for variety. The others are epochs."""
 
 RESOLVED_STOP_RATE = 0.7
 """How often a deep run ends once its nodes agree again, which leaves it little to break."""
@@ -149,8 +149,8 @@ def resume_run(adversary: Adversary, guide: Guide, checks_liveness: bool) -> Non
     adversary.policy = adversary.policy.mutate()
     adversary.quota = random.choice(RESUMED_QUOTAS)
     adversary.requests = inputs.repeats if checks_liveness else (*inputs.repeats, *inputs.others)
-    if random.random() < WAVE_SHARE:
-        run_phases(adversary, guide, run_wave, random.randint(1, MAX_RESUMED_WAVES))
+    if random.random() < CASCADE_SHARE:
+        run_phases(adversary, guide, run_cascade, random.randint(1, MAX_RESUMED_CASCADES))
     else:
         phase, _ = random.choice(PORTFOLIO)
         run_phases(adversary, guide, phase, random.randint(1, MAX_RESUMED_PHASES))
@@ -162,11 +162,11 @@ def deepen_run(adversary: Adversary, guide: Guide) -> None:
     adversary.policy = adversary.policy.mutate()
     adversary.quota = MAX_INPUTS
     adversary.requests = _select_deep_requests(adversary)
-    epoch = partial(run_epoch, note=guide.note_stage)
+    epoch = partial(run_epoch, note=guide.note_conflicts)
     for _ in range(random.randint(*DEEP_PHASES)):
         # Rivals are different values that the nodes hold at one key.
         had_rivals = guide.conflicts.has_rivals
-        phase = run_wave if random.random() < DEEP_WAVE_SHARE else epoch
+        phase = run_cascade if random.random() < DEEP_CASCADE_SHARE else epoch
         run_phases(adversary, guide, phase, 1)
         is_resolved = had_rivals and not guide.conflicts.has_rivals
         if is_resolved and random.random() < RESOLVED_STOP_RATE:

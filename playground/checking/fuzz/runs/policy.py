@@ -7,7 +7,7 @@ from typing import Any
 from playground.core import Envelope
 
 WEIGHTS = (0, 0.3, 1, 1, 3)
-"""The weights that a kind of move, timer or input may get. Switching some kinds off leaves more
+"""The weights that a kind of tactic, timer or input may get. Switching some kinds off leaves more
 steps for the others."""
 
 INHERITED_SHARES = (0, 0.7, 1)

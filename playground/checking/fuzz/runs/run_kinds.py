@@ -33,9 +33,9 @@ GOALS_ONLY_SHARES = _Shares(fresh=0.03, liveness=0.9)
 """Without a safety property, other runs can only raise exceptions, and save runs for the checks."""
 
 DEEP_SHARE = 0.05
-STAGE_SHARE = 0.02
-MAX_STAGES = 25
-"""The share of deep runs: a base, and an increment for each stage of a conflict that runs have
+CONFLICT_SHARE = 0.02
+MAX_CONFLICTS = 25
+"""The share of deep runs: a base, and an increment for each kind of conflict that runs have
 reached, up to a limit. So a protocol whose nodes never disagree loses few steps to them."""
 
 OPERATED_SHARE = 0.3
@@ -52,7 +52,7 @@ RESUME_RATES: dict[RunKind, float] = {
 
 CHECK_COST = 10
 """The steps charged for a liveness check in addition to those it takes. Any other run is charged
-one more, so that runs without a step cannot keep the turn."""
+one more, so that runs without a step cannot be chosen for ever."""
 
 
 class RunMix:
@@ -77,10 +77,10 @@ class RunMix:
                 self._shares["operated"] = OPERATED_SHARE
         self._spent = dict.fromkeys(self._shares, 0)
 
-    def choose_kind(self, stages: int) -> RunKind:
-        """Return the kind of the next run, given the stages of conflicts that runs have reached."""
+    def choose_kind(self, conflicts: int) -> RunKind:
+        """Return the kind of the next run, given how many kinds of conflict runs have reached."""
         if "deep" in self._shares:
-            self._shares["deep"] = DEEP_SHARE + STAGE_SHARE * min(stages, MAX_STAGES)
+            self._shares["deep"] = DEEP_SHARE + CONFLICT_SHARE * min(conflicts, MAX_CONFLICTS)
         return min(self._shares, key=lambda kind: self._spent[kind] / self._shares[kind])
 
     def charge(self, kind: RunKind, steps: int) -> None:

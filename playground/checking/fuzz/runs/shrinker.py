@@ -92,7 +92,7 @@ class _Attempt:
         run fails: with its actions if that is the failure being shrunk, and otherwise with None.
         """
         try:
-            if not (self._shrinker.limits.allows(self._run, action) and self._is_in_turn(action)):
+            if not (self._shrinker.limits.allows(self._run, action) and self._is_timely(action)):
                 return False
             self._run.apply(action)
         except Violated:
@@ -123,7 +123,7 @@ class _Attempt:
                 return tuple(self._run.log)
         return None
 
-    def _is_in_turn(self, action: Action) -> bool:
+    def _is_timely(self, action: Action) -> bool:
         """Keep the order of inputs that the strategies keep: a client waits for its answer, and in
         rounds the workload comes first.
 

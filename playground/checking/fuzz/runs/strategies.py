@@ -1,11 +1,11 @@
 """Three general strategies, and the settings that all strategies share.
 
-A strategy turns the adversary's moves into one phase of a run. Each finds bugs that the others
+A strategy turns the adversary's tactics into one phase of a run. Each finds bugs that the others
 rarely do, because each makes another kind of coincidence likely:
 
 race       a few things start at once, and their messages arrive in any order
 scatter    faults fall between single deliveries
-partition  one move plays out among some of the nodes, while the others miss it
+partition  one tactic plays out among some of the nodes, while the others miss it
 
 Strategies only choose. The adversary refuses whatever the model forbids, so no choice here can
 cause a false alarm.
@@ -24,29 +24,29 @@ from playground.checking.fuzz.runs.rates import Rates
 from playground.core import Envelope
 from playground.protocol import Pid
 
-Move = Callable[[Sequence[Pid]], object]
-"""A move of the adversary, which takes the nodes that are connected."""
+Tactic = Callable[[Sequence[Pid]], object]
+"""A tactic of the adversary, which takes the nodes that are connected."""
 
 BURST_STEPS = 80
 """The maximum number of deliveries in a row, since some protocols never stop sending."""
 
 RACE_STARTS = (2, 3, 4, 6, 8)
 RACE_CRASHES = (0, 1, 1, 2)
-RACE_TURNS_PER_NODE = (5, 8, 12)
+RACE_ITERATIONS_PER_NODE = (5, 8, 12)
 """The size of a race. It is small, so that its few events are tried in many orders."""
 
 RACE_CRASH_RATE = 0.15
 RACE_RECOVERY_RATE = 0.2
-"""The chances in each turn of a race. Both come soon, while messages are still in flight."""
+"""The chances in each iteration of a race. Both come soon, while messages are still in flight."""
 
 LINK_SPEEDS = (1, 1, 0.05)
 """The weight of a link's messages in a race. A slow link lets whole exchanges overtake one."""
 
-SCATTER_TURNS = 5
-"""The turns of a scattered phase. The guide sees the state only between phases, so they are few."""
+SCATTER_ITERATIONS = 5
+"""The iterations of a scattered phase. They are few, as the guide sees no state within one."""
 
 REPARTITION_RATE = 0.55
-"""How often a phase changes the partition. Otherwise the same nodes make a further move."""
+"""How often a phase changes the partition. Otherwise the same nodes get a further tactic."""
 
 TIMEOUT_REPEATS = (1, 1, 3, 8)
 """With clocks, a partition must outlast several heartbeats before anything expires."""
@@ -57,7 +57,7 @@ class Strategy:
 
     side          the nodes that the current partition leaves connected
     forgery_rate  forgeries before each delivery, on average
-    crash_weight  the weight of crashes among the moves
+    crash_weight  the weight of crashes among the tactics
     note          called before each hop of an epoch
 
     The others are probabilities:
@@ -66,7 +66,7 @@ class Strategy:
     election_interrupt_rate  that an election is interrupted
     request_interrupt_rate   that a request is interrupted
     delay_rate               that a single message is held back
-    delivery_rate            that the next turn of a scattered phase is a delivery; in a race, the
+    delivery_rate            that a scattered phase goes on with a delivery; in a race, the
                              same number is the weight of a start against the messages in flight
     """
 
@@ -88,7 +88,7 @@ class Strategy:
         self.request_interrupt_rate = choice((0.3, 0.6, 0.9))
         self.delivery_rate = choice((0.5, 0.75, 0.9))
         # Timers, inputs and oracles are never switched off, since nothing starts without them.
-        weights: dict[Move, float] = {
+        weights: dict[Tactic, float] = {
             adversary.trigger_timeout: choice((0.3, 0.3, 2)),
             adversary.suspect: choice((0.3, 1, 2)),
             adversary.ask: choice((1, 3)),
@@ -99,7 +99,7 @@ class Strategy:
             adversary.report_oracle: choice((0.3, 1, 3)) if adversary.limits.oracle_users else 0,
             adversary.drift: choice((0, 0.5)) if model.drift or model.clock_error else 0,
         }
-        self._moves = list(weights)
+        self._tactics = list(weights)
         self._weights = list(weights.values())
 
     def race(self) -> None:
@@ -116,11 +116,11 @@ class Strategy:
             starts_left *= 2  # letting time pass uses up starts too
         link_speeds: dict[tuple[Pid, Pid], float] = defaultdict(lambda: random.choice(LINK_SPEEDS))
         start_weight = self.delivery_rate
-        for _ in range(random.choice(RACE_TURNS_PER_NODE) * len(run.pids)):
+        for _ in range(random.choice(RACE_ITERATIONS_PER_NODE) * len(run.pids)):
             crash_rate = 0
             if crashes_left and random.random() < RACE_CRASH_RATE:
                 crashes_left -= 1
-                crash_rate = 1  # for the node that acts in this turn
+                crash_rate = 1  # for the node that acts in this iteration
             adversary.rates = adversary.rates._replace(crash_point=crash_rate)
             self.send_forgeries()
             ready = [e for e in run.network if e.dst not in run.down]
@@ -135,15 +135,15 @@ class Strategy:
                 adversary.recover(random.choice(sorted(run.down)))
         adversary.fresh.clear()
 
-    def _draw_starts(self) -> list[Move]:
-        """Return the moves that start something in a race, each repeated by its weight."""
+    def _draw_starts(self) -> list[Tactic]:
+        """Return the tactics that start something in a race, each repeated by its weight."""
         adversary = self.adversary
         is_async = self.run.model.timing == "async"
         ask_weight = self.random.choice((1, 3, 9))
         # With rounds or clocks, timeouts are also what lets time pass, so every race needs them.
         timeout_weight = self.random.choice((0, 1, 6) if is_async else (2, 9))
         report_weight = 3 if adversary.limits.oracle_users else 0
-        starts: list[Move] = [partial(adversary.ask, candidates=1)] * ask_weight
+        starts: list[Tactic] = [partial(adversary.ask, candidates=1)] * ask_weight
         starts += [adversary.suspect] * timeout_weight
         starts += [adversary.report_oracle] * report_weight
         return starts
@@ -153,21 +153,21 @@ class Strategy:
         adversary = self.adversary
         random = self.random
         self.side = self.run.pids
-        for _ in range(SCATTER_TURNS):
+        for _ in range(SCATTER_ITERATIONS):
             self.send_forgeries()
             if not adversary.fresh or random.random() > self.delivery_rate:
-                self._pick_move()(self.side)
+                self._pick_tactic()(self.side)
             elif random.random() < self.delay_rate:
                 adversary.take_fresh()
             else:
                 self.deliver(adversary.take_fresh())
 
     def partition(self) -> None:
-        """Isolate some nodes, make one move, deliver for a while, and delay the rest."""
+        """Isolate some nodes, apply one tactic, deliver for a while, and delay the rest."""
         self._repartition()
-        move = self._pick_move()
-        for _ in range(self._pick_repeat_count(move)):
-            move(self.side)
+        tactic = self._pick_tactic()
+        for _ in range(self._pick_repeat_count(tactic)):
+            tactic(self.side)
             self._deliver_burst()
         self.adversary.fresh.clear()
 
@@ -200,12 +200,12 @@ class Strategy:
                 return
         adversary.deliver(envelope)
 
-    def _pick_move(self) -> Move:
-        return self.random.choices(self._moves, self._weights)[0]
+    def _pick_tactic(self) -> Tactic:
+        return self.random.choices(self._tactics, self._weights)[0]
 
-    def _pick_repeat_count(self, move: Move) -> int:
+    def _pick_repeat_count(self, tactic: Tactic) -> int:
         timeouts = self.adversary.trigger_timeout, self.adversary.suspect
-        passes_time = self.run.now is not None and move in timeouts
+        passes_time = self.run.now is not None and tactic in timeouts
         return self.random.choice(TIMEOUT_REPEATS) if passes_time else 1
 
     def _repartition(self) -> None:

@@ -6,8 +6,9 @@ reach of independent runs, but not of runs that restart after each of them.
 A *cell* is one value of a projection of the state, and a *grid* holds the cells of one projection.
 Every cell that a run has entered has exactly one saved run and one place in a priority queue. The
 cheapest is continued next. Its cost rises whenever a run enters the cell and whenever its own run
-is picked, so rare cells come first, and none keeps the turn. A run's *handicap* scales that cost:
-it is higher for a run that is long or has little left to break. A full archive forgets whole grids.
+is picked, so rare cells come first, and none is picked for ever. A run's *handicap* scales that
+cost: it is higher for a run that is long or has little left to break. A full archive forgets whole
+grids.
 
 A *projection* keeps a small part of the state, such as the shape of each node's log, so that many
 states share a cell. A run is saved as its `Adversary`, which holds the run and can be forked.
@@ -32,7 +33,7 @@ CROWDING = 1.2
 that size. Above 1, grids with few cells are favoured further."""
 
 BASE_GRID_SIZE = 30
-"""Added to a projection's size, so that one with very few cells does not get all the turns."""
+"""Added to a projection's size, so that one with very few cells does not get all the picks."""
 
 BARREN_PICKS = 4
 """The picks without a new cell that double a run's cost. This retires rare dead ends, such as
@@ -71,7 +72,7 @@ class _Saved:
 
 
 class Grid:
-    """The cells of one projection that runs have entered. A higher weight gives it more turns."""
+    """The cells of one projection that runs have entered. A higher weight gives it more picks."""
 
     __slots__ = ("entries", "weight")
 
@@ -95,7 +96,7 @@ class _Entry:
         saved = self.saved
         grid = self.grid
         uses = self.visits + saved.picks
-        # A fine projection has many rare cells, and must not get all the turns for that.
+        # A fine projection has many rare cells, and must not get all the picks for that.
         crowding: float = (len(grid.entries) + BASE_GRID_SIZE) ** CROWDING / grid.weight
         return uses * crowding * (1 + saved.barren / BARREN_PICKS) * saved.handicap
 

@@ -1,8 +1,8 @@
 """Projects each replicated variable, such as a log, to the first key at which the nodes disagree.
 
-Bugs that need several leaders in a row pass through the same few stages: only some nodes hold a
+Bugs that need several leaders in a row pass through the same few situations: only some nodes hold a
 value, another node gets a rival of higher rank, and one of the two spreads and is observed. The
-other projections tell these stages apart too, but among thousands of cells.
+other projections tell these situations apart too, but among thousands of cells.
 
 For example, the logs [A, B], [A, C] and [A] have *rivals* at index 1. Their cell says that two
 values are there, with one holder each, which has the higher term, and whether either is committed.

@@ -18,7 +18,7 @@ from playground.checking.fuzz.runs.guidance.colours import TRAITOR, Colouring, c
 from playground.checking.fuzz.runs.guidance.shapes import Outline, Shapes, split_field
 from playground.checking.fuzz.runs.guidance.step_kinds import classify_step
 from playground.checking.model_checker.packed.behaviour import Behaviour
-from playground.checking.model_checker.random_runs.runner import Change, Run
+from playground.checking.model_checker.random_runs.runner import Run, StateChange
 from playground.protocol import Pid
 from playground.protocol.role import variables
 
@@ -69,7 +69,7 @@ class Fields:
         self._parts: dict[tuple[str, type, Any], dict[str, Outline]] = {}
         self._observations: dict[Hashable, _Observation] = {}
         self._colourings: dict[Hashable, Colouring] = {}
-        self._steps: dict[Change, int] = {}
+        self._steps: dict[StateChange, int] = {}
 
     def read_state(self, run: Run) -> GuideState:
         """Return the tables of the run's state. Several projections ask for the same in a row."""
@@ -100,7 +100,7 @@ class Fields:
         seen_table = {name: each.outlines for name, each in seen.items()}
         return GuideState(self._transpose(rows), seen_table, self._colourings[key])
 
-    def classify(self, change: Change) -> int:
+    def classify(self, change: StateChange) -> int:
         """Return a hash of the kind of a step."""
         found = self._steps.get(change)
         if found is None:

@@ -5,7 +5,7 @@ hands out those in rare cells first. The guide keeps four archives, so that the 
 cannot crowd out the few of another:
 
 automatic  combinations of the nodes' fields, for ordinary runs
-stages     the stages of conflicts between replicas, for deep runs
+deep       the conflicts between replicas, for deep runs
 operated   the same for an operator's runs
 declared   the protocol's own projections, for ordinary and deep runs
 
@@ -51,14 +51,14 @@ class Guide:
         self.conflicts = Conflicts()
         self._automatic = Archive()
         self._declared = Archive()
-        self.stages = Archive()
+        self.deep = Archive()
         self.operated = Archive()
-        self._archives = self._automatic, self._declared, self.stages, self.operated
+        self._archives = self._automatic, self._declared, self.deep, self.operated
         self._conflicts_by_operation: dict[type | None, Conflicts] = defaultdict(Conflicts)
         self._grids = {Grid(weight=1): projection for projection in plan.projections}
         # The run that is being followed:
         self._declared_cells: list[Cell] = []
-        self._stage_cells: list[Cell] = []
+        self._conflict_cells: list[Cell] = []
         self._is_deep = False
 
     def pick(self, deep: bool, operated: bool = False) -> Adversary | None:
@@ -68,7 +68,7 @@ class Guide:
         elif self._declared and self._random.random() < DECLARED_SHARE:
             archive = self._declared
         elif deep:
-            archive = self.stages
+            archive = self.deep
         else:
             archive = self._automatic
         return archive.pick() if archive else None
@@ -78,7 +78,7 @@ class Guide:
         self._declared_cells = self._project_declared(adversary.run)
         self._is_deep = deep
         self.conflicts = self._conflicts_by_operation[adversary.operation]
-        self._stage_cells = self.conflicts.project(adversary, self._cells.fields)
+        self._conflict_cells = self.conflicts.project(adversary, self._cells.fields)
         if not deep:
             self._cells.follow(adversary.run)
 
@@ -95,7 +95,7 @@ class Guide:
         self._declared_cells = cells
         self._declared.add(adversary, entered)
         self._declared.make_room()  # a declared projection then starts again
-        self.note_stage(adversary)
+        self.note_conflicts(adversary)
         # `changes` are the nodes' changes of state since the list was last cleared.
         if run.changes and not self._is_deep:
             self._automatic.add(adversary, self._cells.find_entered(run))
@@ -103,13 +103,13 @@ class Guide:
                 self._cells.retire(grid)
         run.changes.clear()
 
-    def note_stage(self, adversary: Adversary) -> None:
+    def note_conflicts(self, adversary: Adversary) -> None:
         """Record only the conflicts. Raises Violated."""
         cells = self.conflicts.project(adversary, self._cells.fields)
-        entered = [cell for cell in cells if cell not in self._stage_cells]
-        self._stage_cells = cells
-        archive = self.operated if adversary.operation else self.stages
-        # Other runs pass through the early stages so often that these would never be picked.
+        entered = [cell for cell in cells if cell not in self._conflict_cells]
+        self._conflict_cells = cells
+        archive = self.operated if adversary.operation else self.deep
+        # Other runs pass through the first cells so often that these would never be picked.
         archive.add(adversary, entered, visit=self._is_deep)
         archive.make_room()
 

@@ -1,13 +1,13 @@
-"""A wave starts one thing, and delivers its consequences hop by hop to some of the nodes.
+"""A cascade starts one thing, and delivers its consequences hop by hop to some of the nodes.
 
 Deep bugs need several exchanges in a row, each completed with a bare quorum or left unfinished.
-Independent faults rarely let an exchange get that far. So a wave has one cause, such as a request
-or a timeout, and no random crashes or duplicates. A *hop* delivers all fresh messages at once, and
-their replies make up the next hop. Messages of earlier waves stay delayed, unless the cause of
-this one is to deliver them.
+Independent faults rarely let an exchange get that far. So a cascade has one cause, such as a
+request or a timeout, and no random crashes or duplicates. A *hop* delivers all fresh messages at
+once, and their replies make up the next hop. Messages of earlier cascades stay delayed, unless the
+cause of this one is to deliver them.
 
 A *fresh* message has been neither delivered nor passed over yet, and the *side* is the nodes that
-the partition leaves connected. Unlike an epoch, a wave assumes nothing about leaders. Its rates
+the partition leaves connected. Unlike an epoch, a cascade assumes nothing about leaders. Its rates
 come from the run's *policy*, the random settings that a run passes on to those that continue it. A
 tuple below is a menu from which one value is drawn.
 """
@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from operator import attrgetter
 
 from playground.checking.fuzz.runs.policy import WEIGHTS
-from playground.checking.fuzz.runs.strategies import BURST_STEPS, Move, Strategy
+from playground.checking.fuzz.runs.strategies import BURST_STEPS, Strategy, Tactic
 from playground.checking.fuzz.runs.twins import swap_twins
 from playground.core import Deliver, Envelope
 from playground.protocol import Pid
@@ -25,7 +25,7 @@ MAX_HOPS = 8
 """The number of message delays after which an exchange counts as finished."""
 
 MAX_STARTS = 6
-"""The number of moves that are tried in order to start a wave."""
+"""The number of tactics that are tried in order to start a cascade."""
 
 QUIRKS = ("none", "none", "block", "race", "race", "stale")
 """The ways in which the network may misbehave. A run has one, as together they stop all progress.
@@ -46,7 +46,7 @@ TWIN_SWAP_RATE = 0.3
 
 REPARTITION_RATES = (0.1, 0.5, 0.9)
 INTERRUPT_RATES = (0.2, 0.5, 0.9)
-"""How often a run changes its partition, and interrupts a wave. Runs range from calm to rough."""
+"""How often a run changes its partition, and interrupts a cascade. Runs are calm or rough."""
 
 CLIENT_ISOLATION_RATES = (0, 0, 0.7)
 """How often a partition also cuts off a client. Most runs never do, as it wastes requests."""
@@ -55,21 +55,21 @@ LEAST_WEIGHT = 0.02
 """Added to the policy's weight of each start, so that some start is always possible."""
 
 INTERRUPTED_HOPS = (0, 1, 1, 2, 2, 3, 4)
-"""The hops of an interrupted wave. Few exchanges are longer than two round trips."""
+"""The hops of an interrupted cascade. Few exchanges are longer than two round trips."""
 
 LONE_RECEIVER_RATE = 0.5
 """How often the last hop reaches a single node, which then knows what no other does."""
 
 MAX_HOP_STEPS = BURST_STEPS // 2
-"""The most messages of one hop, which bounds the cost of a wave in a large cluster."""
+"""The most messages of one hop, which bounds the cost of a cascade in a large cluster."""
 
 REPLAY_RATE = 0.15
 """How often a message that has already arrived may do so again, in place of a delayed one."""
 
 PENDING_RATE = 0.5
 DELAY_WINDOWS = (8, 24, 1000)
-"""How often a delayed message comes from the interrupted wave before, which it takes further; and
-otherwise from how many of the latest messages. Nodes ignore most of the older ones."""
+"""How often a delayed message comes from the interrupted cascade before, which it takes further;
+and otherwise from how many of the latest messages. Nodes ignore most of the older ones."""
 
 MAX_DELAYED_PROBES = 3
 """The delayed messages that are tried for one with an effect. Each costs a call of a handler."""
@@ -84,17 +84,17 @@ REQUEST_CANDIDATES = (1, 3, 8)
 """The requests that are tried. With more, the one that is submitted tends to go to a leader."""
 
 FORGERY_ATTEMPTS = 4
-"""The forgeries that start a wave. Several are tried, since receivers ignore most."""
+"""The forgeries that start a cascade. Several are tried, since receivers ignore most."""
 
 
-def run_wave(strategy: Strategy) -> None:
-    wave = _Wave(strategy)
-    wave.start()
-    wave.spread()
+def run_cascade(strategy: Strategy) -> None:
+    cascade = _Cascade(strategy)
+    cascade.start()
+    cascade.spread()
 
 
-class _Wave:
-    """One wave. `pending` are the fresh messages that the phase before it has left."""
+class _Cascade:
+    """One cascade. `pending` are the fresh messages that the phase before it has left."""
 
     def __init__(self, strategy: Strategy) -> None:
         self.strategy = strategy
@@ -133,11 +133,11 @@ class _Wave:
         return [pid for pid in pids if pid not in isolated] or pids
 
     def start(self) -> None:
-        """Try random moves until one has an effect."""
+        """Try random tactics until one has an effect."""
         adversary = self.adversary
         run = self.run
-        # Moves that bring a protocol forward weigh most. The policy then scales each weight.
-        starts: dict[Move, float] = {
+        # Tactics that bring a protocol forward weigh most. The policy then scales each weight.
+        starts: dict[Tactic, float] = {
             self._deliver_delayed: 4 if self.pending else 2,
             self._fire_timer: 3,
             self._ask: 3,
@@ -147,12 +147,12 @@ class _Wave:
             self._forge: 1 if run.corrupt else 0,
         }
         weights = [
-            weight * (self.policy.get(move.__name__, WEIGHTS) + LEAST_WEIGHT)
-            for move, weight in starts.items()
+            weight * (self.policy.get(tactic.__name__, WEIGHTS) + LEAST_WEIGHT)
+            for tactic, weight in starts.items()
         ]
         steps_before = len(run.log)
-        for move in self.random.choices(list(starts), weights, k=MAX_STARTS):
-            move(adversary.side)
+        for tactic in self.random.choices(list(starts), weights, k=MAX_STARTS):
+            tactic(adversary.side)
             if len(run.log) > steps_before or adversary.fresh:
                 return
 
@@ -210,7 +210,7 @@ class _Wave:
                 return
 
     def _select_delayed(self, side: Sequence[Pid]) -> list[Envelope]:
-        """Return messages that could arrive now: of the wave before, or among the latest."""
+        """Return messages that could arrive now: of the cascade before, or among the latest."""
         run = self.run
         delayed = []
         if self.random.random() < PENDING_RATE:

@@ -1,4 +1,4 @@
-"""Bugs that are shallow, but need a move that independent random faults rarely make."""
+"""Bugs that are shallow, but need a tactic that independent random faults rarely make."""
 
 import pytest
 
@@ -77,7 +77,7 @@ def test_one_overtaken_message_loses_a_goal(tmp_path, seed):
 
 
 @pytest.mark.parametrize(
-    ("name", "setup", "seed", "steps", "move"),
+    ("name", "setup", "seed", "steps", "prefix"),
     [
         ("three_phase_commit", {"bug": "skips_phase"}, 2, 40_000, "crash"),
         (
@@ -90,9 +90,9 @@ def test_one_overtaken_message_loses_a_goal(tmp_path, seed):
         ("bracha_broadcast", {"bug": "deliver_on_echo"}, 1, 80_000, "corrupt"),
     ],
 )
-def test_a_node_fails_just_as_it_sends(name, setup, seed, steps, move):
+def test_a_node_fails_just_as_it_sends(name, setup, seed, steps, prefix):
     found = fuzz(load(name), steps, seed=seed, setup=setup).violation
-    assert found.blame.bug and any(command.startswith(move) for command in found.trace)
+    assert found.blame.bug and any(command.startswith(prefix) for command in found.trace)
 
 
 def test_a_set_of_nodes_in_the_workload_is_varied():
