@@ -51,10 +51,10 @@ def regression_test(run: Counterexample, claim: Claim, why: str, path: Path, com
     elif claim.bug and session.state.outside:  # the test also follows faults that the bug can spare
         claim = claim._replace(bug=claim.is_refuted_by(session))
     # A fixed protocol may need more steps to reach a goal than this run took.
-    sequel = ["finish"] if claim.reached else []
-    lines = _list_test_lines(run, sequel, only_exact=False)
+    appended = ["finish"] if claim.reached else []
+    lines = _list_test_lines(run, appended, only_exact=False)
     if not _is_refuted(session, lines, claim):  # it matters which of two like messages is taken
-        lines = _list_test_lines(run, sequel, only_exact=True)
+        lines = _list_test_lines(run, appended, only_exact=True)
     options = ["" if claim.bug else ", bug=False", ", reached=True" if claim.reached else ""]
     return _TEST_TEMPLATE.format(
         command=command,
@@ -67,18 +67,18 @@ def regression_test(run: Counterexample, claim: Claim, why: str, path: Path, com
     )
 
 
-def _list_test_lines(run: Counterexample, sequel: Sequence[str], only_exact: bool) -> list[str]:
+def _list_test_lines(run: Counterexample, appended: Sequence[str], only_exact: bool) -> list[str]:
     """Return a line for each step before the run's ending, and then the commands of that."""
     session = run.session.fork()
-    body = run.script[: len(run.script) - run.ending]
-    ending = run.script[len(body) :]
+    main_part = run.script[: len(run.script) - run.ending]
+    ending = run.script[len(main_part) :]
     if ending:
         session.history.go(min(ending[0].steps.start - 1, session.state.step))
     keeps_folds = is_program(session.protocol.name) and len(run.steps) > MAX_UNFOLDED_PROGRAM_STEPS
-    folds = [line for line in body if line.summary and keeps_folds]
+    folds = [line for line in main_part if line.summary and keeps_folds]
     lines = list_lines(session, folds, only_exact)
     ending_commands = (line.command for line in ending)
-    return [*(line.command for line in lines), *_release_at_once([*ending_commands, *sequel])]
+    return [*(line.command for line in lines), *_release_at_once([*ending_commands, *appended])]
 
 
 def _release_at_once(ending: Sequence[str]) -> list[str]:

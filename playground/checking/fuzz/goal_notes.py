@@ -69,8 +69,8 @@ class GoalNote:
         return fold_run(self.session, self.first, None, self.ending)
 
     def describe(self) -> str:
-        fate = "reached only after further requests" if self.sequel else "not reached"
-        phrase = f"the {name_in_sentence(self.property)} was {fate}"
+        progress = "reached only after further requests" if self.sequel else "not reached"
+        phrase = f"the {name_in_sentence(self.property)} was {progress}"
         complaint = f": {self.why}" if self.why else ""
         return f"Note: in one run, {phrase}{complaint}. {ACQUITTALS[self.reason]}"
 

@@ -58,7 +58,7 @@ class Scope:
     vary        also repeat and vary the inputs
     properties  names; by default all that the model promises
     reboots     see `FuzzPlan`
-    leads       see `FuzzPlan`
+    prefixes    see `FuzzPlan`
     only_proven see `FuzzPlan`
     restarts    whether a change needs restarts of its nodes; None if that is not known
     initiators  if given, no other node gets the input that starts the algorithm
@@ -70,7 +70,7 @@ class Scope:
     properties: tuple[str, ...] = ()
     seed: int = 0
     reboots: bool = True
-    leads: tuple[tuple[Action, ...], ...] = ()
+    prefixes: tuple[tuple[Action, ...], ...] = ()
     restarts: bool | None = None
     only_proven: bool = False
     initiators: Initiators | None = None
@@ -90,13 +90,13 @@ def make_plan(session: Session, scope: Scope) -> FuzzPlan:
         properties += tuple(map(_stability_property, lasting_goals))
     declared = vars(session.protocol.module).values()
     projections = tuple(each for each in declared if isinstance(each, Projection))
-    omens = _list_omens(session)
+    lemmas = _project_lemmas(session)
     inputs = _plan_inputs(session, scope)
     traitors = _list_traitors(session)
     is_synchronous = "synchrony" in world.rules.model.provides
     changed = [pid for pid, node in world.nodes.items() if runs_change([node])]
     plan = FuzzPlan(
-        start=_prepare_start(world, properties, [*projections, *omens]),
+        start=_prepare_start(world, properties, [*projections, *lemmas]),
         properties=properties,
         inputs=inputs,
         perfect_detector=needs_perfect_detector(session.properties) or is_synchronous,
@@ -104,8 +104,8 @@ def make_plan(session: Session, scope: Scope) -> FuzzPlan:
         forgeries=cache(partial(_list_forgeries, session)),
         reread=partial(reread_forgery, session.resolver),
         projections=projections,
-        omens=omens,
-        leads=scope.leads,
+        lemmas=lemmas,
+        prefixes=scope.prefixes,
         only_proven=scope.only_proven,
         reboots=scope.reboots,
         restarted=frozenset(changed if world.rules.model.recovery else ()),
@@ -138,11 +138,11 @@ def make_path_plan(session: Session, scope: Scope, never: Property, may_recover:
         model = replace(world.rules.model, recovery=False)
         world = values.replace(world, rules=values.replace(world.rules, model=model))
     start = _prepare_start(world, (never,), plan.projections)
-    plan = replace(plan, omens=(), restarted=frozenset())  # these aim at the promises of a change
+    plan = replace(plan, lemmas=(), restarted=frozenset())  # these aim at the promises of a change
     return replace(plan, start=start, properties=(never,), workload_goals=frozenset())
 
 
-def _list_omens(session: Session) -> tuple[Projection, ...]:
+def _project_lemmas(session: Session) -> tuple[Projection, ...]:
     """Return a view for each invariant that is only a lemma, if a change is selected."""
     lemmas = (p for p in session.properties if p.lemma and p.kind == "always")
     return tuple(map(_view_violation, lemmas)) if session.changes else ()
@@ -173,11 +173,11 @@ def _list_traitors(session: Session) -> dict[Pid, list[type[Role]]]:
     world = session.world
     if not tolerated_traitors(world):
         return {}
-    spared = world.corrupt | reliable_nodes(world)
+    exempt = world.corrupt | reliable_nodes(world)
     return {
         pid: list(session.protocol.strategies(type(world.nodes[pid])).values())
         for pid in counted_nodes(world)
-        if pid not in spared
+        if pid not in exempt
     }
 
 

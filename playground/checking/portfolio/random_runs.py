@@ -39,7 +39,7 @@ LOOK_NODES = 64
 AUTO_STEPS = 60_000
 """The steps in `--auto` if there is no time limit, or if the searches leave nothing to explore."""
 
-LEAD_STEPS = 3_000
+LEMMA_STEPS = 3_000
 """The steps that look for a broken promise behind the violations of lemmas in a turn."""
 
 
@@ -47,11 +47,11 @@ LEAD_STEPS = 3_000
 class RandomRuns:
     """What the fuzzer has done.
 
-    result    None if it has not come to an end
-    finding   the violation that counts, if any
-    obstacle  why it has not come to an end, as a clause
-    is_late   time has ended it without a violation
-    has_leads its runs have continued those of a search, so `fuzz` would not repeat them
+    result        None if it has not come to an end
+    finding       the violation that counts, if any
+    obstacle      why it has not come to an end, as a clause
+    is_late       time has ended it without a violation
+    has_prefixes  its runs have continued those of a search, so `fuzz` would not repeat them
     """
 
     result: FuzzResult | None = None
@@ -59,7 +59,7 @@ class RandomRuns:
     obstacle: str = ""
     is_interrupted: bool = False
     is_late: bool = False
-    has_leads: bool = False
+    has_prefixes: bool = False
 
     @property
     def cut_by(self) -> Bound | None:
@@ -176,27 +176,27 @@ def fuzz_everything(
     return _run_fuzzer(session, scope, Budget(end - watch.elapsed, steps), progress)
 
 
-def follow_leads(
+def follow_lemmas(
     session: Session,
     options: SearchOptions,
     progress: Callable[[Progress], None],
     watch: Stopwatch,
-    leads: Sequence[Violation],
+    violations: Sequence[Violation],
 ) -> RandomRuns | None:
     """Continue runs in which a change violates a lemma, to look for a broken promise. Return None
     unless that has found one or was interrupted. Raises BadInput and FailingRun.
     """
     promises = tuple(list_promises(session))
-    # With rounds, a random run gives its inputs before the first, so it can't begin with a lead.
+    # With rounds, a random run gives its inputs before the first, so it can't have a prefix.
     has_rounds = session.world.rules.model.timing == "rounds"
-    if has_rounds or not (leads and promises and options.allows_random_runs):
+    if has_rounds or not (violations and promises and options.allows_random_runs):
         return None
-    traces = tuple(tuple(each.trace) for each in leads)
-    scope = replace(choose_scope(session, options), properties=promises, leads=traces)
-    budget = Budget(watch.remaining, LEAD_STEPS)
+    traces = tuple(tuple(each.trace) for each in violations)
+    scope = replace(choose_scope(session, options), properties=promises, prefixes=traces)
+    budget = Budget(watch.remaining, LEMMA_STEPS)
     runs = _run_fuzzer(session, replace(scope, reboots=False), budget, progress)
     is_bug = runs.finding and runs.finding.blame.bug
-    return replace(runs, has_leads=True) if is_bug or runs.is_interrupted else None
+    return replace(runs, has_prefixes=True) if is_bug or runs.is_interrupted else None
 
 
 def choose_scope(session: Session, options: SearchOptions) -> Scope:

@@ -99,7 +99,7 @@ def test_a_conflict_ignores_the_common_prefix_the_terms_and_the_order_of_nodes()
     assert len(first) == 2 and conflict([(1, "A")], [(1, "A")], [(1, "A")]) == []
 
 
-def test_a_conflict_tells_which_rival_has_spread_and_which_was_observed():
+def test_a_conflict_tells_which_value_has_spread_and_which_was_observed():
     old, new = [(1, "A")], [(2, "B")]
     situations = [
         conflict(old, [], []),

@@ -137,11 +137,11 @@ def test_only_the_finest_level_has_the_names_of_nodes():
 def test_colours_tell_a_quorum_that_lacks_an_observed_value():
     observed, outline = (frozenset("A"),), Shapes(("p1", "p2", "p3", "p4"), "AB").outline
     colouring = Colouring(observed, [colour_node(observed, held) for held in ("A", "AB", "B", "")])
-    mixed, alike, lacking, chosen, rival = (
+    mixed, alike, lacking, chosen, other = (
         colouring.abstract(outline(value))
         for value in (("p1", "p3"), ("p2", "p4"), ("p3", "p4"), "A", "B")
     )
-    assert mixed == alike != lacking and chosen != rival
+    assert mixed == alike != lacking and chosen != other
 
 
 def begin_run(name, seed=0):

@@ -17,7 +17,7 @@ from playground.checking.fuzz.planning import Scope
 from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio.check import check_protocol
 from playground.checking.portfolio.outcome import PortfolioOutcome
-from playground.checking.portfolio.random_runs import RandomRuns, follow_leads
+from playground.checking.portfolio.random_runs import RandomRuns, follow_lemmas
 from playground.checking.portfolio.reaching_bounds import ReachingBounds
 from playground.checking.portfolio.report import describe_verdict
 from playground.checking.portfolio.stopwatch import Stopwatch
@@ -166,11 +166,11 @@ def test_a_failed_lemma_within_given_bounds_leaves_the_change_unknown() -> None:
 
 def test_a_lemma_that_fails_in_a_search_is_followed_to_a_broken_promise() -> None:
     session = start(DECIDES_EARLY)
-    leads = search_within(session, timers=0).result.not_promised
+    violations = search_within(session, timers=0).result.not_promised
     options = SearchOptions(asks=parse_inputs(session), auto=True)
-    runs = follow_leads(session, options, lambda _: None, Stopwatch(None), leads)
+    runs = follow_lemmas(session, options, lambda _: None, Stopwatch(None), violations)
     assert runs and runs.finding and runs.finding.property.name == "decision_agreement"
-    assert runs.finding.minimal and runs.has_leads
+    assert runs.finding.minimal and runs.has_prefixes
 
 
 def test_random_runs_of_a_safe_change_note_the_lemmas_that_fail() -> None:

@@ -6,7 +6,7 @@ to cut off the last one, which is how a system comes to have two leaders or to l
 
 A run only goes forward, so no process ever replays a history.  As in Maelstrom, faults only affect
 the links between nodes.  A partition appears as the loss of single messages, which shrinks better.
-The *fate* of a message is drawn once: it is lost, or else perhaps duplicated and perhaps delayed.
+The faults of a message are drawn once: it is lost, or else perhaps duplicated and perhaps delayed.
 
 The rates below are heuristics.  Those that a run draws for itself are often zero, because a run
 with every kind of fault seldom gets far.
@@ -94,7 +94,7 @@ class ProgramStrategy:
         self._concurrency = random.choice([0, 0, 0.5, 0.9])
         self._isolated: set[Pid] = set()
         self._delayed: set[Envelope] = set()
-        self._with_fate: set[Envelope] = set()  # messages in flight whose fate has been drawn
+        self._with_drawn_faults: set[Envelope] = set()  # among the messages in flight
 
     def play(self, phases: int) -> None:
         """Take the steps of this many phases. Raises ProgramViolated or CannotStep."""
@@ -230,8 +230,8 @@ class ProgramStrategy:
         random = self._random
         for _ in range(steps):
             self._resolve_choices()
-            for envelope in [e for e in run.in_flight if e not in self._with_fate]:
-                self._draw_fate(envelope)
+            for envelope in [e for e in run.in_flight if e not in self._with_drawn_faults]:
+                self._draw_link_faults(envelope)
             ready = [
                 envelope
                 for envelope in run.in_flight
@@ -240,13 +240,13 @@ class ProgramStrategy:
             if not ready:
                 return
             envelope = random.choice(ready) if random.random() < self._concurrency else ready[0]
-            # With its last copy, forget the fate, since an equal message may be sent again.
+            # With its last copy, forget its faults, since an equal message may be sent again.
             if run.world.network.count(envelope) == 1:
-                self._with_fate.discard(envelope)
+                self._with_drawn_faults.discard(envelope)
             run.apply(Deliver(envelope))
         self._resolve_choices()
 
-    def _draw_fate(self, envelope: Envelope) -> None:
+    def _draw_link_faults(self, envelope: Envelope) -> None:
         run = self._run
         random = self._random
         ends = {envelope.src, envelope.dst}
@@ -259,4 +259,4 @@ class ProgramStrategy:
                 run.apply(Duplicate(envelope))
             if random.random() < self._delay_rate:
                 self._delayed.add(envelope)
-        self._with_fate.add(envelope)
+        self._with_drawn_faults.add(envelope)

@@ -20,6 +20,7 @@ settling        the steps of such a run between two rounds of requests
 enough_inputs   whether a run that misses a goal may be waiting for a further input
 hangs           has such a run judged, as far as the budget allows
 workload_goals  finds the goals that further requests put out of reach
+violated_lemmas continues a run in which a change violates a lemma
 shrinker        shortens a run that failed
 honest_run      looks for the same failure without traitors
 

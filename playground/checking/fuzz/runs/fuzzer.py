@@ -20,7 +20,7 @@ from collections.abc import Callable
 from random import Random
 from typing import Literal
 
-from playground.checking.fuzz.runs import omens, phases
+from playground.checking.fuzz.runs import phases, violated_lemmas
 from playground.checking.fuzz.runs.adversary import Adversary
 from playground.checking.fuzz.runs.convergence import Convergence, MissedGoal, converge
 from playground.checking.fuzz.runs.failures import run_failures
@@ -78,7 +78,7 @@ class Fuzzer:
         self.meter = Meter(plan.start)
         self._confirm = confirm
         self._has_missed_goal = False
-        self._omen_steps = Counter[str]()  # spent on the sequels of each omen
+        self._lemma_steps = Counter[str]()  # spent on the continuations for each lemma
         self._step_limit = 0  # where the batch ends; a failure may move it
         self._hangs = HangFilter(plan)
         self._has_reliable_links = "lossy" not in self.limits.model.links
@@ -109,7 +109,7 @@ class Fuzzer:
         random = Random(f"{seed} {number}")
         is_first_batch = number == 0
         self._has_missed_goal = False
-        self._omen_steps.clear()
+        self._lemma_steps.clear()
         self._hangs = HangFilter(self.plan)
         self._empty_caches(0, poll)
         emptied_at = 0
@@ -171,29 +171,29 @@ class Fuzzer:
         except (Violated, Raised) as error:
             self._note_failure(error, adversary, tally)
         else:
-            self._follow_omen(adversary, tally)
+            self._follow_violated_lemma(adversary, tally)
 
-    def _follow_omen(self, ended: Adversary, tally: Tally) -> None:
-        """If a run has omens, try some sequels from where the least followed one first appears."""
+    def _follow_violated_lemma(self, ended: Adversary, tally: Tally) -> None:
+        """If a run violates lemmas, continue it from where the least followed one first fails."""
         began = self.runner.steps
-        due = omens.list_due(self.plan, self._omen_steps, began)
-        omen = next((each for each in due if omens.has_omen(ended, each)), None)
-        if omen is None:
+        due = violated_lemmas.list_due(self.plan, self._lemma_steps, began)
+        lemma = next((each for each in due if violated_lemmas.is_violated(ended, each)), None)
+        if lemma is None:
             return
-        sequel = start = Adversary(Run(self.runner, self._checker), self.limits, ended.random)
+        continued = start = Adversary(Run(self.runner, self._checker), self.limits, ended.random)
         try:
-            omens.replay_to_omen(start, ended.run.log, omen)
-            tally.lemmas.setdefault(omen.name, tuple(start.run.log))
-            for continue_run in omens.SEQUELS:
-                sequel = start.fork()
-                continue_run(sequel)
+            violated_lemmas.replay_to_violation(start, ended.run.log, lemma)
+            tally.lemmas.setdefault(lemma.name, tuple(start.run.log))
+            for continue_run in violated_lemmas.CONTINUATIONS:
+                continued = start.fork()
+                continue_run(continued)
         except (Violated, Raised) as error:
-            self._note_failure(error, sequel, tally)
-        self._omen_steps[omen.name] += self.runner.steps - began
+            self._note_failure(error, continued, tally)
+        self._lemma_steps[lemma.name] += self.runner.steps - began
 
     def _begin(self, adversary: Adversary, kind: RunKind) -> None:
-        if self.plan.leads:
-            omens.replay_lead(adversary, adversary.random.choice(self.plan.leads))
+        if self.plan.prefixes:
+            violated_lemmas.replay_prefix(adversary, adversary.random.choice(self.plan.prefixes))
         if kind == "operated":
             adversary.operation = adversary.random.choice(self._operations)
             adversary.unasked = []  # it gets none of the workload

@@ -164,11 +164,10 @@ def deepen_run(adversary: Adversary, guide: Guide) -> None:
     adversary.requests = _select_deep_requests(adversary)
     epoch = partial(run_epoch, note=guide.note_conflicts)
     for _ in range(random.randint(*DEEP_PHASES)):
-        # Rivals are different values that the nodes hold at one key.
-        had_rivals = guide.conflicts.has_rivals
+        had_disagreement = guide.conflicts.has_disagreement
         phase = run_cascade if random.random() < DEEP_CASCADE_SHARE else epoch
         run_phases(adversary, guide, phase, 1)
-        is_resolved = had_rivals and not guide.conflicts.has_rivals
+        is_resolved = had_disagreement and not guide.conflicts.has_disagreement
         if is_resolved and random.random() < RESOLVED_STOP_RATE:
             break
 

@@ -25,8 +25,8 @@ class FuzzPlan:
     reread            returns a forgery as its command sends it, or None if no command does
     workload_goals    names of the goals that are expected only in runs without further inputs
     projections       the views of the state that the protocol declares
-    omens             for a change, whether a state violates each of its lemmas (see `omens`)
-    leads             if there are any, every run begins like one of these
+    lemmas            for a change, whether a state violates each lemma (see `violated_lemmas`)
+    prefixes          if there are any, every run begins like one of these
     reboots           a node with stable fields may crash even if the model's bound is 0
     restarted         the nodes that restart just after an event, at one of `restart_rates`
     per_request_goals names of the goals that are promised for any requests (see `enough_inputs`)
@@ -43,8 +43,8 @@ class FuzzPlan:
     forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
     reread: Callable[[Envelope], Envelope | None]
     projections: tuple[Projection, ...] = ()
-    omens: tuple[Projection, ...] = ()
-    leads: tuple[tuple[Action, ...], ...] = ()
+    lemmas: tuple[Projection, ...] = ()
+    prefixes: tuple[tuple[Action, ...], ...] = ()
     reboots: bool = True
     restarted: frozenset[Pid] = frozenset()
     workload_goals: frozenset[str] = frozenset()

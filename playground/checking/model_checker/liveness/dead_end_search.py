@@ -354,7 +354,8 @@ class _Search(Search):
             table = space.fault_free_table()
             still_unknown = []
             for world in reversed(unknown):  # deepest first, so that one pass covers a whole path
-                # A shifted world was not expanded, and has the fate of the one that it repeats.
+                # A shifted world was not expanded, and has the same future as the one that it
+                # repeats.
                 original = self.shifts.same.get(world, world)
                 # Each cache has the steps that depend only on the bits under its mask.
                 steps = (step for mask, cache in table for step in cache[original & mask])

@@ -347,8 +347,8 @@ def _find_doubt(
     if not is_large and (unraised := series.list_unraised()):
         return f"a search with more {BOUND_NOUNS[unraised[0]][1]} is too large to complete"
     world = question.session.world
-    if spared := sorted(question.casualties & reliable_nodes(world)):
-        return f"{spared[0]} never fails in this model; crash it before you ask"
+    if reliable := sorted(question.casualties & reliable_nodes(world)):
+        return f"{reliable[0]} never fails in this model; crash it before you ask"
     if total_crashes(series.report_highest().get("crashes", 0)) < len(question.casualties):
         return "the condition needs more crashes than any search with higher bounds has completed"
     return _name_untried_fault(world) or (TOO_LARGE if is_large else "")

@@ -6,7 +6,7 @@ reach of independent runs, but not of runs that restart after each of them.
 A *cell* is one value of a projection of the state, and a *grid* holds the cells of one projection.
 Every cell that a run has entered has exactly one saved run and one place in a priority queue. The
 cheapest is continued next. Its cost rises whenever a run enters the cell and whenever its own run
-is picked, so rare cells come first, and none is picked for ever. A run's *handicap* scales that
+is picked, so rare cells come first, and none is picked for ever. A run's *penalty* scales that
 cost: it is higher for a run that is long or has little left to break. A full archive forgets whole
 grids.
 
@@ -35,12 +35,12 @@ that size. Above 1, grids with few cells are favoured further."""
 BASE_GRID_SIZE = 30
 """Added to a projection's size, so that one with very few cells does not get all the picks."""
 
-BARREN_PICKS = 4
+FRUITLESS_PICKS = 4
 """The picks without a new cell that double a run's cost. This retires rare dead ends, such as
 "every node has decided"."""
 
-BARREN_PICKS_TO_REPLACE = 10
-"""The picks without a new cell after which a run gives way to one with twice its handicap."""
+FRUITLESS_PICKS_TO_REPLACE = 10
+"""The picks without a new cell after which a run gives way to one with twice its penalty."""
 
 COST_TOLERANCE = 1.2
 """How far the cost at the head of the queue may have risen for it to be picked anyway. An exact
@@ -50,25 +50,25 @@ KEPT_SHARE = 0.8
 """The share of its capacity that a full archive keeps, so that it is not full again at once."""
 
 MAX_REPEATS = 3
-CRASH_HANDICAP = 3.0
+CRASH_PENALTY = 3.0
 MAX_CRASHES = 5
-UNOBSERVED_HANDICAP = 2
-"""The parts of `_compute_handicap`. Without the limits, a large cluster's runs would starve."""
+UNOBSERVED_PENALTY = 2
+"""The parts of `_compute_penalty`. Without the limits, a large cluster's runs would starve."""
 
 
 @dataclass(slots=True)
 class _Saved:
     """A saved run.
 
-    handicap  the part of its cost that never changes
-    picks     how often it was continued
-    barren    how often since a continuation last found a new cell
+    penalty    the part of its cost that never changes
+    picks      how often it was continued
+    fruitless  how often since a continuation last found a new cell
     """
 
     adversary: Adversary
-    handicap: float
+    penalty: float
     picks: int = 0
-    barren: int = 0
+    fruitless: int = 0
 
 
 class Grid:
@@ -98,7 +98,7 @@ class _Entry:
         uses = self.visits + saved.picks
         # A fine projection has many rare cells, and must not get all the picks for that.
         crowding: float = (len(grid.entries) + BASE_GRID_SIZE) ** CROWDING / grid.weight
-        return uses * crowding * (1 + saved.barren / BARREN_PICKS) * saved.handicap
+        return uses * crowding * (1 + saved.fruitless / FRUITLESS_PICKS) * saved.penalty
 
 
 class Archive:
@@ -118,28 +118,28 @@ class Archive:
     def add(self, adversary: Adversary, cells: Sequence[Cell], visit: bool = True) -> None:
         """Record that a run has entered these cells, and count a `visit`. Raises Violated.
 
-        It replaces a saved run with a larger handicap, and in time one that leads nowhere: a cell
+        It replaces a saved run with a larger penalty, and in time one that leads nowhere: a cell
         may hold both promising states and dead ends.
         """
         if not cells:
             return
         saved = None  # the run is copied at most once, and its cells share the copy
-        handicap = _compute_handicap(adversary.run)
+        penalty = _compute_penalty(adversary.run)
         for grid, key in cells:
             if entry := grid.entries.get(key):
                 if visit:
                     entry.visits += 1
                 holder = entry.saved
-                if handicap < holder.handicap * (1 + holder.barren / BARREN_PICKS_TO_REPLACE):
-                    saved = saved or _save(adversary, handicap)
+                if penalty < holder.penalty * (1 + holder.fruitless / FRUITLESS_PICKS_TO_REPLACE):
+                    saved = saved or _save(adversary, penalty)
                     entry.saved = saved
             else:
-                saved = saved or _save(adversary, handicap)
+                saved = saved or _save(adversary, penalty)
                 entry = _Entry(grid, saved)
                 grid.entries[key] = entry
                 heappush(self._queue, (entry.compute_cost(), next(self._serial), entry))
                 if self.picked:
-                    self.picked.barren = 0
+                    self.picked.fruitless = 0
 
     def pick(self) -> Adversary:
         """Return a copy of the cheapest run."""
@@ -151,7 +151,7 @@ class Archive:
                 saved = entry.saved
                 self.picked = saved
                 saved.picks += 1
-                saved.barren += 1
+                saved.fruitless += 1
                 return saved.adversary.fork()
 
     def list_runs(self) -> list[Adversary]:
@@ -175,7 +175,7 @@ class Archive:
         return emptied
 
 
-def _compute_handicap(run: Run) -> float:
+def _compute_penalty(run: Run) -> float:
     """Return a factor, at least 1, by which a run is less promising than an empty one."""
     # An observation is a set of (node, fact) pairs. Once many nodes have repeated a fact, as when
     # all have decided, little can go wrong.
@@ -184,14 +184,14 @@ def _compute_handicap(run: Run) -> float:
     repeats = sum(len(facts) - len({fact for _, fact in facts}) for facts in observed_sets)
     length_factor = 1 + len(run.log) / LENGTH_SCALE
     repeat_factor = 1 + min(repeats, MAX_REPEATS)
-    handicap: float = (length_factor * repeat_factor) ** 2
+    penalty: float = (length_factor * repeat_factor) ** 2
     # Crashes multiply the cells, and often make a property vacuous.
-    handicap *= CRASH_HANDICAP ** min(len(run.down), MAX_CRASHES)
+    penalty *= CRASH_PENALTY ** min(len(run.down), MAX_CRASHES)
     if not all(run.ghosts):  # an empty observation has nothing to contradict yet
-        handicap *= UNOBSERVED_HANDICAP
-    return handicap
+        penalty *= UNOBSERVED_PENALTY
+    return penalty
 
 
-def _save(adversary: Adversary, handicap: float) -> _Saved:
+def _save(adversary: Adversary, penalty: float) -> _Saved:
     adversary.run.check()  # runs skip most checks, and no saved run may hold a violation
-    return _Saved(adversary.fork(), handicap)
+    return _Saved(adversary.fork(), penalty)

@@ -1,12 +1,12 @@
 """Projects each replicated variable, such as a log, to the first key at which the nodes disagree.
 
 Bugs that need several leaders in a row pass through the same few situations: only some nodes hold a
-value, another node gets a rival of higher rank, and one of the two spreads and is observed. The
-other projections tell these situations apart too, but among thousands of cells.
+value, another node gets a different one of higher rank, and one of the two spreads and is observed.
+The other projections tell these situations apart too, but among thousands of cells.
 
-For example, the logs [A, B], [A, C] and [A] have *rivals* at index 1. Their cell says that two
-values are there, with one holder each, which has the higher term, and whether either is committed.
-It is the same cell whatever the index, the payloads and the names of the nodes.
+For example, the logs [A, B], [A, C] and [A] disagree at index 1. Their cell says that two values
+are there, with one holder each, which has the higher term, and whether either is committed. It is
+the same cell whatever the index, the payloads and the names of the nodes.
 
 One more projection is for recovery protocols, in which a restarted node asks the others for their
 state. Its cell says how much the properties have observed since the last such recovery. The more
@@ -27,29 +27,29 @@ from playground.checking.fuzz.runs.guidance.colours import Colouring
 from playground.checking.fuzz.runs.guidance.fields import Fields, Table
 from playground.checking.fuzz.runs.guidance.shapes import Outline
 
-RIVALS_WEIGHT = 4
-"""The weight of a cell with rival values. One in which nodes merely lag behind has 1."""
+DISAGREEMENT_WEIGHT = 4
+"""The weight of a cell with different values. One in which nodes merely lag behind has 1."""
 
 MAX_GROWTH = 2
 """The new facts of an observation that are told apart since a recovery: none, one, or several."""
 
 
 class _Grids(NamedTuple):
-    """The cells of one variable: where some nodes lack a value, and where they have rivals."""
+    """The cells of one variable: where some nodes lack a value, and where they disagree."""
 
     lagging: Grid
-    rivals: Grid
+    disagreeing: Grid
 
 
 class Conflicts:
     """Projects the variables that have held a record or payload; the important ones, if any.
 
-    has_rivals  whether the last state had different values at one key
+    has_disagreement  whether the last state had different values at one key
     """
 
     def __init__(self) -> None:
-        self.has_rivals = False
-        self._recoveries = Grid(RIVALS_WEIGHT)
+        self.has_disagreement = False
+        self._recoveries = Grid(DISAGREEMENT_WEIGHT)
         self._grids: dict[str, _Grids] = {}
 
     def project(self, adversary: Adversary, fields: Fields) -> list[Cell]:
@@ -57,15 +57,15 @@ class Conflicts:
         run = adversary.run
         table, _, colouring = fields.read_state(run)
         cells: list[Cell] = []
-        self.has_rivals = False
+        self.has_disagreement = False
         for name in self._select_variables(table, fields):
             values = abstract_conflict(table[name], colouring)
             if not values:
                 continue
             grid = self._grids[name].lagging
             if len(values) > 1:
-                self.has_rivals = True
-                grid = self._grids[name].rivals
+                self.has_disagreement = True
+                grid = self._grids[name].disagreeing
             cells.append((grid, (bool(run.corrupt), *values)))
         if adversary.recovery:
             # What each observation has recorded now, and had recorded at the last recovery.
@@ -79,7 +79,7 @@ class Conflicts:
         for name, field in table.items():
             # The table also has parts of variables, which are not `whole`.
             if name in fields.whole and name not in self._grids and any(o.items for o in field):
-                self._grids[name] = _Grids(Grid(1), Grid(RIVALS_WEIGHT))
+                self._grids[name] = _Grids(Grid(1), Grid(DISAGREEMENT_WEIGHT))
         names = [name for name in self._grids if name in table]
         return [name for name in names if name in fields.important] or names
 

@@ -1,17 +1,16 @@
 """Follows up a run in which a change violates a lemma of the original.
 
-A *change* is a user's subclass with another rule, and a *lemma* is a step in the proof of what the
-original promises. Its violation is an *omen*: no bug, since the change may have another proof, but
-often a few events away from one. Further faults mostly waste that chance. So the run is cut where
-the omen appears, and gets several short *sequels*, which recover all nodes and deliver messages.
+That is no bug, since the change may have another proof, but often a few events away from one.
+Further faults mostly waste that chance. So the run is cut where the lemma is first violated, and
+gets several short continuations, which recover all nodes and deliver messages.
 
 For example, Paxos acceptors that forget their promise in a crash let two values be chosen. That
-counts majorities, which a change may replace, so it is only a lemma. The sequel `deliver_rest`
-brings both leaders their votes, and they decide differently, which is a bug. If one has already
-given up, `ask_again` starts another ballot.
+counts majorities, which a change may replace, so it is only a lemma. The continuation
+`deliver_rest` brings both leaders their votes, and they decide differently, which is a bug. If one
+has already given up, `ask_again` starts another ballot.
 
-`fuzzer.py` takes these steps after a run with an omen. It may also begin with a *lead*, which is a
-run to an omen that an exhaustive search has found.
+`fuzzer.py` takes these steps after such a run. If an exhaustive search has found the violation, its
+trace is a prefix with which the random runs begin.
 """
 
 from collections import Counter
@@ -25,40 +24,40 @@ from playground.checking.fuzz.runs.strategies import BURST_STEPS
 from playground.core import Action, Ask, Deliver
 from playground.protocol.projections import Projection
 
-OMEN_SHARE = 0.2
-LEAD_SHARE = 0.7
-"""The share of all steps that sequels may take, in general and if the runs begin with leads.
-With other quorums, every run may have an omen."""
+CONTINUATION_SHARE = 0.2
+CONTINUATION_SHARE_WITH_PREFIXES = 0.7
+"""The share of all steps that continuations may take, in general and if the runs have prefixes.
+With other quorums, every run may violate a lemma."""
 
 RELEASE_RATE = 0.5
 """The share of the messages in flight that arrive before a further request."""
 
 
-def has_omen(adversary: Adversary, omen: Projection) -> bool:
-    return not adversary.twins and project_state(omen, adversary.run) is True
+def is_violated(adversary: Adversary, lemma: Projection) -> bool:
+    return not adversary.twins and project_state(lemma, adversary.run) is True
 
 
 def list_due(plan: FuzzPlan, spent: Counter[str], steps: int) -> list[Projection]:
-    """Return the omens that may get sequels after a batch has taken these steps, those that have
-    `spent` the fewest first. Each keeps an equal part, lest a common one crowd out a rare one.
+    """Return the lemmas that may get continuations after a batch has taken these steps, those that
+    have `spent` the fewest first. Each keeps an equal part, lest a common one crowd out a rare one.
     """
-    allowed = steps * (LEAD_SHARE if plan.leads else OMEN_SHARE)
+    allowed = steps * (CONTINUATION_SHARE_WITH_PREFIXES if plan.prefixes else CONTINUATION_SHARE)
     has_room = spent.total() <= allowed
-    due = (each for each in plan.omens if has_room or spent[each.name] <= allowed / len(plan.omens))
+    due = (p for p in plan.lemmas if has_room or spent[p.name] <= allowed / len(plan.lemmas))
     return sorted(due, key=lambda each: spent[each.name])
 
 
-def replay_to_omen(adversary: Adversary, actions: Sequence[Action], omen: Projection) -> None:
-    """Take a new run through these actions, until this omen appears."""
+def replay_to_violation(adversary: Adversary, actions: Sequence[Action], lemma: Projection) -> None:
+    """Take a new run through these actions, until it violates this lemma."""
     for action in actions:
-        if has_omen(adversary, omen):
+        if is_violated(adversary, lemma):
             return
         _repeat(adversary, action)
 
 
-def replay_lead(adversary: Adversary, lead: Sequence[Action]) -> None:
-    """Take a new run through a lead, as far as that stays inside the model."""
-    for action in lead:
+def replay_prefix(adversary: Adversary, prefix: Sequence[Action]) -> None:
+    """Take a new run through a prefix, as far as that stays inside the model."""
+    for action in prefix:
         if not adversary.limits.allows(adversary.run, action):
             return
         _repeat(adversary, action)
@@ -74,15 +73,15 @@ def _repeat(adversary: Adversary, action: Action) -> None:
 
 
 def deliver_rest(adversary: Adversary) -> None:
-    """Take a sequel that delivers the messages in flight and their replies."""
+    """Continue a run by delivering the messages in flight and their replies."""
     _recover_all(adversary)
     adversary.release(adversary.run.pids)
     _deliver_fresh(adversary)
 
 
 def ask_again(adversary: Adversary) -> None:
-    """Take a sequel that delivers some of the messages in flight, and then makes a further request,
-    whose leader may come to another decision.
+    """Continue a run by delivering some of the messages in flight, and then making a further
+    request, whose leader may come to another decision.
     """
     run = adversary.run
     _recover_all(adversary)
@@ -113,5 +112,5 @@ def _deliver_fresh(adversary: Adversary) -> None:
     adversary.run.check()
 
 
-SEQUELS = (deliver_rest, ask_again, ask_again) * 3
-"""The sequels that are tried after an omen."""
+CONTINUATIONS = (deliver_rest, ask_again, ask_again) * 3
+"""The continuations that are tried after a lemma is violated."""
