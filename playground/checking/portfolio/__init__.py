@@ -12,7 +12,7 @@ lying_traitors  repeats a search with forgeries, unless the user has bounded the
 changed_rules  what differs if a change is selected; `change_report` words its verdict
 reaching_bounds  searches with the faults and inputs that reach a change
 lessons        searches for a change from the middle of a related bug's lesson
-turns          how long a method may search, by the `stopwatch` that all share
+time_slices    how long a method may search, by the `stopwatch` that all share
 outcome        what they have found, as a result, JSON and a file
 lacked         what a random run has that the search did not
 report         the outcome as sentences, and for the screen

@@ -15,7 +15,7 @@ from playground.checking.model_checker.result import (
 )
 from playground.checking.portfolio.ladders import list_ladders
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.portfolio.turns import FIRST_STATES, Turn
+from playground.checking.portfolio.time_slices import FIRST_STATES, TimeSlice
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.outcome import SearchOutcome
 from playground.session.session import Session
@@ -47,8 +47,8 @@ def search_with_lies(
         found = search(options.deduct_time(spent))
         return replace(found, options=replace(found.options, bounds=options.bounds))
     watch = Stopwatch(options.bounds.seconds, spent)
-    silent_turn = Turn(end=spent + SILENT_SHARE * watch.remaining)
-    silent = search(silent_turn.limit_search(options, None).deduct_time(spent))
+    silent_slice = TimeSlice(end=spent + SILENT_SHARE * watch.remaining)
+    silent = search(silent_slice.limit_search(options, None).deduct_time(spent))
     options = replace(silent.options, bounds=options.bounds)  # the search may have fitted inputs
     if is_final(silent.result) or silent.result.stopped == "cluster":
         return replace(silent, options=options)
@@ -57,7 +57,7 @@ def search_with_lies(
     # use up the time.
     explored = 0
     for states in (None,) if options.walks else (FIRST_STATES, None):
-        lying = search(Turn().limit_search(options, states).deduct_time(watch.elapsed))
+        lying = search(TimeSlice().limit_search(options, states).deduct_time(watch.elapsed))
         explored = max(explored, lying.result.states)
         if lying.result.stopped != "states":
             break

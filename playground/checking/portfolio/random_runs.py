@@ -1,4 +1,4 @@
-"""The fuzzer's part in a search: a short look beyond its bounds, or a turn of `--auto`."""
+"""The fuzzer's part in a search: a short look beyond its bounds, or a time slice of `--auto`."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
@@ -40,7 +40,7 @@ AUTO_STEPS = 60_000
 """The steps in `--auto` if there is no time limit, or if the searches leave nothing to explore."""
 
 LEMMA_STEPS = 3_000
-"""The steps that look for a broken promise behind the violations of lemmas in a turn."""
+"""The steps that look for a broken promise behind the violations of lemmas in a time slice."""
 
 
 @dataclass(frozen=True)

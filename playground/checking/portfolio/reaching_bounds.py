@@ -18,7 +18,7 @@ from playground.checking.model_checker.result import Progress
 from playground.checking.portfolio.known_bounds import Hint, HintedSearches, select_safety
 from playground.checking.portfolio.random_runs import choose_scope
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.portfolio.turns import Turn
+from playground.checking.portfolio.time_slices import TimeSlice
 from playground.checking.portfolio.used_bounds import count_by_role, count_used, list_crashed
 from playground.checking.search.auto_report import AutoAttempt
 from playground.checking.search.find import convert_errors
@@ -32,15 +32,15 @@ from playground.protocol import Instant
 from playground.session.session import Session
 
 FIRST_STATES = 8_000
-"""The first limit on the states of a search. A larger one waits until the fuzzer has had a turn."""
+"""The first limit on the states of a search. A larger one waits until the fuzzer has run."""
 
 MAX_INPUTS = 4
 """The number of inputs up to which a completed search is repeated with one more."""
 
 
 class ReachingBounds(HintedSearches):
-    """The first turn finds the bounds and tries each briefly, also with further inputs.
-    Later turns finish those searches.
+    """The first time slice finds the bounds and tries each briefly, also with further inputs. Later
+    time slices finish those searches.
     """
 
     growth = 50  # few searches compete, so starting one again would only waste time
@@ -73,18 +73,18 @@ class ReachingBounds(HintedSearches):
         """Return the queued searches that were chosen to reach a target."""
         return [each for each in self._queue if each[0].options in self._tried]
 
-    def run(self, turn: Turn) -> None:
+    def run(self, time_slice: TimeSlice) -> None:
         if not self._is_due:
-            super().run(turn)
+            super().run(time_slice)
             return
         self._is_due = False
         try:
             with convert_errors(self._session, ()):
-                self._begin(turn)
+                self._begin(time_slice)
         except KeyboardInterrupt:
             self.stopped = "interrupt"
 
-    def _begin(self, turn: Turn) -> None:
+    def _begin(self, time_slice: TimeSlice) -> None:
         if self._plain is None:
             return
         scope = replace(choose_scope(self._session, self._plain), reboots=False)
@@ -98,16 +98,16 @@ class ReachingBounds(HintedSearches):
             if self.violation or self.stopped or not self._watch.remaining:
                 return
             if target in self._targets.missing:
-                self._try_reaching(probe, target, turn)
-        # The searches that have reached their limit wait for the last turn.
+                self._try_reaching(probe, target, time_slice)
+        # The searches that have reached their limit wait for the last time slice.
         while self._watch.remaining and not (self.violation or self.stopped):
             small = next((each for each in self._queue if each[1] == FIRST_STATES), None)
-            if small is None or turn.is_over(self._watch.elapsed, self._explored):
+            if small is None or time_slice.is_over(self._watch.elapsed, self._explored):
                 return
             self._queue.remove(small)
-            self._attempt(*small, turn)
+            self._attempt(*small, time_slice)
 
-    def _try_reaching(self, probe: Probe, target: Target, turn: Turn) -> None:
+    def _try_reaching(self, probe: Probe, target: Target, time_slice: TimeSlice) -> None:
         assert self._plain is not None
         run = probe.runs[target]
         for run in probe.shrink(target):  # noqa: B007 - the last one is the simplest
@@ -124,10 +124,10 @@ class ReachingBounds(HintedSearches):
         if not self._is_new(options):
             return
         self._tried.append(options)
-        if turn.is_over(self._watch.elapsed, self._explored):
+        if time_slice.is_over(self._watch.elapsed, self._explored):
             self._queue.append((Hint("", options, bounds), FIRST_STATES * self.growth))
         else:
-            self._attempt(Hint("", options, bounds), FIRST_STATES, turn)
+            self._attempt(Hint("", options, bounds), FIRST_STATES, time_slice)
 
     def finish_exercise(self) -> None:
         """Run the searches that reach a target, before any with further inputs, in all the time."""
@@ -135,7 +135,7 @@ class ReachingBounds(HintedSearches):
             if self.can_exercise and self._watch.remaining and not (self.violation or self.stopped):
                 self._queue.remove(each)
                 self._queue.insert(0, (each[0], FIRST_STATES * self.growth))
-                self.run(Turn(states=self._explored + 1))  # a single search
+                self.run(TimeSlice(states=self._explored + 1))  # a single search
 
     def _follow_up(self, hint: Hint) -> None:
         """Queue the same search with a further input."""

@@ -82,7 +82,7 @@ def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, 
         ]
         for p in never:
             attempt = Prover((p,))
-            attempt.take_turn(space, 0, lambda: False)
+            attempt.run_slice(space, 0, lambda: False)
             assert attempt.obstacle.startswith("never may be violated")
 
 
@@ -113,7 +113,7 @@ def test_a_search_that_is_cut_off_says_why_there_is_no_proof(name, memory, why):
 
 def test_a_proof_is_given_up_at_once_if_a_node_counts_copies():
     attempt = Prover(())
-    attempt.take_turn(Space(Behaviour(log(1)), Faults()), 0, lambda: False)
+    attempt.run_slice(Space(Behaviour(log(1)), Faults()), 0, lambda: False)
     assert attempt.obstacle == "each duplicate of Number changes log again"
 
 

@@ -172,7 +172,7 @@ def missed_by_proof(seed):
     """Return the values that a proof misses, or None if it does not finish quickly."""
     space, missing, properties = compared(*instance(seed, "ab"[: 1 + seed % 2]))
     prover = Prover(properties)
-    prover.take_turn(space, 0, lambda: False)
+    prover.run_slice(space, 0, lambda: False)
     return missing if prover.proved else None
 
 

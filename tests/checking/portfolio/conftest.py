@@ -10,11 +10,11 @@ def brief_auto(monkeypatch):
 
 
 def shorten_auto(monkeypatch):
-    """End `--auto` after fixed work: a short turn of each search, and the random runs."""
+    """End `--auto` after fixed work: a short time slice of each search, and the random runs."""
 
     def fuzz_briefly(session, options, progress, watch, end, _steps, restarts):
         return random_runs.fuzz_everything(session, options, progress, watch, end, 1_500, restarts)
 
-    monkeypatch.setattr(auto, "FIRST_TURN_STATES", 500)
+    monkeypatch.setattr(auto, "FIRST_SLICE_STATES", 500)
     monkeypatch.setattr(auto, "fuzz_everything", fuzz_briefly)
-    monkeypatch.setattr(auto._Portfolio, "take_last_turns", lambda _: None)
+    monkeypatch.setattr(auto._Portfolio, "run_last_slices", lambda _: None)

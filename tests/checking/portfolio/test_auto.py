@@ -12,7 +12,7 @@ from playground.checking.portfolio import auto, known_bounds, rising_bounds, sto
 from playground.checking.portfolio.check import check_protocol
 from playground.checking.portfolio.known_bounds import list_hints
 from playground.checking.portfolio.report import answer_request
-from playground.checking.portfolio.turns import Turn
+from playground.checking.portfolio.time_slices import TimeSlice
 from playground.checking.search.find import find_violation
 from playground.checking.search.options import SearchOptions
 from playground.checking.search.request import read
@@ -160,7 +160,7 @@ def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("module", [rising_bounds, known_bounds])
-def test_a_search_that_its_turn_cuts_short_is_repeated(tmp_path, monkeypatch, module):
+def test_a_search_that_its_time_slice_cuts_short_is_repeated(tmp_path, monkeypatch, module):
     session = Session(load(counter(tmp_path, "n.alarms > 2")))
     options = SearchOptions(asks=parse_inputs(session), timers=3, bounds=Bounds(seconds=150))
     tried = []
@@ -177,7 +177,7 @@ def test_a_search_that_its_turn_cuts_short_is_repeated(tmp_path, monkeypatch, mo
     else:
         method = known_bounds.HintedSearches(*arguments, None)
         method._queue.append((known_bounds.Hint("late", options, {}), 1_000))
-    method.run(Turn())
+    method.run(TimeSlice())
     assert method.violation and tried[0] == tried[1]
 
 
@@ -203,8 +203,8 @@ def test_given_inputs_bind_the_fuzzer_and_a_given_bound_leaves_it_out(cli, tmp_p
 
 
 def test_a_variant_is_searched_with_the_bounds_of_the_known_bugs(cli, tmp_path, monkeypatch):
-    monkeypatch.setattr(auto, "FIRST_TURN_STATES", 60_000)
-    monkeypatch.setattr(auto, "FIRST_TURN_SHARE", 1)
+    monkeypatch.setattr(auto, "FIRST_SLICE_STATES", 60_000)
+    monkeypatch.setattr(auto, "FIRST_SLICE_SHARE", 1)
     monkeypatch.setattr(auto.RisingBounds, "_list_successors", lambda *_: ())
     report = cli("search", write(tmp_path, OWN_VALUE), "--auto", "--property=P2c", "--json").json
     reported = report["auto"]["reported"]

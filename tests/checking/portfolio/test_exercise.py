@@ -21,7 +21,7 @@ from playground.checking.portfolio.random_runs import RandomRuns, follow_lemmas
 from playground.checking.portfolio.reaching_bounds import ReachingBounds
 from playground.checking.portfolio.report import describe_verdict
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.portfolio.turns import Turn
+from playground.checking.portfolio.time_slices import TimeSlice
 from playground.checking.search.options import SearchOptions
 from playground.protocol import Map
 from playground.search import Faults, search
@@ -104,11 +104,11 @@ def read_headline(found: PortfolioOutcome) -> str:
 
 
 def reach(session: Session) -> tuple[ReachingBounds, ChangeCoverage]:
-    """Take the first turn of the searches that reach a change, which ends with their limits."""
+    """Run the first slice of the searches that reach a change, which ends with their limits."""
     exercise = ChangeCoverage(session)
     options = SearchOptions(asks=parse_inputs(session), auto=True)
     searches = ReachingBounds(session, options, lambda _: None, Stopwatch(None), exercise)
-    searches.run(Turn(states=2_000))
+    searches.run(TimeSlice(states=2_000))
     return searches, exercise
 
 

@@ -20,12 +20,12 @@ def allow_only(monkeypatch, is_allowed):
     """Let time run out before any search that is not allowed."""
     attempt = RisingBounds._attempt
 
-    def attempt_if_allowed(series, point, limit, turn):
+    def attempt_if_allowed(series, point, limit, time_slice):
         values = {
             each.name: each.values[at] for each, at in zip(series.ladders, point, strict=True)
         }
         if is_allowed(values) and values["timers"] < 3:
-            attempt(series, point, limit, turn)
+            attempt(series, point, limit, time_slice)
         series.queue.pop(point, None)
         if not series.queue:
             series.stopped = "seconds"

@@ -305,7 +305,7 @@ class Search:
             self._check_bounds_and_report()
             return self.stopped is not None or crowded()
 
-        prover.take_turn(self.space, self.transitions * self._cost, must_stop)
+        prover.run_slice(self.space, self.transitions * self._cost, must_stop)
         if prover.proved:
             self.stopped = "proof"
         elif crowded():

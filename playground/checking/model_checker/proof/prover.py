@@ -67,7 +67,7 @@ class Prover:
     def states(self) -> int:
         return self._regions.count if self._regions else 0
 
-    def take_turn(self, searched: Space, transitions: int, must_stop: Callable[[], bool]) -> None:
+    def run_slice(self, searched: Space, transitions: int, must_stop: Callable[[], bool]) -> None:
         """Run the prover for one time slice, sized by the work that the breadth-first search has
         done.
 

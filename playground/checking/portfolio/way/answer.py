@@ -28,7 +28,7 @@ from playground.checking.model_checker.result import Progress, is_final
 from playground.checking.portfolio.ladders import HORIZONS, TIMEOUTS
 from playground.checking.portfolio.lying_traitors import are_lies_due, search_with_lies
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.portfolio.turns import Turn
+from playground.checking.portfolio.time_slices import TimeSlice
 from playground.checking.portfolio.used_bounds import count_by_role
 from playground.checking.portfolio.way.counters import Counters
 from playground.checking.portfolio.way.filled_in import find_dependence
@@ -131,7 +131,7 @@ def _search_within_typed(
 def _search_bare(question: WayQuestion, timed: SearchOptions) -> SearchOutcome:
     """Search within the typed bounds, with fitted inputs unless the workload soon has a path."""
     goal = question.parsed.goal()
-    brief = Turn().limit_search(timed, SEARCH_STATES)
+    brief = TimeSlice().limit_search(timed, SEARCH_STATES)
     plain = find_path(question.session, goal, brief, question.progress)
     asks = question.fit_nodes(plain)
     is_settled = plain.result.stopped != "states" and asks == tuple(timed.asks)
@@ -239,7 +239,7 @@ def _look_beyond(question: WayQuestion, plain: SearchOutcome) -> Beyond:
             return _accept(question, found)
     counters = Counters(question, first.result.behaviour)
     series = PathSeries(fitted, first, counters)
-    series.run(Turn(states=question.scale(SERIES_STATES)))
+    series.run(TimeSlice(states=question.scale(SERIES_STATES)))
     if series.is_final:
         return _accept(question, series.violation)
     runs = _make_random_runs(fitted, counters)

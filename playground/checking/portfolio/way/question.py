@@ -17,7 +17,7 @@ from playground.checking.model_checker.packed.behaviour import Behaviour
 from playground.checking.model_checker.random_runs.campaign import Budget
 from playground.checking.model_checker.result import Progress
 from playground.checking.portfolio.stopwatch import Stopwatch
-from playground.checking.portfolio.turns import Turn
+from playground.checking.portfolio.time_slices import TimeSlice
 from playground.checking.search.find import build_outcome, convert_errors, deny_goal, find_path
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
 from playground.checking.search.outcome import SearchOutcome
@@ -87,7 +87,7 @@ class WayQuestion:
 
     def search(self, options: SearchOptions, states: int | None = None) -> SearchOutcome:
         """Search within these options, and at most about this many states."""
-        limited = Turn().limit_search(options, states and self.scale(states))
+        limited = TimeSlice().limit_search(options, states and self.scale(states))
         timed = limited.deduct_time(self.watch.elapsed)
         return replace(find_path(self.session, self.goal, timed, self.progress), options=limited)
 

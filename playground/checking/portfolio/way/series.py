@@ -7,7 +7,7 @@ from typing import Any
 from playground.checking.model_checker.caveats import sets_timers
 from playground.checking.portfolio.ladders import Ladder, list_ladders
 from playground.checking.portfolio.rising_bounds import Point, RisingBounds
-from playground.checking.portfolio.turns import Turn
+from playground.checking.portfolio.time_slices import TimeSlice
 from playground.checking.portfolio.way.counters import Counters
 from playground.checking.portfolio.way.question import WayQuestion
 from playground.checking.search.auto_report import AutoAttempt
@@ -90,7 +90,7 @@ class PathSeries(RisingBounds):
         for name in self.list_unraised():
             for point in self._list_steps_up(name):
                 if name in self.list_unraised() and not self.is_final:
-                    self._attempt(point, self.question.scale(SEARCH_STATES), Turn())
+                    self._attempt(point, self.question.scale(SEARCH_STATES), TimeSlice())
             if name in self.list_unraised():
                 return
 

@@ -1,4 +1,4 @@
-"""The turn that one method gets, and the limits on states with which its searches begin."""
+"""The time slice that one method gets, and the limits on states with which its searches begin."""
 
 from dataclasses import replace
 from math import inf
@@ -16,8 +16,8 @@ PROOF_WORK = 15
 """The units of work for a proof, per state of the limit, lest it take most of the time."""
 
 
-class Turn(NamedTuple):
-    """When a turn ends. An interrupted search has to start again, so the last one may overrun.
+class TimeSlice(NamedTuple):
+    """When a slice ends. An interrupted search has to start again, so the last one may overrun.
 
     last_start  the reading of the stopwatch after which no search begins
     end         the reading at which a running search is interrupted
@@ -32,7 +32,7 @@ class Turn(NamedTuple):
         return elapsed >= self.last_start or explored >= self.states
 
     def limit_search(self, options: SearchOptions, states: int | None) -> SearchOptions:
-        """Return the options of a search in this turn, with a limit on its states if any."""
+        """Return the options of a search in this time slice, with a limit on its states if any."""
         if states:
             options = replace(options, proof_work=PROOF_WORK * states).limit_states(states)
         if options.bounds.seconds:
