@@ -1,8 +1,9 @@
 """Decides the first line of a report without a violation, for every command and the library.
 
-Each method makes a *claim*, the most that its own runs allow: "Complete" for a finished search, and
-"No violation found" for anything else. It also reports what it has set aside or left open. Only
-`decide_first_line` weighs the two, so a new reason for doubt is one field of `Doubts` and one rule.
+Each method gives a tentative verdict, the most that its own runs allow: "Complete" for a finished
+search, and "No violation found" for anything else. It also reports what it has set aside or left
+open. Only `decide_first_line` weighs the two, so a new reason for doubt is one field of `Doubts`
+and one rule.
 """
 
 from collections.abc import Sequence
@@ -42,8 +43,8 @@ class Doubts(NamedTuple):
         return next((r for r in self.remarks if r.kind in ("reply", "never_answered")), None)
 
 
-def decide_first_line(claim: Verdict, doubts: Doubts) -> Verdict:
-    """Return the gravest doubt, or else the claim."""
+def decide_first_line(tentative: Verdict, doubts: Doubts) -> Verdict:
+    """Return the gravest doubt, or else the tentative verdict."""
     if doubts.undecided:
         missed = f"a random run missed {_name_goals(doubts.undecided)}"
         return Verdict("unknown", scope=f"whether it is a bug that {missed}")
@@ -57,10 +58,10 @@ def decide_first_line(claim: Verdict, doubts: Doubts) -> Verdict:
         return Verdict("unknown", detail=doubts.untested)
     if doubts.change:
         return doubts.change.verdict
-    if doubts.workload_goals and claim.word == "complete":
+    if doubts.workload_goals and tentative.word == "complete":
         failure = f"further requests make {_name_goals(doubts.workload_goals)} fail"
         return Verdict("not found", scope="with the workload", detail=failure)
-    return claim
+    return tentative
 
 
 def _name_goals(names: Sequence[str]) -> str:

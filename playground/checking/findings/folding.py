@@ -4,15 +4,15 @@ A *fold* is a command `run fifo N` that stands for N steps. It replaces exactly 
 fair schedule takes anyway. So steps keep their numbers, and `why` cites the same ones in the
 printed trace and in the saved scenario. No new fold hides a step that `why` cites.
 
-A run has a *body*, which may be rewritten so that more of it folds (`straighten`), and an *ending*
-of commands that stay as they are. The invariant is that every rewritten or folded script has been
-replayed, and fails as the original does. If one does not, the longer form is kept.
+A run has a *main part*, which may be rewritten so that more of it folds (`straighten`), and an
+*ending* of commands that stay as they are. The invariant is that every rewritten or folded script
+has been replayed, and fails as the original does. If one does not, the longer form is kept.
 
 To *pad* a run is to add steps that it does not need, so that it follows the fair schedule for
 longer: it gets more steps, but fewer commands. A crash is *plain* if it interrupts no step.
 
-`fold_run` has three stages: it simplifies the body, pads it if it still has too many commands, and
-folds it. For example, if steps 2 to 7 are fair deliveries and `why` cites step 5, steps 2 to 4
+`fold_run` has three passes: it simplifies the main part, pads it if it still has too many commands,
+and folds it. For example, if steps 2 to 7 are fair deliveries and `why` cites step 5, steps 2 to 4
 become `run fifo 3`. Steps 6 and 7 keep their own commands, since they are too few for a fold.
 
 Once the deadline of a given time limit has passed, the run is only folded as it is.
@@ -111,7 +111,7 @@ class Counterexample:
         return tuple(line.command for line in self.script)
 
     @property
-    def _body_length(self) -> int:
+    def _main_part_length(self) -> int:
         """The number of commands before the ending."""
         return len(self.script) - self.ending
 
@@ -120,11 +120,11 @@ class Counterexample:
         """The steps of the ending, if that ends with a repair and so follows a proven dead end."""
         if not self.ending or self.script[-1].summary:
             return 0
-        return sum(len(line.steps) for line in self.script[self._body_length :])
+        return sum(len(line.steps) for line in self.script[self._main_part_length :])
 
     def describe_length(self, counts_commands: bool = True) -> str:
         steps = len(self.steps) - self._repair_steps
-        commands = self._body_length if self._repair_steps else len(self.script)
+        commands = self._main_part_length if self._repair_steps else len(self.script)
         length = format_count(steps, "event")
         if counts_commands and commands < steps:
             length += f" in {format_count(commands, 'command')}"
@@ -176,7 +176,7 @@ class Counterexample:
         """Yield what a reader is shown: stretches of single steps, and folds. A command of the
         ending always stays folded, and is followed by those of its steps that `why` cites.
         """
-        unfolded = self.script[: self._body_length] if unfold else ()
+        unfolded = self.script[: self._main_part_length] if unfold else ()
 
         def stays_folded(line: ScriptLine) -> bool:
             return bool(line.summary) and line not in unfolded
@@ -246,7 +246,7 @@ class _Run:
     ending: Sequence[ScriptLine]
 
     @property
-    def _body(self) -> range:
+    def _main_part(self) -> range:
         """The steps before the ending."""
         end = self.ending[0].steps.start if self.ending else self.session.state.step + 1
         return range(self.first + 1, end)
@@ -282,7 +282,7 @@ class _Run:
 
     def pad(self) -> _Run | None:
         """Return the padded run, or None. Padding is checked by replaying up to the violation, so
-        that must be the last step of the body.
+        that must be the last step of the main part.
         """
         if self.failed is None or self._violation is None or self.ending:
             return None
@@ -295,7 +295,7 @@ class _Run:
         return self.session.history.at(self.first)
 
     def _actions(self) -> Actions:
-        return list_actions(self.session, self._body)
+        return list_actions(self.session, self._main_part)
 
     def _rewind(self) -> Session:
         """Return a session of its own at step `first`."""
@@ -304,8 +304,8 @@ class _Run:
         return session.fork()  # a copy has no steps beyond its current one
 
     def _rewrite(self, actions: Actions) -> _Run | None:
-        """Return the run with another body, or None unless that differs and fails in the same way:
-        with the same violation, or else in the same world. Raises Stopped at the deadline.
+        """Return the run with another main part, or None unless that differs and fails in the same
+        way: with the same violation, or else in the same world. Raises Stopped at the deadline.
         """
         stop_if_overdue()
         if actions == self._actions():
@@ -336,9 +336,9 @@ class _Run:
             finishing = (*script[:-1], script[-1]._replace(command="finish"))
             if self._is_reproduced_by(finishing):
                 script = finishing
-        has_folds = len(script) < len(self._body) + len(self.ending)
+        has_folds = len(script) < len(self._main_part) + len(self.ending)
         if has_folds and not self._is_reproduced_by(script):
-            script = self.list_lines(kept=self._body)  # every step, without folds
+            script = self.list_lines(kept=self._main_part)  # every step, without folds
         found = Counterexample(
             self.session, self.first, self.failed, script, explanation, len(self.ending)
         )
@@ -357,34 +357,34 @@ class _Run:
         """Return the script in which these steps, and all eventful ones, have their own line."""
         session = self.session
         lines = list[ScriptLine]()
-        commands = dict(zip(self._body, script_lines(session, self._body), strict=True))
-        records = list(session.past(self._body))
+        commands = dict(zip(self._main_part, script_lines(session, self._main_part), strict=True))
+        records = list(session.past(self._main_part))
         uneventful = {
             record.number
             for record, (before, after) in zip(records, pairwise(self._walk_states()), strict=True)
             if record.number not in kept and self._is_uneventful(record, before, after)
         }
         for foldable, group in groupby(records, lambda record: record.number in uneventful):
-            batch = list(group)
-            numbers = range(batch[0].number, batch[-1].number + 1)
-            if foldable and len(batch) >= MIN_FOLDED_STEPS:
-                lines.append(ScriptLine(f"run fifo {len(batch)}", numbers, _summarize(batch)))
+            stretch = list(group)
+            numbers = range(stretch[0].number, stretch[-1].number + 1)
+            if foldable and len(stretch) >= MIN_FOLDED_STEPS:
+                lines.append(ScriptLine(f"run fifo {len(stretch)}", numbers, _summarize(stretch)))
             else:
                 lines += (ScriptLine(commands[n], range(n, n + 1)) for n in numbers)
         return (*lines, *self.ending)
 
     def _walk_states(self) -> Iterator[State]:
-        """Yield the state before the body, and after each of its steps.
+        """Yield the state before the main part, and after each of its steps.
 
         Asking for a state that is not cached replays many steps, so a long run is replayed once.
         """
         history = self.session.history
-        body = self._body
+        main_part = self._main_part
         yield self._start
-        if all(history.find_cached(number) is not None for number in body):
-            yield from map(history.at, body)
+        if all(history.find_cached(number) is not None for number in main_part):
+            yield from map(history.at, main_part)
         else:
-            yield from (result.state for _, result in history.walk(body[0], body[-1]))
+            yield from (result.state for _, result in history.walk(main_part[0], main_part[-1]))
 
     def _is_uneventful(self, record: StepRecord, before: State, after: State) -> bool:
         """Check whether the fair schedule takes this step, and a reader can do without it.

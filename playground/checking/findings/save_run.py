@@ -11,7 +11,7 @@ from playground.checking.findings.failing_run import FailingRun
 from playground.checking.findings.folding import Counterexample
 from playground.checking.findings.saved_tests.follow import Follower
 from playground.checking.findings.saved_tests.lines import list_lines
-from playground.checking.findings.saved_tests.nearby import Claim, NearbySearch, is_owed
+from playground.checking.findings.saved_tests.nearby import Assertion, NearbySearch, is_owed
 from playground.checking.findings.saved_tests.script import Script
 from playground.files.signing import Signature, check_replaceable
 from playground.files.writing import write_text
@@ -40,22 +40,26 @@ MAX_UNFOLDED_PROGRAM_STEPS = 300
 """The length above which the run of a real program keeps its folds, to remain readable."""
 
 
-def regression_test(run: Counterexample, claim: Claim, why: str, path: Path, command: str) -> str:
-    """Return a test that follows a run, and checks a claim."""
+def regression_test(
+    run: Counterexample, assertion: Assertion, why: str, path: Path, command: str
+) -> str:
+    """Return a test that follows a run, and checks an assertion."""
     session = run.session
     if session.world.rules.model != session.protocol.model(session.nodes):
         raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
-    p = claim.property
-    if claim.bug and p.kind == "eventually":
-        claim = claim._replace(bug=is_owed(session, p))
-    elif claim.bug and session.state.outside:  # the test also follows faults that the bug can spare
-        claim = claim._replace(bug=claim.is_refuted_by(session))
+    p = assertion.property
+    if assertion.bug and p.kind == "eventually":
+        assertion = assertion._replace(bug=is_owed(session, p))
+    elif assertion.bug and session.state.outside:
+        # The test also follows faults that the bug can spare.
+        assertion = assertion._replace(bug=assertion.is_refuted_by(session))
     # A fixed protocol may need more steps to reach a goal than this run took.
-    appended = ["finish"] if claim.reached else []
+    appended = ["finish"] if assertion.reached else []
     lines = _list_test_lines(run, appended, only_exact=False)
-    if not _is_refuted(session, lines, claim):  # it matters which of two like messages is taken
+    if not _is_refuted(session, lines, assertion):  # it matters which of two like messages is taken
         lines = _list_test_lines(run, appended, only_exact=True)
-    options = ["" if claim.bug else ", bug=False", ", reached=True" if claim.reached else ""]
+    bug_option = "" if assertion.bug else ", bug=False"
+    options = [bug_option, ", reached=True" if assertion.reached else ""]
     return _TEST_TEMPLATE.format(
         command=command,
         why=re.sub(r'["\\]', "'", why),
@@ -91,7 +95,7 @@ def _is_release(command: Command) -> bool:
     return isinstance(command, MessageCommand) and command.verb == "release"
 
 
-def _is_refuted(session: Session, lines: Sequence[str], claim: Claim) -> bool:
+def _is_refuted(session: Session, lines: Sequence[str], assertion: Assertion) -> bool:
     """Check whether a test with these lines fails now. A program is not started again for that."""
     if is_program(session.protocol.name):
         return True
@@ -99,9 +103,9 @@ def _is_refuted(session: Session, lines: Sequence[str], claim: Claim) -> bool:
     start.history.go(0)
     script = Script(start.fork(), lines)
     saved = Follower(script).follow()
-    if claim.is_refuted_by(saved.session):
+    if assertion.is_refuted_by(saved.session):
         return True
-    return bool(NearbySearch(script, saved).find_failures([claim]))
+    return bool(NearbySearch(script, saved).find_failures([assertion]))
 
 
 def check_destination(given: object, run: Counterexample) -> Path:

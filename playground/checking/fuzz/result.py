@@ -17,7 +17,7 @@ from playground.checking.findings.folding import Counterexample
 from playground.checking.findings.lemmas import is_only_lemma
 from playground.checking.findings.save_run import check_destination, regression_test, write_run
 from playground.checking.findings.saved_scenario import build_scenario
-from playground.checking.findings.saved_tests.nearby import Claim
+from playground.checking.findings.saved_tests.nearby import Assertion
 from playground.checking.findings.sentences import Sentence
 from playground.checking.findings.syntax import SHELL, Syntax
 from playground.checking.findings.verdicts import name_ending
@@ -353,8 +353,8 @@ def format_finding(result: FuzzResult, path: str | PathLike[str]) -> str:
         raise BadInput("the fuzzer found no run to save")
     path = check_destination(path, found.counterexample)
     if path.suffix.lower() == ".py":
-        claim = Claim(found.property, found.blame.bug, reached=found.kind != "safety")
-        return regression_test(found.counterexample, claim, found.why, path, "fuzz")
+        assertion = Assertion(found.property, found.blame.bug, reached=found.kind != "safety")
+        return regression_test(found.counterexample, assertion, found.why, path, "fuzz")
     title = title_counterexample(found.property, result.session.protocol.name)
     lesson = f"Found by fuzzing: {found.headline(name_first=False)}"
     if found.doubt:  # a replay of the program has not confirmed the failure

@@ -8,7 +8,7 @@ of them from every `Start`, and stops at the first violation that the request ca
 3. Lasting goals: if the result is still complete, a short search for a goal that is lost again.
 
 Which passes run is decided first, in a `_Plan`. They share one time limit, and their results are
-merged into one. After a lesser finding, they run again for its rivals (`severity`).
+merged into one. After a lesser finding, they run again for graver ones (`severity`).
 
 Some questions take a further search, with a limit of its own because its states may never end:
 
@@ -58,7 +58,7 @@ from playground.checking.model_checker.result import (
 from playground.checking.model_checker.severity import (
     Severity,
     is_inside_promise,
-    list_rivals,
+    list_graver,
     rate_violation,
 )
 from playground.checking.model_checker.symmetry.detection import AUTO_SYMMETRY
@@ -242,20 +242,20 @@ class Driver:
         return self._look_again(found, broken, plan)
 
     def _look_again(self, found: DriverResult, broken: Violation, plan: _Plan) -> DriverResult:
-        """Check the rivals of a finding, and return the worst that is known then."""
+        """Check what could fail in a graver way, and return the worst that is known then."""
         goals = plan.goals if plan.are_goals_named else ()
         safety = [p for p in plan.properties if p.kind != "eventually"]
         unchecked = goals if broken.property.kind == "eventually" else (*safety, *goals)
         past = next(self._prepare_starts()).faults.history
         severity = self._rate(found.result)
-        rivals = list_rivals(broken.property, severity, unchecked, found.result.start, past)
-        if not rivals:
+        graver = list_graver(broken.property, severity, unchecked, found.result.start, past)
+        if not graver:
             return found
         states = max(MODERATE_STATES, SECOND_LOOK_GROWTH * found.result.states)
         driver = replace(self, bounds=cap_states(self.bounds, states))
         # An exception behind a finding may be its symptom, so the finding explains more.
         with suppress(KeyboardInterrupt, SearchError, HandlerFailed):
-            later = driver.verify(rivals, liveness=True, only_owed=True)
+            later = driver.verify(graver, liveness=True, only_owed=True)
             return later if self._rate(later.result) > severity else found
         return found
 

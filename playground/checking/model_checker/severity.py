@@ -1,8 +1,8 @@
 """Orders what a search can find, so that a lesser finding never hides a worse one.
 
-A search stops at its first finding. A *second look* of a fixed size then checks the *rivals*: the
-properties that could still fail in a worse way. `Driver.verify` takes one within the same bounds,
-and `--auto` with all its methods.
+A search stops at its first finding. A *second look* of a fixed size then checks the properties that
+could still fail in a graver way. `Driver.verify` takes one within the same bounds, and `--auto`
+with all its methods.
 """
 
 from collections.abc import Iterable
@@ -45,12 +45,12 @@ def is_inside_promise(start: World, found: Violation, faults: Faults) -> bool:
     )
 
 
-def list_rivals(
+def list_graver(
     failed: Property, severity: Severity, properties: Iterable[Property], start: World, past: Past
 ) -> tuple[Property, ...]:
     """Return the properties that could fail in a worse way than `failed` has.
 
-    A goal can be its own rival, because a search can pass the dead ends that are excused.
+    A missed goal may be among them, because a search can pass the dead ends that are excused.
     """
     others = (p for p in properties if p.kind == "eventually" or p.name != failed.name)
     return tuple(p for p in others if _rate_worst(p) > severity and _is_promised(p, start, past))

@@ -89,8 +89,8 @@ def _run_plain(
     reserved = _reserve_time(options) if may_follow_stop else 0.0
     search = partial(find_violation, session, progress=progress)
     found = search_with_lies(session, options, search, watch.elapsed + reserved)
-    if may_follow_stop and (rivals := PortfolioOutcome(found).list_rivals(options)):
-        looks = random_runs.plan_looks(session, replace(options, properties=rivals))
+    if may_follow_stop and (graver := PortfolioOutcome(found).list_graver(options)):
+        looks = random_runs.plan_looks(session, replace(options, properties=graver))
         later = PortfolioOutcome(found, random_runs.take_looks(session, looks, progress, watch))
         return max(PortfolioOutcome(found), later, key=lambda each: each.severity)
     has_ended = is_final(found.result) or found.result.stopped == "cluster"

@@ -17,7 +17,7 @@ from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import Bug
 from playground.checking.inputs import remaining_inputs
 from playground.checking.model_checker.result import Progress
-from playground.checking.portfolio.known_bounds import list_related_bugs, read_hint
+from playground.checking.portfolio.known_bounds import list_related_bugs, read_preset
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.search.find import find_violation
 from playground.checking.search.options import GIVEN_INPUTS, SearchOptions
@@ -82,10 +82,10 @@ def _search(
         pass
     with_inputs = dataclasses.replace(options, asks=remaining_inputs(playback))
     # The remaining flags are the bounds and inputs with which a search finds the known bug.
-    hint = read_hint(playback.session, with_inputs, bug.name, shlex.join(filter(None, flags)))
-    if hint is None:
+    preset = read_preset(playback.session, with_inputs, bug.name, shlex.join(filter(None, flags)))
+    if preset is None:
         return None
-    found = find_violation(playback.session, hint.options, progress, watch.elapsed)
+    found = find_violation(playback.session, preset.options, progress, watch.elapsed)
     if found.result.violation and found.bug:
         return found, LessonStart(lesson, until, settings, bug.name)
     return None

@@ -14,7 +14,7 @@ from playground.checking.fuzz.finding import Finding
 from playground.checking.fuzz.result import format_finding
 from playground.checking.model_checker.packed.dispatches import Dispatch
 from playground.checking.model_checker.result import Result, Violation
-from playground.checking.model_checker.severity import Severity, list_rivals, rate_violation
+from playground.checking.model_checker.severity import Severity, list_graver, rate_violation
 from playground.checking.portfolio.lacked import list_lacked
 from playground.checking.portfolio.lessons import LessonStart
 from playground.checking.portfolio.random_runs import RandomRuns
@@ -116,8 +116,8 @@ class PortfolioOutcome:
 
     def judge_runs(self, syntax: Syntax) -> Verdict:
         """Return the verdict if nothing was violated. It says nothing about a change."""
-        claim = judge_clean_outcome(self.search, syntax)
-        return decide_first_line(claim, self.doubts._replace(change=None))
+        tentative = judge_clean_outcome(self.search, syntax)
+        return decide_first_line(tentative, self.doubts._replace(change=None))
 
     @property
     def verdict(self) -> Verdict:
@@ -140,7 +140,7 @@ class PortfolioOutcome:
         later = (self.random, self.safety)
         return in_search or any(each and each.is_interrupted for each in later)
 
-    def list_rivals(self, options: SearchOptions) -> list[str]:
+    def list_graver(self, options: SearchOptions) -> list[str]:
         """Name the selected properties that deserve a second look after this finding."""
         broken = self.result.violation
         if broken is None or self.is_interrupted:
@@ -150,8 +150,8 @@ class PortfolioOutcome:
         if self.severity == Severity.HANG:  # the search for dead ends has gone on after it
             selected = tuple(p for p in selected if p.kind != "eventually")
         past = session.state.summarise_past()
-        rivals = list_rivals(broken.property, self.severity, selected, session.world, past)
-        return [p.name for p in rivals]
+        graver = list_graver(broken.property, self.severity, selected, session.world, past)
+        return [p.name for p in graver]
 
     def list_lacked(self) -> list[str]:
         """Name what the random run has that the one search did not."""

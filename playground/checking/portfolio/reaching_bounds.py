@@ -15,7 +15,7 @@ from typing import Any
 from playground.checking.findings.exercise import ChangeCoverage, Target
 from playground.checking.fuzz.probe import Probe
 from playground.checking.model_checker.result import Progress
-from playground.checking.portfolio.known_bounds import Hint, HintedSearches, select_safety
+from playground.checking.portfolio.known_bounds import Preset, PresetSearches, select_safety
 from playground.checking.portfolio.random_runs import choose_scope
 from playground.checking.portfolio.stopwatch import Stopwatch
 from playground.checking.portfolio.time_slices import TimeSlice
@@ -38,7 +38,7 @@ MAX_INPUTS = 4
 """The number of inputs up to which a completed search is repeated with one more."""
 
 
-class ReachingBounds(HintedSearches):
+class ReachingBounds(PresetSearches):
     """The first time slice finds the bounds and tries each briefly, also with further inputs. Later
     time slices finish those searches.
     """
@@ -69,7 +69,7 @@ class ReachingBounds(HintedSearches):
         is_reachable = self._probe is not None and missing <= self._probe.runs.keys()
         return bool(missing) and is_reachable and bool(self._list_unfinished())
 
-    def _list_unfinished(self) -> list[tuple[Hint, int]]:
+    def _list_unfinished(self) -> list[tuple[Preset, int]]:
         """Return the queued searches that were chosen to reach a target."""
         return [each for each in self._queue if each[0].options in self._tried]
 
@@ -125,9 +125,9 @@ class ReachingBounds(HintedSearches):
             return
         self._tried.append(options)
         if time_slice.is_over(self._watch.elapsed, self._explored):
-            self._queue.append((Hint("", options, bounds), FIRST_STATES * self.growth))
+            self._queue.append((Preset("", options, bounds), FIRST_STATES * self.growth))
         else:
-            self._attempt(Hint("", options, bounds), FIRST_STATES, time_slice)
+            self._attempt(Preset("", options, bounds), FIRST_STATES, time_slice)
 
     def finish_exercise(self) -> None:
         """Run the searches that reach a target, before any with further inputs, in all the time."""
@@ -137,14 +137,14 @@ class ReachingBounds(HintedSearches):
                 self._queue.insert(0, (each[0], FIRST_STATES * self.growth))
                 self.run(TimeSlice(states=self._explored + 1))  # a single search
 
-    def _follow_up(self, hint: Hint) -> None:
+    def _follow_up(self, preset: Preset) -> None:
         """Queue the same search with a further input."""
-        asks = hint.options.asks
-        is_open = len(asks) < MAX_INPUTS and GIVEN_INPUTS not in hint.options.given
+        asks = preset.options.asks
+        is_open = len(asks) < MAX_INPUTS and GIVEN_INPUTS not in preset.options.given
         if is_open and self._probe and (further := self._probe.choose_input(asks)):
-            options = replace(hint.options, asks=(*asks, further))
+            options = replace(preset.options, asks=(*asks, further))
             if self._is_new(options):
-                self._queue.append((hint._replace(options=options), FIRST_STATES))
+                self._queue.append((preset._replace(options=options), FIRST_STATES))
 
     def _is_new(self, options: SearchOptions) -> bool:
         """Note a search, and return False if an earlier one differs only in its inputs' values."""

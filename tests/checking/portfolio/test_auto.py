@@ -10,7 +10,7 @@ from playground.catalog.catalog import names
 from playground.checking.inputs import parse_inputs
 from playground.checking.portfolio import auto, known_bounds, rising_bounds, stopwatch
 from playground.checking.portfolio.check import check_protocol
-from playground.checking.portfolio.known_bounds import list_hints
+from playground.checking.portfolio.known_bounds import list_presets
 from playground.checking.portfolio.report import answer_request
 from playground.checking.portfolio.time_slices import TimeSlice
 from playground.checking.search.find import find_violation
@@ -175,8 +175,8 @@ def test_a_search_that_its_time_slice_cuts_short_is_repeated(tmp_path, monkeypat
     if module is rising_bounds:
         method = rising_bounds.RisingBounds(*arguments)
     else:
-        method = known_bounds.HintedSearches(*arguments, None)
-        method._queue.append((known_bounds.Hint("late", options, {}), 1_000))
+        method = known_bounds.PresetSearches(*arguments, None)
+        method._queue.append((known_bounds.Preset("late", options, {}), 1_000))
     method.run(TimeSlice())
     assert method.violation and tried[0] == tried[1]
 
@@ -214,22 +214,22 @@ def test_a_variant_is_searched_with_the_bounds_of_the_known_bugs(cli, tmp_path, 
 
 
 @pytest.mark.parametrize("name", sweep(names()))
-def test_a_bug_gives_no_hint_to_its_own_search(name):
+def test_a_bug_gives_no_preset_to_its_own_search(name):
     protocol = load(name)
     for bug in protocol.bugs:
         session = Session(protocol, {"bug": bug, **protocol.find_mask({"bug": bug}).needs})
-        hints = list_hints(session, SearchOptions(asks=parse_inputs(session)))
-        assert bug not in [hint.bug for hint in hints]
+        presets = list_presets(session, SearchOptions(asks=parse_inputs(session)))
+        assert bug not in [preset.bug for preset in presets]
 
 
-def test_a_hint_keeps_what_the_user_has_given():
+def test_a_preset_keeps_what_the_user_has_given():
     session = Session(load("paxos"))
     options = SearchOptions(asks=parse_inputs(session), given=frozenset({"crashes", "ask"}))
-    hints = list_hints(session, options)
-    assert hints and {(h.options.crashes, h.options.asks) for h in hints} == {(0, options.asks)}
+    presets = list_presets(session, options)
+    assert presets and {(h.options.crashes, h.options.asks) for h in presets} == {(0, options.asks)}
 
 
-def test_a_hint_that_leaves_the_model_accuses_nobody(cli, tmp_path):
+def test_a_preset_that_leaves_the_model_accuses_nobody(cli, tmp_path):
     path = counter(tmp_path, "n.boots")
     (tmp_path / "mine_wrong.py").write_text(
         "from mine import *\n"
@@ -240,10 +240,10 @@ def test_a_hint_that_leaves_the_model_accuses_nobody(cli, tmp_path):
     assert report["verdict"] == "complete" and report["auto"]["known_bugs"]["searches"] == 1
 
 
-def test_the_known_bugs_of_a_layer_give_no_hints():
+def test_the_known_bugs_of_a_layer_give_no_presets():
     session = Session(load("consensus_from_abcast"))
-    hints = list_hints(session, SearchOptions(asks=parse_inputs(session)))
-    assert {hint.bug for hint in hints} <= session.protocol.bugs.keys()
+    presets = list_presets(session, SearchOptions(asks=parse_inputs(session)))
+    assert {preset.bug for preset in presets} <= session.protocol.bugs.keys()
 
 
 @pytest.mark.parametrize(

@@ -71,8 +71,8 @@ def _describe_message(
         return None
     for name in message.names():
         value = getattr(message, name)
-        is_telling = any(getattr(each.message, name, None) != value for each in siblings)
-        is_wanted = is_telling or len(text(value)) <= MAX_VALUE_LENGTH
+        is_distinctive = any(getattr(each.message, name, None) != value for each in siblings)
+        is_wanted = is_distinctive or len(text(value)) <= MAX_VALUE_LENGTH
         longer = f"{line} {name}={text(value)}"
         if is_wanted and _is_meant(session, longer, envelope):
             line = longer

@@ -49,7 +49,7 @@ MAX_NOISE = 0.6
 """The highest probability of a departure at one line. A postponed line must come up in the end."""
 
 
-class Claim(NamedTuple):
+class Assertion(NamedTuple):
     """What a test asserts about a property.
 
     bug      the saved failure was a bug, so one that the model excuses does not count
@@ -86,20 +86,20 @@ class NearbySearch:
         self._saved = saved.session
         self._work = 0
 
-    def find_failures(self, claims: Sequence[Claim]) -> dict[str, Follower]:
-        """Return a variation that refutes each claim, by the property's name, as far as found."""
+    def find_failures(self, assertions: Sequence[Assertion]) -> dict[str, Follower]:
+        """Return a variation that refutes each assertion, by property name, as far as found."""
         found: dict[str, Follower] = {}
         is_real = is_program(self._script.start.protocol.name)
         self._work = 0
         for variation in self._list_variations():
-            left = [claim for claim in claims if claim.property.name not in found]
+            left = [each for each in assertions if each.property.name not in found]
             if not left or self._work >= NEARBY_WORK:
                 break
             run = Follower(self._script, variation)
             # An exception ends only this variation: it is not the failure that the test is about.
             with suppress(BadInput, CannotStep, SearchError):
                 run.follow()
-                if all(claim.property.kind != "eventually" for claim in left):
+                if all(each.property.kind != "eventually" for each in left):
                     run.go_on()
             with suppress(BadInput, CannotStep, SearchError):
                 found |= {each.property.name: run for each in left if self._refutes(run, each)}
@@ -111,15 +111,15 @@ class NearbySearch:
         """Search for the failure of any property that does not fail in the saved run. Goals take
         more work, so they get a search of their own.
         """
-        claims = [Claim(p) for p in self._saved.properties]
+        assertions = [Assertion(p) for p in self._saved.properties]
         statuses = self._saved.stored_verdicts()
-        invariants = (claim for claim in claims if claim.property.kind != "eventually")
-        safety = [claim for claim in invariants if not claim.is_refuted_by(self._saved)]
-        unstuck = (claim for claim in claims if statuses[claim.property.name] not in FAILURES)
-        goals = [claim for claim in unstuck if claim.property.kind == "eventually"]
+        invariants = (each for each in assertions if each.property.kind != "eventually")
+        safety = [each for each in invariants if not each.is_refuted_by(self._saved)]
+        unstuck = (each for each in assertions if statuses[each.property.name] not in FAILURES)
+        goals = [each for each in unstuck if each.property.kind == "eventually"]
         # The test of a run that leaves the model may be about a failure that is no bug.
         is_excused = bool(self._saved.state.outside) and not self._saved.state.broken
-        excused = [claim._replace(bug=False) for claim in safety if is_excused]
+        excused = [each._replace(bug=False) for each in safety if is_excused]
         return self.find_failures(excused) | self.find_failures(safety) | self.find_failures(goals)
 
     def _list_variations(self) -> Iterator[Variation]:
@@ -138,24 +138,24 @@ class NearbySearch:
             new = random.choice(guesses) if random.random() < 0.5 else frozenset[str]()
             yield Variation(new, noise, seed)
 
-    def _refutes(self, run: Follower, claim: Claim) -> bool:
+    def _refutes(self, run: Follower, assertion: Assertion) -> bool:
         session = run.session
-        p = claim.property
+        p = assertion.property
         for broken in session.state.broken:
             if broken.property == p.name:
                 needs_no_more = _list_breached(session) <= _list_breached(self._saved)
-                return blame(session.state, p, broken).bug or (not claim.bug and needs_no_more)
-        return p.kind == "eventually" and run.is_complete and self._misses_goal(run, claim)
+                return blame(session.state, p, broken).bug or (not assertion.bug and needs_no_more)
+        return p.kind == "eventually" and run.is_complete and self._misses_goal(run, assertion)
 
-    def _misses_goal(self, run: Follower, claim: Claim) -> bool:
+    def _misses_goal(self, run: Follower, assertion: Assertion) -> bool:
         """Judge a faithful run as the saved one. Any other must end in a dead end that is a bug."""
         session = run.session
-        goal = claim.property
+        goal = assertion.property
         if goal.name in session.state.goals:
             return False
         if run.is_faithful:
             self._work += GOAL_WORK
-            return claim.is_refuted_by(session)
+            return assertion.is_refuted_by(session)
         # A random step may have given a client's next input, which its line then gave again.
         if not Counter(session.state.list_asks()) <= Counter(self._saved.state.list_asks()):
             return False

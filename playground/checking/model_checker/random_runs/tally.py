@@ -23,7 +23,7 @@ class Failure(NamedTuple):
 
 
 class Suspect(NamedTuple):
-    """A run that is no failure, but may deserve a note. A lower `rank` is more telling.
+    """A run that is no failure, but may deserve a note. A lower `rank` is more informative.
 
     is_doubtful  it may be a bug, since runs like it have not all been excused
     """
@@ -67,7 +67,7 @@ class Tally:
         self.failure = min(found, key=lambda f: get_args(Kind).index(f.kind), default=None)
 
     def suspect(self, *found: Suspect) -> None:
-        """Keep the most telling suspects of each property, and among equals the earliest."""
+        """Keep the most informative suspects of each property, and among equals the earliest."""
         counts = Counter[str]()
         kept = []
         for each in sorted([*self.suspects, *found], key=lambda each: each.rank):
