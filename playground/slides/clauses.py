@@ -55,28 +55,28 @@ def is_filler(text: str) -> bool:
 
 def drop_asides(sentence: Line) -> Line:
     """Remove each remark in parentheses that holds an instruction."""
-    mask = mask_code(sentence)
+    masked = mask_code(sentence)
     text = plain_text(sentence)
-    for aside in reversed([*_ASIDE.finditer(mask)]):  # so that earlier positions stay valid
+    for aside in reversed([*_ASIDE.finditer(masked)]):  # so that earlier positions stay valid
         start, end = aside.span()
-        if find_instruction(mask[start:end], text[start:end]) is not None:
+        if find_instruction(masked[start:end], text[start:end]) is not None:
             sentence = slice_line(sentence, 0, start) + slice_line(sentence, end, len(text))
     return sentence
 
 
 def keep_statement(sentence: Line, position: int) -> Line:
     """Return the clauses before an instruction as a sentence, or () if they cannot stand alone."""
-    mask = mask_code(sentence)
-    joints = [*_JOINT.finditer(mask, 0, position)]
+    masked = mask_code(sentence)
+    joints = [*_JOINT.finditer(masked, 0, position)]
     if not joints:
         return ()
     joint = joints[-1]
-    if _only_announces(mask, joint) or not _STATEMENT.match(mask, 0, joint.start()):
+    if _only_announces(masked, joint) or not _STATEMENT.match(masked, 0, joint.start()):
         return ()
     return line(*slice_line(sentence, 0, joint.start()), ". ")
 
 
-def _only_announces(mask: str, joint: re.Match[str]) -> bool:
+def _only_announces(masked: str, joint: re.Match[str]) -> bool:
     """Check whether the words before a colon or a dash make no sense without what follows.
 
     That is so for a label, as in "Your turn: press `x`", and for the words before a bare command,
@@ -85,24 +85,24 @@ def _only_announces(mask: str, joint: re.Match[str]) -> bool:
     is_colon_or_dash = not joint[0].startswith((",", ";"))
     if not is_colon_or_dash:
         return False
-    before = mask[: joint.start()]
-    after = mask[joint.end() :]
+    before = masked[: joint.start()]
+    after = masked[joint.end() :]
     is_bare_command = not after[:1].isalpha() or after.startswith("playground ")
     return is_bare_command or len(before.split()) <= MAX_LABEL_WORDS
 
 
 def keep_outcome(sentence: Line, position: int) -> Line:
     """Return the clause after an instruction as a sentence, or () if that states no fact."""
-    sentence_mask = mask_code(sentence)
-    joint = _JOINT_BEFORE_OUTCOME.search(sentence_mask, position)
+    masked_sentence = mask_code(sentence)
+    joint = _JOINT_BEFORE_OUTCOME.search(masked_sentence, position)
     if joint is None:
         return ()
-    outcome = slice_line(sentence, joint.end(), len(sentence_mask))
-    mask = mask_code(outcome)
+    outcome = slice_line(sentence, joint.end(), len(masked_sentence))
+    masked = mask_code(outcome)
     text = plain_text(outcome)
-    if is_filler(text) or find_instruction(mask, text) is not None:
+    if is_filler(text) or find_instruction(masked, text) is not None:
         return ()
-    if not _ORDINARY_WORD.match(mask):
+    if not _ORDINARY_WORD.match(masked):
         return outcome
     _, first_tag = outcome[0]
     return line((text[0].upper(), first_tag), *slice_line(outcome, 1, len(text)))

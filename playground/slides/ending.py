@@ -6,7 +6,7 @@ from functools import partial
 from playground.slides.figure_page import divide_text, make_figure_page, make_stand_in_page
 from playground.slides.frames import Frame
 from playground.slides.lane_shots import shoot_last_lanes
-from playground.slides.long_runs import find_telling_picture, is_long_run
+from playground.slides.long_runs import find_notable_picture, is_long_run
 from playground.slides.narration_blocks import read_narration
 from playground.slides.page import Page, Paragraph
 from playground.slides.shots import Shot, has_diagram, shoot
@@ -31,7 +31,7 @@ def make_ending(title: str, frames: Sequence[Frame], conclusion: str) -> list[Pa
     # Nothing is marked as new, and the conclusion's words decide what stands out.
     settled = run._replace(before=run.state, known=run.verdicts, words=list_words(conclusion))
     if has_diagram(run) and is_long_run(run):
-        picture = None if _has_got_unstuck(frames) else find_telling_picture(settled, settled.words)
+        picture = None if _has_got_unstuck(frames) else find_notable_picture(settled, settled.words)
         return _conclude_long_run(title, settled, picture, text)
     [whole] = shoot(settled, ["run"], asking=False)
     return _conclude(title, whole, text)

@@ -110,8 +110,8 @@ def _list_values(drawing: Drawing) -> Iterator[Any]:
 def _measure_body(drawing: Drawing) -> int:
     """Return a generous height for a drawing without its caption and note.
 
-    A table gets two rows more than it has, and a timeline two for each lane and two more. A network
-    gets at least a row for each node, because it may become a table.
+    A table gets two rows more than it has, and a timeline two for each of its own and two more. A
+    network gets at least a row for each node, because it may become a table.
     """
     match drawing:
         case Table():

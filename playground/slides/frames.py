@@ -40,12 +40,12 @@ class LaneChoice(NamedTuple):
 
     is_chosen      its `figure` names the overview
     has_own_lanes  it chooses its `lanes`, rather than only naming them in its narration
-    twins          the two lanes that it is about, if the script has called them indistinguishable
+    alike          the two lanes that it is about, if the script has called them indistinguishable
     """
 
     is_chosen: bool = False
     has_own_lanes: bool = False
-    twins: Sequence[int] = ()
+    alike: Sequence[int] = ()
 
 
 class Frame(NamedTuple):

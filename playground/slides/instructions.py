@@ -146,31 +146,31 @@ _MAX_CLAUSE_LENGTH = 120
 """How far before "with `f`" its verb may stand. The limit keeps the search linear."""
 
 
-def find_instruction(mask: str, text: str) -> int | None:
+def find_instruction(masked: str, text: str) -> int | None:
     """Return a position inside the first instruction of a sentence, if it has one."""
-    positions = [match.end() - 1 for match in _INSTRUCTION.finditer(mask)]
-    positions += _find_keys_as_subjects(mask, text)
-    positions += _find_keys_as_means(mask, text)
+    positions = [match.end() - 1 for match in _INSTRUCTION.finditer(masked)]
+    positions += _find_keys_as_subjects(masked, text)
+    positions += _find_keys_as_means(masked, text)
     return min(positions, default=None)
 
 
-def _find_keys_as_subjects(mask: str, text: str) -> Iterator[int]:
+def _find_keys_as_subjects(masked: str, text: str) -> Iterator[int]:
     """Yield where a key is the subject of its own verb, as in "`x` drops it"."""
-    for match in _KEY_AS_SUBJECT.finditer(mask):
+    for match in _KEY_AS_SUBJECT.finditer(masked):
         start, end = match.span("key")
         verb = KEY_VERBS.get(text[start:end])
         if verb and match["verb"] in (f"{verb}s", f"{verb}es"):
             yield start
 
 
-def _find_keys_as_means(mask: str, text: str) -> Iterator[int]:
+def _find_keys_as_means(masked: str, text: str) -> Iterator[int]:
     """Yield where a key follows its own verb, as in "drop it with `x`" or "drop it (`x`)"."""
-    for match in _KEY_AS_MEANS.finditer(mask):
+    for match in _KEY_AS_MEANS.finditer(masked):
         start, end = match.span("key" if match["key"] else "aside")
         verb = KEY_VERBS.get(text[start:end])
         if verb is None:
             continue
         # The reader is the verb's subject, and no punctuation stands between it and the key.
         imperative = re.compile(rf"{_READER}{verb}\b[^,;:]*$", re.IGNORECASE)
-        if imperative.search(mask, max(start - _MAX_CLAUSE_LENGTH, 0), start):
+        if imperative.search(masked, max(start - _MAX_CLAUSE_LENGTH, 0), start):
             yield start

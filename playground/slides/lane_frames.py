@@ -76,7 +76,7 @@ class _ComparisonRecorder:
         self._hues = recorders[0].hues  # which all share
         self._shown = shown
         self._standing: Standing | None = None
-        self._twins: Sequence[int] = ()
+        self._alike: Sequence[int] = ()
 
     def choose_fields(self, fields: Sequence[str] | None) -> None:
         """Show these fields from now on. None keeps the earlier choice."""
@@ -99,7 +99,7 @@ class _ComparisonRecorder:
         ]
         step = lanes.comparison.complete_figure(step)
         featured = _choose_lanes(step, runs)
-        self._twins = _find_twins(step, featured, len(runs), self._twins)
+        self._alike = _find_alike(step, featured, len(runs), self._alike)
         self._standing = take_standing(lanes, self._hues, self._standing, row.number, is_last)
         is_end = is_last and lanes.over
         narration = read_narration(step.say, self._hues)
@@ -109,10 +109,10 @@ class _ComparisonRecorder:
             [*(narration or describe_commands(step)), *_describe_refusals(lanes, row)],
             step.ask,
             runs,
-            featured=self._twins or featured,
+            featured=self._alike or featured,
             figures=list_figures(step),
             standing=self._standing,
-            choice=LaneChoice(step.shows_overview, step.lanes is not None, self._twins),
+            choice=LaneChoice(step.shows_overview, step.lanes is not None, self._alike),
             unmet=unmet,
             notes=collect_notes(lanes.comparison.step, self._shown, row.number),
             failures=_explain_lanes(lanes, runs, self._standing) if is_end else (),
@@ -141,12 +141,12 @@ def _explain_lanes(
     return failures
 
 
-def _find_twins(
+def _find_alike(
     step: ComparisonStep, featured: Sequence[int], count: int, previous: Sequence[int]
 ) -> Sequence[int]:
-    """Return the two lanes of a step if they are twins, or else ().
+    """Return the two lanes of a step if a node cannot tell them apart, or else ().
 
-    They are if the step's words call them indistinguishable, or if they were twins in the step
+    That is so if the step's words call them indistinguishable, or if they were alike in the step
     before.
     """
     is_about_both = count == 2 and step.lanes is None

@@ -53,8 +53,8 @@ def shoot_last_lanes(frame: Frame) -> list[Shot]:
         split = next((each for each in standing.walk_back() if each.is_split), standing)
         return _shoot_settled(split, "" if split is standing else "during the partition")
     names = [name for name in frame.figures if name != "none"]
-    is_pair = frame.choice.twins or len(featured) == len(standing.lanes) == 2
-    are_whole = frame.choice.twins or "run" in names
+    is_pair = frame.choice.alike or len(featured) == len(standing.lanes) == 2
+    are_whole = frame.choice.alike or "run" in names
     is_too_long = are_whole and is_long_run(*(frame.runs[n] for n in featured))
     if is_pair and not is_too_long and (pair := _shoot_pair(frame, featured, names, asking=False)):
         return [pair]
@@ -94,10 +94,10 @@ def _shoot_pair(
     are_diagrams = [*names] in ([], ["diagram"], ["run"]) and all(map(has_diagram, runs))
     if len(runs) != 2 or not are_diagrams:
         return None
-    are_twins = bool(frame.choice.twins) and "diagram" not in names
-    if "run" in names or (are_twins and not any(map(is_long_run, runs))):
+    are_alike = bool(frame.choice.alike) and "diagram" not in names
+    if "run" in names or (are_alike and not any(map(is_long_run, runs))):
         return _shoot_runs(frame, lanes, asking)
-    if not (are_twins or all(map(lane_pair.fits_half, runs))):
+    if not (are_alike or all(map(lane_pair.fits_half, runs))):
         return None
     headings = _write_headings(frame, lanes, asking)
     return Shot(partial(lane_pair.draw_steps, runs, headings, asking))
@@ -106,7 +106,7 @@ def _shoot_pair(
 def _shoot_runs(frame: Frame, pair: Sequence[int], asking: bool) -> Shot:
     """Show two whole runs. A question may be about the node that cannot tell them apart."""
     runs = [frame.runs[n] for n in pair]
-    marked = lane_pair.find_blind_nodes(*runs) if frame.choice.twins and not asking else []
+    marked = lane_pair.find_blind_nodes(*runs) if frame.choice.alike and not asking else []
     headings = _write_headings(frame, pair, asking)
     return Shot(partial(lane_pair.draw_runs, runs, headings, marked))
 
@@ -124,7 +124,7 @@ def _choose_featured(frame: Frame, standing: Standing) -> Sequence[int]:
     """
     if frame.figures:
         return frame.featured
-    is_asked_for = frame.choice.has_own_lanes or frame.choice.twins
+    is_asked_for = frame.choice.has_own_lanes or frame.choice.alike
     if frame.choice.is_chosen or (standing.has_partition and not is_asked_for):
         return ()
     return frame.featured
@@ -137,7 +137,7 @@ def _needs_overview(choice: LaneChoice, standing: Standing, featured: Sequence[i
     `lanes` leaves some out, since that key only adds slides.
     """
     others = [n for n in range(len(standing.lanes)) if n not in featured]
-    if others and choice.has_own_lanes and not choice.twins:
+    if others and choice.has_own_lanes and not choice.alike:
         return True
     fails = any(len(standing.lanes[n].failures) > len(standing.recall_failures(n)) for n in others)
     return fails or standing.is_split

@@ -41,18 +41,18 @@ def is_long_run(*runs: Snapshot) -> bool:
     return sum(counts) > MAX_ARROWS
 
 
-def find_telling_picture(run: Snapshot, words: frozenset[str]) -> Painter | None:
+def find_notable_picture(run: Snapshot, words: frozenset[str]) -> Painter | None:
     """Return the picture that marks the run's failure, or a table whose cells the words name."""
     drawn = [now for now, _ in figures.list_pictures(run)]
     pictures = zip(run.session.protocol.pictures, drawn, strict=True)
     beat = Beat(run.state.step, words)
     for picture, drawing in sorted(pictures, key=lambda pair: not isinstance(pair[1], Table)):
-        if _is_telling(run, drawing, beat):
+        if _is_notable(run, drawing, beat):
             return partial(figures.draw_unchanged, run, picture, drawing)
     return None
 
 
-def _is_telling(run: Snapshot, drawing: Drawing, beat: Beat) -> bool:
+def _is_notable(run: Snapshot, drawing: Drawing, beat: Beat) -> bool:
     if any(row.is_alarm or row.word == "livelock" for row in run.verdicts):
         return figures.marks_failure(drawing)  # one in which all looks well would hide the failure
     return isinstance(drawing, Table) and any(map(beat.mentions, _list_terms(run, drawing)))

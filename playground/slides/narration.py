@@ -46,7 +46,7 @@ _LABEL = re.compile(r"(?:Hint|Note|Tip|Task|Exercise)(?: \d+)?: ")
 """A label belongs to its whole paragraph, and stays as long as any sentence does."""
 
 _LINKING_WORDS = "(?:(?:then|now|and),? )*"
-_SEQUELS = (
+_FOLLOW_UPS = (
     # Now watch how p2 reacts.
     rf"{_LINKING_WORDS}(?:watch|see|notice|observe|look) (?:what|how|whether|at what)\b",
     # You will see a timeout. What happens? Do it twice.
@@ -56,7 +56,7 @@ _SEQUELS = (
     # Afterwards, p2 leads.
     r"(?:then|afterwards|after that|or)\b",
 )
-_SEQUEL = re.compile("|".join(_SEQUELS), re.IGNORECASE)
+_FOLLOW_UP = re.compile("|".join(_FOLLOW_UPS), re.IGNORECASE)
 """The beginning of a sentence that depends on an instruction before it."""
 
 _PRESS_SPACE = re.compile(r"\b(?:press|hit)(?:t?ing)? (?:the )?\W?space", re.IGNORECASE)
@@ -173,7 +173,7 @@ def _is_dangling(sentence: Line, previous: _SentenceKind) -> bool:
     text = plain_text(sentence)
     if is_filler(text):
         return True
-    return previous is _SentenceKind.DETOUR and bool(_SEQUEL.match(text))
+    return previous is _SentenceKind.DETOUR and bool(_FOLLOW_UP.match(text))
 
 
 def _trim_sentence(sentence: Line) -> tuple[list[Line], _SentenceKind]:

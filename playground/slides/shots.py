@@ -16,7 +16,7 @@ from playground.catalog.scenario import FigureName
 from playground.protocol.pictures import Network, Timeline
 from playground.slides import figures
 from playground.slides.diagram.summary import Focus, list_messages
-from playground.slides.long_runs import find_telling_picture, is_long_run, is_too_long
+from playground.slides.long_runs import find_notable_picture, is_long_run, is_too_long
 from playground.slides.run_figure import draw_run
 from playground.slides.slide import Painter
 from playground.slides.snapshots import Snapshot
@@ -37,7 +37,7 @@ class Shot(NamedTuple):
 
 
 def has_diagram(run: Snapshot) -> bool:
-    return len(run.track.lanes) <= MAX_LIFELINES
+    return len(run.track.lifelines) <= MAX_LIFELINES
 
 
 def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[Shot]:
@@ -79,7 +79,7 @@ def _choose_figures(run: Snapshot, asking: bool) -> Sequence[FigureName]:
 def _find_livelock_picture(run: Snapshot, words: frozenset[str]) -> Painter | None:
     """Return a picture of a livelock whose run is too long to draw."""
     is_needed = has_diagram(run) and _is_about_livelock(run) and is_long_run(run)
-    return find_telling_picture(run, words) if is_needed else None
+    return find_notable_picture(run, words) if is_needed else None
 
 
 def _is_long_summary(run: Snapshot) -> bool:

@@ -24,7 +24,7 @@ from playground.session.state import State
 from playground.session.step_record import StepRecord
 from playground.session.verdicts import quick_verdicts, run_to_end
 from playground.slides.diagram.events import RunStep
-from playground.slides.diagram.pages import Diagram, order_lanes
+from playground.slides.diagram.pages import Diagram, order_lifelines
 from playground.slides.diagram.record import record_run
 from playground.slides.diagram.summary import Beat
 from playground.text.english import list_words
@@ -60,8 +60,8 @@ class DrawnTrack(Track):
         return steps
 
     @cached_property
-    def lanes(self) -> list[Pid]:
-        return order_lanes(self.steps)
+    def lifelines(self) -> list[Pid]:
+        return order_lifelines(self.steps)
 
     @cached_property
     def diagram(self) -> Diagram:

@@ -124,13 +124,13 @@ def _choose_fields(view: NodeView, chosen: Sequence[str] | None) -> list[Variabl
     if chosen is not None:
         rows = {row.name: row for row in (*view.extra_rows, *view.rows)}
         named = (rows[name] for name in chosen if name in rows)
-        return [*filter(_is_telling, named)][: 2 * MAX_FIELDS]
-    telling = [*filter(_is_telling, view.rows)]
-    best = sorted(telling, key=lambda row: row.was is None)[:MAX_FIELDS]
-    return [row for row in telling if row in best]
+        return [*filter(_is_notable, named)][: 2 * MAX_FIELDS]
+    notable = [*filter(_is_notable, view.rows)]
+    best = sorted(notable, key=lambda row: row.was is None)[:MAX_FIELDS]
+    return [row for row in notable if row in best]
 
 
-def _is_telling(row: VariableRow) -> bool:
+def _is_notable(row: VariableRow) -> bool:
     """An empty field is news only if the step has emptied it."""
     return row.was is not None or row.now not in EMPTY_VALUES
 

@@ -65,7 +65,7 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
 def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
     """Add the diagram, the verdicts and the protocol's picture. Return where they end."""
     diagram = run.track.diagram
-    gaps = len(diagram.lanes) - 1
+    gaps = len(diagram.lifelines) - 1
     gap = min(max(LIFELINES_HEIGHT // max(gaps, 1), MIN_GAP), MAX_GAP)
     height = sum(MARGINS[0]) + gaps * gap  # with the largest margins above and below
     focus = Focus("row", violations=run.violating_steps)

@@ -9,7 +9,7 @@ from functools import partial
 
 from playground.slides.compose import NARRATION_WIDTH
 from playground.slides.figure_page import make_figure_page, make_stand_in_page
-from playground.slides.long_runs import find_telling_picture, is_too_long
+from playground.slides.long_runs import find_notable_picture, is_too_long
 from playground.slides.names import quote_values
 from playground.slides.page import Page, Paragraph
 from playground.slides.prose import shorten, wrap_paragraphs
@@ -106,7 +106,7 @@ def _make_page(
     page = find_cited_page(run, last, cited, is_cycle=bool(explanation.cycle))
     if is_too_long(run.track.diagram.list_steps(page)):
         failed = run.track.get_state(last)
-        picture = find_telling_picture(run._replace(before=failed, state=failed), words)
+        picture = find_notable_picture(run._replace(before=failed, state=failed), words)
         shot = Shot(picture or stage, bare)
         return make_stand_in_page(title, "why", shot, text, is_shown=picture is not None)
     late = explanation.late if any(point.is_late for point in points) else []

@@ -72,16 +72,16 @@ def test_the_diagram_of_a_run_with_faults_has_its_messages_in_causal_order(name)
         messages += step.sent
         flying = Counter(m.envelope for m in messages if m.end > step.n)
         assert flying == Counter(flight.envelope for flight in step.state.flights.values())
-        arrived = [(m.envelope, m.target.pid) for m in step.ended if m.fate == "delivered"]
+        arrived = [(m.envelope, m.target.pid) for m in step.ended if m.outcome == "delivered"]
         real = result and isinstance(result.action, Deliver) and not isinstance(action, CrashInStep)
         assert arrived == ([(result.action.envelope, result.action.envelope.dst)] if real else [])
-    xs = Positions(diagram.steps, {pid: n for n, pid in enumerate(diagram.lanes)}, 150).events
+    xs = Positions(diagram.steps, {pid: n for n, pid in enumerate(diagram.lifelines)}, 150).events
     assert all(xs[m.source] < xs[m.target] for m in messages if m.target)
-    for pid in diagram.lanes:
+    for pid in diagram.lifelines:
         events = [step.events[pid] for step in diagram.steps if pid in step.events]
         assert all(xs[a] < xs[b] for a, b in pairwise(e for e in events if e.is_visible))
-    bottom = 100 + max(42 * len(diagram.lanes), 500)
-    if len(diagram.lanes) <= MAX_LIFELINES:
+    bottom = 100 + max(42 * len(diagram.lifelines), 500)
+    if len(diagram.lifelines) <= MAX_LIFELINES:
         for page in diagram.pages:
             frame(diagram.draw(page, 100, bottom, Focus()), 100, bottom)
         frame(draw_run(run, 100, bottom), 100, bottom)
@@ -150,7 +150,7 @@ def test_twelve_lifelines_fit_with_their_labels(height):
     diagram = run.track.diagram
     focus = Focus(violations=run.violating_steps)
     slide = frame(diagram.draw(diagram.pages[0], 88, 88 + height, focus), 88, 88 + height)
-    assert len(diagram.lanes) == MAX_LIFELINES and not slide.figure.dropped
+    assert len(diagram.lifelines) == MAX_LIFELINES and not slide.figure.dropped
     words = "Prepare (1,p1)", "crash", "cut p1→a5", "forged Decide X", "✗ violation", "→ Decided X"
     assert all(word in read_figure(slide) for word in words)
 
@@ -220,7 +220,7 @@ def test_a_property_that_was_never_promised_gets_a_ring_only_where_it_is_narrate
         assert bool(list_shapes(frame(figure, 88, 900), "ring")) == has_ring
 
 
-def test_a_message_in_flight_does_not_betray_its_fate(tmp_path):
+def test_a_message_in_flight_does_not_betray_its_outcome(tmp_path):
     stubs = [
         [shape.outline for shape in list_shapes(tell(tmp_path, [PROPOSE], [then])[0], "in-flight")]
         for then in ("drop m1", "deliver m1")
@@ -368,5 +368,5 @@ def test_a_message_that_a_crash_in_start_prevents_is_not_drawn_as_lost():
     history = session.history
     moves = [(history.action(step), result) for step, result in history.walk_ignoring_goals(1, 2)]
     start, *_ = record_run(history.at(0), moves)
-    fates = {(each.envelope.src, each.fate) for each in start.sent}
-    assert fates == {("p1", "withdrawn"), ("p2", "withdrawn"), ("p3", "in flight")}
+    outcomes = {(each.envelope.src, each.outcome) for each in start.sent}
+    assert outcomes == {("p1", "withdrawn"), ("p2", "withdrawn"), ("p3", "in flight")}

@@ -59,11 +59,12 @@ def test_no_label_of_the_generals_lies_on_another_value_or_on_an_arrowhead():
         assert not any(box.contains(Box.around(x, y, 0)) for x, y in tips), slide.title
 
 
-@pytest.mark.parametrize("lane", [1, 3])
-def test_of_equal_messages_the_one_between_the_named_nodes_has_the_label(tmp_path, lane):
+@pytest.mark.parametrize("acceptor", [1, 3])
+def test_of_equal_messages_the_one_between_the_named_nodes_has_the_label(tmp_path, acceptor):
     do = [PROPOSE, "deliver Prepare p1>*"]
-    [slide] = tell(tmp_path, do, say=f"p1 asks a{lane}.", setup={"proposers": 1})
-    named = sorted(list_shapes(slide, "delivered"), key=lambda a: list_points(a)[-1][1])[lane - 1]
+    [slide] = tell(tmp_path, do, say=f"p1 asks a{acceptor}.", setup={"proposers": 1})
+    by_height = sorted(list_shapes(slide, "delivered"), key=lambda a: list_points(a)[-1][1])
+    named = by_height[acceptor - 1]
     assert any(named in list_covered(box, slide) for _, box in list_plates(slide))
 
 

@@ -68,14 +68,18 @@ def test_a_long_summary_and_the_comment_on_it_show_only_the_result(tmp_path, is_
     assert count_arrows(first) == count_arrows(second) == arrows
 
 
-def test_long_twins_show_their_step_and_close_with_the_overview(tmp_path):
+def test_long_alike_lanes_show_their_step_and_close_with_the_overview(tmp_path):
     lanes = [{"name": name, "protocol": ABD} for name in ("one", "two")]
     steps = [
         {"say": "Look.", "do": WRITES[:6]},
         {"say": "The runs are indistinguishable.", "do": WRITES[6:]},
     ]
-    *_, twins, last = make_slides(tmp_path, lane=lanes, lesson="So.", step=steps)
-    assert count_arrows(twins) == 2 * 12 and not count_arrows(last) and "two" in read_figure(last)
+    *_, alike_lanes, last = make_slides(tmp_path, lane=lanes, lesson="So.", step=steps)
+    assert (
+        count_arrows(alike_lanes) == 2 * 12
+        and not count_arrows(last)
+        and "two" in read_figure(last)
+    )
 
 
 def test_text_that_replaces_a_run_keeps_its_figure_file_and_gets_no_heading(tmp_path):

@@ -16,7 +16,7 @@ from playground.slides.diagram.positions import LOSS_GAP, STUB
 from playground.slides.geometry import trace_cross, trace_line
 from playground.slides.slide import Shape
 
-ArrowFate = Literal["in-flight", "held-up", "delivered", "lost"]
+ArrowOutcome = Literal["in-flight", "held-up", "delivered", "lost"]
 """What a slide shows of a message. It is also the name of the arrow's shape."""
 
 Weight = Literal["faint", "thin", "thick"]
@@ -48,17 +48,17 @@ class Arrow(NamedTuple):
 
     message: Transfer
     points: list[Point]
-    fate: ArrowFate
+    outcome: ArrowOutcome
     weight: Weight = "faint"
 
     def find_head(self) -> tuple[complex, complex]:
         """Return the tip and the base of the head. A lost message has a cross in its place."""
         start = complex(*self.points[-2])
         tip = complex(*self.points[-1])
-        if self.fate == "lost":
+        if self.outcome == "lost":
             return tip, tip
         direction = (tip - start) / max(abs(tip - start), 1)
-        if self.fate == "delivered":
+        if self.outcome == "delivered":
             tip -= direction * DOT_DISTANCE
         return tip, tip - direction * HEAD_LENGTHS[self.weight]
 
@@ -135,17 +135,17 @@ def _find_sign(message: Transfer, window: Window) -> int:
 
 
 def draw_arrow(arrow: Arrow) -> Iterator[Shape]:
-    message, points, fate, weight = arrow
+    message, points, outcome, weight = arrow
     colour = message.colour
     tip, base = arrow.find_head()
     faded = weight == "faint"
-    is_under_way = fate in ("in-flight", "held-up")
+    is_under_way = outcome in ("in-flight", "held-up")
     path = trace_line(*points[:-1], (base.real, base.imag))
     if message.late:
         yield Shape("late", path, "late", width=LATE_WIDTH)
     dashes = "9 8" if is_under_way else ""
-    yield Shape(fate, path, colour, width=WIDTHS[weight], dashes=dashes, faded=faded)
-    if fate == "lost":
+    yield Shape(outcome, path, colour, width=WIDTHS[weight], dashes=dashes, faded=faded)
+    if outcome == "lost":
         yield Shape("loss", trace_cross(*points[-1], CROSS_RADIUS), "bad", width=5, faded=faded)
     else:
         barb = (tip - base) * (BARB * 1j)

@@ -32,7 +32,7 @@ class Rank(IntEnum):
     FAN = 3  # any other message of a figure with few arrows, unless it is routine
     OPENING = 4  # a message with new values that begins an exchange
     VALUE = 5  # any other message with new values
-    CHANGE = 6  # a value that a field has only for a while
+    TRANSIENT = 6  # a value that a field has only for a while
     REPEAT = 7  # what another caption has said already, and routine messages
 
 

@@ -317,7 +317,7 @@ class RowChooser:
         """Return why a card has a field that is neither chosen nor mentioned for its node."""
         if self._beat.mentions(row.name):  # for another node, so the reader may compare the two
             return Need.CHANGED if is_new else Need.CONTEXT
-        if not self._fields.is_telling(view, row):  # it ranks too low among its role's fields
+        if not self._fields.is_notable(view, row):  # it ranks too low among its role's fields
             return None
         if is_new and view.up:
             return Need.CHANGED

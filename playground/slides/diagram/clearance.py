@@ -1,7 +1,7 @@
 """Moves events a little, so that no arrow seems to touch an event that it only passes.
 
-Each such *touch* is repaired once, greedily: by moving the passed event, and if that fails, the
-arrow's end. A move is made only if it leaves fewer touches at that event and its arrows.
+Each such *touch* is resolved once, greedily: by moving the passed event, and if that fails, the
+arrow's end. An event is shifted only if that leaves fewer touches at that event and its arrows.
 
 An event stays between its neighbours on its lifeline, after its causes and before its effects.
 Inputs, outputs and faults keep their order, and nothing crosses a vertical line.
@@ -24,10 +24,10 @@ MIN_DISTANCE = 16
 """How close an event may come to one that it must not pass. Their dots then nearly touch."""
 
 SHIFTS = [sign * size for size in range(10, 140, 10) for sign in (1, -1)]
-"""The moves that are tried, the smallest first."""
+"""The shifts that are tried, the smallest first."""
 
 MAX_ARROWS = 40
-"""Among more arrows, a move would only trade one near miss for another."""
+"""Among more arrows, a shift would only trade one near miss for another."""
 
 MID_STEP_GAP = 30
 """The distance from an event to the crash that interrupts it. The cross then touches the dot."""
@@ -61,7 +61,7 @@ class Clearer:
         self._xs = window.layout.events
 
     def clear(self) -> None:
-        """Try to repair each touch. This changes the positions in the window's layout."""
+        """Try to resolve each touch. This changes the positions in the window's layout."""
         if len(self._arrows) > MAX_ARROWS:
             return
         touches = [*self._list_touches(self._arrows, self._events)]
@@ -76,7 +76,7 @@ class Clearer:
         message = arrow.message
         points = [*arrow.points]
         points[0] = self._window.locate(message.source), points[0][1]
-        if message.target and arrow.fate == "delivered":
+        if message.target and arrow.outcome == "delivered":
             points[-1] = self._window.locate(message.target), points[-1][1]
         return points
 

@@ -149,7 +149,7 @@ class SceneRenderer:
         self._arrows = self._route_arrows()
 
     def _settle_events(self) -> None:
-        """Make the last small moves of events, for which the arrows are routed on trial."""
+        """Make the last small shifts of events, for which the arrows are routed on trial."""
         join_crashes(self._events, self._window)
         Clearer(self._events, self._rings, [*self._route_arrows().values()], self._window).clear()
 
@@ -277,7 +277,7 @@ class SceneRenderer:
             tip, base = arrow.find_head()  # points as complex numbers, x + y * 1j
             middle = (tip + base) / 2
             # A label may cover an arrowhead if it must, but never the cross of a lost message.
-            obstacles = around.marks if arrow.fate == "lost" else around.heads
+            obstacles = around.marks if arrow.outcome == "lost" else around.heads
             obstacles.append(Box.around(middle.real, middle.imag, HEAD_RADIUS))
 
     def _label_losses(self) -> list[Placeable]:
@@ -286,7 +286,7 @@ class SceneRenderer:
         crosses: list[Point] = []
         for message in self._emphasised:
             arrow = self._arrows[message]
-            if arrow.fate != "lost" or message.end < self._first:
+            if arrow.outcome != "lost" or message.end < self._first:
                 continue
             cross = arrow.points[-1]
             if not any(dist(cross, other) < MIN_LOSS_DISTANCE for other in crosses):

@@ -6,7 +6,7 @@ input, a timer or a fault. Below it stand its outputs, or else its new status or
 a caption.
 
 A figure has room for few captions, so `layout` keeps them by `Rank`. Here only the ranks' order
-matters, and not their names: ESSENTIAL, STORY, KIND, VALUE, CHANGE, and last REPEAT.
+matters, and not their names: ESSENTIAL, STORY, KIND, VALUE, TRANSIENT, and last REPEAT.
 
 `beat` has the words of the slide's narration. `focus.cited` are the steps that an explanation
 refers to, and `focus.view` is "step" for one step of a script, "overview" for a whole run, and
@@ -190,7 +190,7 @@ class EventCaptioner:
             if rows := [*notes, *status]:
                 yield Caption(Rank.STORY, "below", [event], rows[: self._max_rows])
         elif notes and self._is_narrated(changes) and not self._is_overview:
-            yield Caption(Rank.CHANGE, "below", [event], notes[: self._max_rows])
+            yield Caption(Rank.TRANSIENT, "below", [event], notes[: self._max_rows])
 
     def _describe_status(self, event: NodeEvent) -> list[Line]:
         """Return an event's new status or its mishap, unless the node's card shows that status."""

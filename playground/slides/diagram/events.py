@@ -17,7 +17,7 @@ from playground.protocol.replies import is_one_at_a_time
 from playground.session.state import Made, State
 from playground.session.step_record import Mishap, StepRecord
 from playground.session.verbs import StepVerb
-from playground.slides.diagram.step_looks import Fate, MomentVerb, find_look
+from playground.slides.diagram.step_looks import MomentVerb, Outcome, find_look
 from playground.views.event_text import REFUSAL_WORDS, event_text, is_refusal
 from playground.views.node_view import NodeView
 
@@ -91,10 +91,10 @@ class Transfer:
 
     source  the event that sends it; `target` is the one that receives it
     origin  how it came about, unless its sender simply sent it
-    fate    an edit, and a crash in the middle of the sending step, withdraw a message
+    outcome an edit, and a crash in the middle of the sending step, withdraw a message
     healed  the step that ended its wait at a partition
     late    it comes late or never in a race that the run's failure needs
-    parts   what its label could say besides its kind, the most telling first
+    parts   what its label could say besides its kind, the most notable first
     fields  all its parts, for a slide whose words name one
     """
 
@@ -102,7 +102,7 @@ class Transfer:
     envelope: Envelope
     n: int
     origin: Made = ""
-    fate: Fate = "in flight"
+    outcome: Outcome = "in flight"
     end: int = sys.maxsize
     target: NodeEvent | None = None
     healed: RunStep | None = None

@@ -1,8 +1,8 @@
 """Finds the fields of each role that matter in a run, so that a figure can leave out the others.
 
 A field is a row of a node's card. If it ever changes, it gets points for each sign that the lesson
-is about it, and their sum is its *rank*. It is *telling* if its rank is at least `VALUE_POINTS`, or
-if no field of its role ranks higher. So a role whose fields change always has a telling one.
+is about it, and their sum is its *rank*. It is *notable* if its rank is at least `VALUE_POINTS`, or
+if no field of its role ranks higher. So a role whose fields change always has a notable one.
 
 A *variable* is an attribute of the role. A card's rows may show variables under other names, so a
 script that checks the variable `n` may be about the row "ballot". That row is then its *proxy*.
@@ -51,19 +51,19 @@ class FieldRanks:
         narrated: Collection[str],
     ) -> None:
         self._ranks = _rank_fields(steps, hues, expected, narrated)
-        self._telling_ranks: dict[str, int] = defaultdict(int)  # the least, by role
+        self._notable_ranks: dict[str, int] = defaultdict(int)  # the least, by role
         for (role, _), rank in self._ranks.items():
-            self._telling_ranks[role] = max(self._telling_ranks[role], min(rank, VALUE_POINTS))
+            self._notable_ranks[role] = max(self._notable_ranks[role], min(rank, VALUE_POINTS))
         self._card_rows = {row.name for view in views for row in view.rows}
 
     def rank(self, view: NodeView, row: VariableRow) -> int:
         return self._ranks.get((view.role, row.name), 0)
 
-    def is_telling(self, view: NodeView, row: VariableRow) -> bool:
-        return self.rank(view, row) >= self._telling_ranks[view.role]
+    def is_notable(self, view: NodeView, row: VariableRow) -> bool:
+        return self.rank(view, row) >= self._notable_ranks[view.role]
 
     def list_changes(self, event: NodeEvent, chosen: Sequence[str] | None) -> list[VariableRow]:
-        """Return the `chosen` fields that an event changes, or else the telling ones by rank."""
+        """Return the `chosen` fields that an event changes, or else the notable ones by rank."""
         view = event.view
         if not view.up:
             return []
@@ -73,8 +73,8 @@ class FieldRanks:
         if event.verb is StepVerb.ASK and event.mode == "waits":
             return []  # a client's fields only repeat its request
         captions = [event.cause, *event.outputs]
-        telling = [row for row in _keep_changed(view.rows) if self.is_telling(view, row)]
-        news = [row for row in telling if not repeats(row, captions)]
+        notable = [row for row in _keep_changed(view.rows) if self.is_notable(view, row)]
+        news = [row for row in notable if not repeats(row, captions)]
         return sorted(news, key=lambda row: -self.rank(view, row))
 
     def choose_rows(self, view: NodeView, names: Sequence[str]) -> list[VariableRow]:

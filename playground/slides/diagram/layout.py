@@ -61,7 +61,7 @@ WORD_LIMITS = {
     Rank.FAN: 40,
     Rank.OPENING: 32,
     Rank.VALUE: 28,
-    Rank.CHANGE: 18,
+    Rank.TRANSIENT: 18,
     Rank.REPEAT: 8,
 }
 """A caption of such a rank is added only if the figure then has at most this many words."""
@@ -118,13 +118,13 @@ class Layout:
         self.tips |= {message: origin + x * zoom for message, x in positions.tips.items()}
         self.breaks += [Break(origin + x * zoom, omitted) for x, omitted in positions.breaks]
 
-    def keep_order(self, flying: Sequence[Transfer]) -> None:
+    def keep_order(self, in_flight: Sequence[Transfer]) -> None:
         """Shorten messages in flight, so that none seems to overtake another on its link.
 
         From the newest back, each ends before the next one's tip, but keeps a visible length.
         """
         limits: dict[tuple[Pid, Pid], float] = {}  # just before the tip of the next message
-        in_order = sorted(flying, key=lambda message: message.source.n)
+        in_order = sorted(in_flight, key=lambda message: message.source.n)
         for message in reversed(in_order):
             sent = self.events.get(message.source, self.start)
             shortest = sent + 2 * EVENT_GAP
@@ -167,8 +167,8 @@ class Prelude:
 class Fitter:
     """Lays out figures between `left` and `right`, whose lifelines are `gap` apart."""
 
-    def __init__(self, lanes: Sequence[Pid], gap: int, left: float, right: float) -> None:
-        self._lanes: Mapping[Pid, int] = {pid: n for n, pid in enumerate(lanes)}
+    def __init__(self, lifelines: Sequence[Pid], gap: int, left: float, right: float) -> None:
+        self._lifelines: Mapping[Pid, int] = {pid: n for n, pid in enumerate(lifelines)}
         self._gap = gap
         self._left = left
         self._room = right - left
@@ -189,9 +189,9 @@ class Fitter:
         numbers = {step.n for step in shown}
 
         def place(chosen: Sequence[Caption], scale: float, zoom: float = 1) -> Positions:
-            return Positions(steps, self._lanes, self._gap, chosen, scale, numbers, zoom)
+            return Positions(steps, self._lifelines, self._gap, chosen, scale, numbers, zoom)
 
-        # The numbers refer to the stages in the module's docstring.
+        # The numbers refer to the list in the module's docstring.
         scale = min(self._estimate_scale(shown, room), 1)  # (1); no arrow is longer than usual yet
         chosen = [*captions]
         if not is_complete:  # (2)
@@ -226,7 +226,7 @@ class Fitter:
 
     def count_fitting(self, steps: Sequence[RunStep], captions: Sequence[Caption]) -> int:
         """Return how many of the steps fit with all their captions. At least one does."""
-        extents = Positions(steps, self._lanes, self._gap, captions).extents
+        extents = Positions(steps, self._lifelines, self._gap, captions).extents
         fitting = [extent for extent in extents if extent <= self._room - PAST_WIDTH]
         return max(len(fitting), 1)
 
@@ -246,7 +246,7 @@ class Fitter:
 
     def _estimate_scale(self, steps: Sequence[RunStep], room: float) -> float:
         """Return the scale at which steps without captions take their share of the room."""
-        return BARE_SHARE * room / Positions(steps, self._lanes, self._gap).width
+        return BARE_SHARE * room / Positions(steps, self._lifelines, self._gap).width
 
     def _find_past_room(self, own_width: float) -> float:
         """Return the room for the past, beside own steps of this width.
@@ -288,7 +288,7 @@ class Fitter:
         self, layout: Layout, past: Prelude, own_width: float, left: float
     ) -> None:
         """Add the earlier steps from `left` on, unless they would have to be squeezed too much."""
-        positions = Positions(past.steps, self._lanes, self._gap, past.captions)
+        positions = Positions(past.steps, self._lifelines, self._gap, past.captions)
         wanted = WANTED_PAST_ZOOM * positions.width + PAST_WIDTH
         width = max(min(wanted, self._find_past_room(own_width)), past.least_width)
         steps_room = self._left + width - left  # `width` includes the room of the senders

@@ -53,14 +53,14 @@ class Window(NamedTuple):
         return [self.ys[pid] + self.gap / 2 for pid in find_borders(world, [*self.ys])]
 
 
-def space_lifelines(lanes: Sequence[Pid], top: int, bottom: int) -> tuple[dict[Pid, int], int]:
+def space_lifelines(lifelines: Sequence[Pid], top: int, bottom: int) -> tuple[dict[Pid, int], int]:
     """Return the height of each lifeline, and the gap between them. They are centred."""
-    gaps = max(len(lanes) - 1, 1)
+    gaps = max(len(lifelines) - 1, 1)
     roomy = (margins for margins in MARGINS if bottom - top - sum(margins) >= ROOMY_GAP * gaps)
     above, below = next(roomy, MARGINS[-1])
     gap = min((bottom - top - above - below) // gaps, MAX_GAP)
-    first = (top + above + bottom - below - gap * (len(lanes) - 1)) // 2
-    return {pid: first + gap * n for n, pid in enumerate(lanes)}, gap
+    first = (top + above + bottom - below - gap * (len(lifelines) - 1)) // 2
+    return {pid: first + gap * n for n, pid in enumerate(lifelines)}, gap
 
 
 def draw_lifelines(window: Window, start: State, steps: Sequence[RunStep]) -> Iterator[Shape]:

@@ -3,8 +3,8 @@
 A figure has room for few labels, so `layout` keeps them by `Rank`, from ESSENTIAL down to REPEAT. A
 lower number is needed more, so `rank <= Rank.STORY` means "at least as needed as STORY".
 
-A label has the message's *kind* and some *parts*, as in "Accept" and "value A". A *batch* is the
-equal messages of one phase, such as a broadcast, and gets at most one label. The batches are taken
+A label has the message's *kind* and some *parts*, as in "Accept" and "value A". A *bundle* is the
+equal messages of one phase, such as a broadcast, and gets at most one label. The bundles are taken
 in the order of their sending, and the rank of each depends on what is new in it: its kind, only its
 values, or nothing. A label then loses its parts where they would add words but no insight. For
 example, in an overview with many arrows, whose narration names none of these:
@@ -18,7 +18,7 @@ example, in an overview with many arrows, whose narration names none of these:
 Above these are STORY, for duplicates, losses and narrated kinds, and ESSENTIAL. In a figure with
 few arrows, the last three would be FAN, which is just below KIND.
 
-`traffic` has the batches, and knows which messages are *routine*, such as heartbeats. It also says
+`traffic` has the bundles, and knows which messages are *routine*, such as heartbeats. It also says
 whether the figure is *roomy*, with few arrows, or the *outline* of a long run. `beat` has the words
 of the slide's narration. `focus.view` is "step" for one step of a script, "overview" for a whole
 run, and "row" for a part of a figure that labels everything.
@@ -29,7 +29,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from playground.session.verbs import StepVerb
-from playground.slides.diagram.batches import find_round
+from playground.slides.diagram.bundles import find_round
 from playground.slides.diagram.captions import FLAT_GAP, Caption, Rank
 from playground.slides.diagram.events import Transfer
 from playground.slides.diagram.traffic import SlideTraffic
@@ -44,18 +44,18 @@ MAX_DETAILED_FORGERIES = 4
 NAMED_ENOUGH = 3
 """Narration is about a message if it names so many of: sender, receiver, kind, and any part."""
 
-MAX_UNCROWDED_BATCHES = 3
+MAX_UNCROWDED_BUNDLES = 3
 MAX_BRIEF_WORDS = 2
-"""With more batches than that, a part with more words than this is shown only on the first kind of
+"""With more bundles than that, a part with more words than this is shown only on the first kind of
 message that carries it."""
 
 
 class _Known(NamedTuple):
-    """What earlier batches of the figure have in common with a batch.
+    """What earlier bundles of the figure have in common with a bundle.
 
     kind   one has the same kind of message, from the same role, and is a refusal if this one is
     label  one also has the same label, in the same round
-    part   one of another kind has the same first part, so this batch only passes that on
+    part   one of another kind has the same first part, so this bundle only passes that on
     """
 
     kind: bool
@@ -75,7 +75,7 @@ class MessageCaptioner:
         self._is_overview = traffic.focus.view == "overview"
 
     def list_captions(self) -> list[Caption]:
-        """Return a caption for each batch, except for routine ones that would distract. Those that
+        """Return a caption for each bundle, except for routine ones that would distract. Those that
         the narration names most come first.
         """
         traffic = self._traffic
@@ -83,8 +83,8 @@ class MessageCaptioner:
         known_kinds: set[Hashable] = set()
         known_labels: set[Hashable] = set()
         kind_by_part: dict[tuple[str, ...], str] = {}  # the first kind that has it
-        for batch in traffic.batches:
-            first = batch[0]
+        for bundle in traffic.bundles:
+            first = bundle[0]
             # From another role, a kind has another purpose, as when a reader writes back.
             kind = first.kind, self._wording.roles.get(first.source.pid), first.is_refusal
             label = kind, traffic.labels[first], find_round(first)
@@ -93,48 +93,50 @@ class MessageCaptioner:
                 label=label in known_labels,
                 part=kind_by_part.setdefault(first.parts[:1], first.kind) != first.kind,
             )
-            if not traffic.routine.issuperset(batch):
+            if not traffic.routine.issuperset(bundle):
                 known_kinds.add(kind)
                 known_labels.add(label)
-            rank = self._rank_batch(batch, known)
-            if rank == Rank.REPEAT and self._is_distracting(batch):
+            rank = self._rank_bundle(bundle, known)
+            if rank == Rank.REPEAT and self._is_distracting(bundle):
                 continue
-            caption = caption_batch(batch, self._choose_label(batch, rank, known), rank, self._gap)
-            captions.append(replace(caption, favoured=self._find_favoured(batch)))
+            caption = caption_bundle(
+                bundle, self._choose_label(bundle, rank, known), rank, self._gap
+            )
+            captions.append(replace(caption, favoured=self._find_favoured(bundle)))
         return sorted(captions, key=self._score_caption, reverse=True)
 
     def _score_caption(self, caption: Caption) -> int:
         """Return the best score among the messages that may carry a caption."""
         return max(map(self._score_message, caption.favoured))
 
-    def _choose_label(self, batch: Sequence[Transfer], rank: Rank, known: _Known) -> Rows:
-        """Return a batch's whole label, or its kind with only the parts that it needs here."""
-        first = batch[0]
+    def _choose_label(self, bundle: Sequence[Transfer], rank: Rank, known: _Known) -> Rows:
+        """Return a bundle's whole label, or its kind with only the parts that it needs here."""
+        first = bundle[0]
         whole = self._traffic.labels[first]
         if news := self._list_narrated_news(first):
             return whole if rank == Rank.ESSENTIAL else self._wording.stack(first, news[:1])
         if self._is_kind_enough(first, rank, is_passed_on=known.part):
             return self._wording.stack(first, self._list_needed_parts(first)[:1])
         is_resent = known.label and rank == Rank.VALUE  # see `_rank_repetition`
-        if is_resent or self._is_beside_the_point(batch, rank):
+        if is_resent or self._is_beside_the_point(bundle, rank):
             return self._wording.stack(first, ())
         return whole
 
-    def _is_distracting(self, batch: Sequence[Transfer]) -> bool:
-        """Check whether a batch is routine, while others are not. A row labels even those."""
+    def _is_distracting(self, bundle: Sequence[Transfer]) -> bool:
+        """Check whether a bundle is routine, while others are not. A row labels even those."""
         routine = self._traffic.routine
-        has_others = not all(map(routine.issuperset, self._traffic.batches))
-        return routine.issuperset(batch) and has_others and self._focus.view != "row"
+        has_others = not all(map(routine.issuperset, self._traffic.bundles))
+        return routine.issuperset(bundle) and has_others and self._focus.view != "row"
 
-    def _is_beside_the_point(self, batch: Sequence[Transfer], rank: Rank) -> bool:
-        """Check whether a batch arrives late and to no effect, in a step about other kinds."""
+    def _is_beside_the_point(self, bundle: Sequence[Transfer], rank: Rank) -> bool:
+        """Check whether a bundle arrives late and to no effect, in a step about other kinds."""
         traffic = self._traffic
         if rank <= Rank.STORY or self._beat.is_about_delay:
             return False
-        firsts = (each[0] for each in traffic.batches)
+        firsts = (each[0] for each in traffic.bundles)
         main_kinds = {first.kind for first in firsts if not traffic.is_straggler(first)}
-        is_other_kind = bool(main_kinds) and batch[0].kind not in main_kinds
-        is_straggling = all(map(traffic.is_straggler, batch))
+        is_other_kind = bool(main_kinds) and bundle[0].kind not in main_kinds
+        is_straggling = all(map(traffic.is_straggler, bundle))
         return self._focus.view == "step" and is_other_kind and is_straggling
 
     def _list_narrated_news(self, message: Transfer) -> list[str]:
@@ -161,19 +163,19 @@ class MessageCaptioner:
             count += 1
         return count
 
-    def _is_narrated(self, batch: Sequence[Transfer]) -> bool:
+    def _is_narrated(self, bundle: Sequence[Transfer]) -> bool:
         """Check whether the narration is about these messages, and not just about their kind."""
-        first = batch[0]
+        first = bundle[0]
         if self._list_narrated_news(first):
             return True
         if self._traffic.is_outline:
             return self._beat.mentions(first.kind) and first.envelope.src in self._beat.words
-        return max(map(self._score_message, batch)) >= NAMED_ENOUGH
+        return max(map(self._score_message, bundle)) >= NAMED_ENOUGH
 
-    def _find_favoured(self, batch: Sequence[Transfer]) -> list[Transfer]:
-        """Return the messages of a batch that best suit its label: those between narrated nodes."""
-        most = max(map(self._count_named_ends, batch))
-        return [message for message in batch if self._count_named_ends(message) == most]
+    def _find_favoured(self, bundle: Sequence[Transfer]) -> list[Transfer]:
+        """Return the messages that best suit a bundle's label: those between narrated nodes."""
+        most = max(map(self._count_named_ends, bundle))
+        return [message for message in bundle if self._count_named_ends(message) == most]
 
     def _is_kind_enough(self, message: Transfer, rank: Rank, is_passed_on: bool) -> bool:
         """Check whether a label can do without its values.
@@ -182,12 +184,12 @@ class MessageCaptioner:
         if it ranks as STORY or KIND in a crowded figure other than a row, and its first part is
         long and `is_passed_on` from an earlier kind, as when each phase quotes a client's request.
         """
-        batches = self._traffic.batches
+        bundles = self._traffic.bundles
         if rank == Rank.ESSENTIAL:
-            forgeries = sum(1 for batch in batches if batch[0].is_tampered)
+            forgeries = sum(1 for bundle in bundles if bundle[0].is_tampered)
             return self._is_overview and message.is_tampered and forgeries > MAX_DETAILED_FORGERIES
         words = message.parts[0].split() if message.parts else []
-        is_wordy = len(batches) > MAX_UNCROWDED_BATCHES and len(words) > MAX_BRIEF_WORDS
+        is_wordy = len(bundles) > MAX_UNCROWDED_BUNDLES and len(words) > MAX_BRIEF_WORDS
         repeats_long_part = (
             is_passed_on and is_wordy and rank <= Rank.KIND and self._focus.view != "row"
         )
@@ -206,56 +208,58 @@ class MessageCaptioner:
             return False
         if message.end in focus.cited or message.envelope.dst in focus.marked:
             return True
-        return self._is_overview and message.fate == "delivered" and message.end in focus.violations
+        return (
+            self._is_overview and message.outcome == "delivered" and message.end in focus.violations
+        )
 
-    def _rank_batch(self, batch: Sequence[Transfer], known: _Known) -> Rank:
-        """Rank a batch's label. The first case that applies decides."""
-        first = batch[0]
-        if first.is_tampered or first.late or any(map(self._is_in_focus, batch)):
+    def _rank_bundle(self, bundle: Sequence[Transfer], known: _Known) -> Rank:
+        """Rank a bundle's label. The first case that applies decides."""
+        first = bundle[0]
+        if first.is_tampered or first.late or any(map(self._is_in_focus, bundle)):
             return Rank.ESSENTIAL
         if first.origin:  # a duplicate or a replay
             return Rank.STORY
-        if self._traffic.routine.issuperset(batch):
+        if self._traffic.routine.issuperset(bundle):
             return Rank.REPEAT
         if known.label:
             return self._rank_repetition(first)
-        if any(map(self._is_notable_loss, batch)):
+        if any(map(self._is_notable_loss, bundle)):
             return Rank.VALUE if known.kind and self._is_overview else Rank.STORY
         if not known.kind:
             return Rank.STORY if self._beat.mentions(first.kind) else Rank.KIND
-        return self._rank_new_values(batch)
+        return self._rank_new_values(bundle)
 
     def _is_notable_loss(self, message: Transfer) -> bool:
-        is_lost = message.fate == "lost" and self._traffic.has_ended(message)
+        is_lost = message.outcome == "lost" and self._traffic.has_ended(message)
         return is_lost and message not in self._traffic.routine
 
     def _rank_repetition(self, message: Transfer) -> Rank:
-        """Rank a label that an earlier batch has too."""
+        """Rank a label that an earlier bundle has too."""
         if self._traffic.is_roomy:
             return Rank.FAN
         # In an overview, a retransmission is part of the story.
         is_resent = self._is_overview and message.source.verb is StepVerb.FIRE
         return Rank.VALUE if is_resent else Rank.REPEAT
 
-    def _rank_new_values(self, batch: Sequence[Transfer]) -> Rank:
-        """Rank a label whose kind an earlier batch has, but with other values."""
-        if self._is_narrated(batch):
+    def _rank_new_values(self, bundle: Sequence[Transfer]) -> Rank:
+        """Rank a label whose kind an earlier bundle has, but with other values."""
+        if self._is_narrated(bundle):
             return Rank.KIND
         if self._traffic.is_roomy:
             return Rank.FAN
         # Messages that no delivery has caused begin an exchange.
-        return Rank.VALUE if batch[0].source.received else Rank.OPENING
+        return Rank.VALUE if bundle[0].source.received else Rank.OPENING
 
 
-def caption_batch(batch: Sequence[Transfer], label: Rows, rank: Rank, gap: int) -> Caption:
-    """Return the one caption of a batch, with a mark such as "late" or "forged" before its kind."""
-    first = batch[0]
+def caption_bundle(bundle: Sequence[Transfer], label: Rows, rank: Rank, gap: int) -> Caption:
+    """Return a bundle's one caption, with a mark such as "late" or "forged" before its kind."""
+    first = bundle[0]
     marks = []
-    if first.late and first.fate != "lost":
+    if first.late and first.outcome != "lost":
         marks.append(line(("late", "now")))
     if first.origin:
         marks.append(line((first.origin, "bad")))
     rows = [space_out([*marks, label[0]], 1), *label[1:]]
     if gap < FLAT_GAP:
         rows = [space_out(rows, 1)]
-    return Caption(rank, "arrows", batch, rows)
+    return Caption(rank, "arrows", bundle, rows)

@@ -22,7 +22,7 @@ from playground.slides.diagram.events import RunStep, Transfer
 from playground.slides.diagram.layout import Fitter, Layout
 from playground.slides.diagram.lifelines import ROOMY_GAP, Window, space_lifelines
 from playground.slides.diagram.message_captions import MessageCaptioner
-from playground.slides.diagram.paging import find_row_end, list_flying_after, list_pages
+from playground.slides.diagram.paging import find_row_end, list_in_flight_after, list_pages
 from playground.slides.diagram.parts import label_run
 from playground.slides.diagram.placement import Box
 from playground.slides.diagram.recall import recall_past
@@ -48,10 +48,10 @@ MAX_STEPS_WITH_CARDS = 30
 MAX_ROW_STEPS = 30
 """The most steps in one row of a figure that labels everything."""
 
-MAX_ROOMY_LANES = 6
+MAX_ROOMY_LIFELINES = 6
 """More lifelines leave no room for two rows of a label between them."""
 
-MAX_LANES_WITH_IDLE = 9
+MAX_LIFELINES_WITH_IDLE = 9
 """A run with more nodes has no lifelines for those that take no part in it."""
 
 ROLE_DEPTH = 46
@@ -64,38 +64,38 @@ SPACING = 16
 class Diagram:
     """A run in beats. `expected` are the fields that its script checks.
 
-    Its `lanes` are the nodes that have lifelines, from the top. A `gap` is the distance of these.
+    `lifelines` has the node of each, from the top. A `gap` is the distance of these.
     """
 
     def __init__(
         self, steps: list[RunStep], beats: Sequence[Beat], hues: Hues, expected: Collection[str]
     ) -> None:
         self.steps = steps
-        self.lanes = order_lanes(steps)
+        self.lifelines = order_lifelines(steps)
         narrated = {word for beat in beats for word in beat.words}
         label_run(steps, hues, narrated)
-        self.wording = Wording(steps, self.lanes, hues, expected, narrated)
+        self.wording = Wording(steps, self.lifelines, hues, expected, narrated)
         self.pages = [*list_pages(steps, beats)]
 
     def list_steps(self, page: DiagramPage) -> list[RunStep]:
         return self.steps[page.steps.start : page.steps.stop]
 
     def narrow(self, page: DiagramPage) -> Diagram:
-        """Return this diagram without the nodes that have no part in a page, if its lanes are more
-        than `MAX_ROOMY_LANES`.
+        """Return this diagram without the nodes that have no part in a page, if its lifelines are
+        more than `MAX_ROOMY_LIFELINES`.
         """
         steps = self.list_steps(page)
         used = {pid for step in steps for pid, event in step.events.items() if event.is_visible}
         used |= {pid for message in list_messages(steps) for pid in message.link}
         narrowed = copy(self)
-        if used and len(self.lanes) > MAX_ROOMY_LANES:
-            narrowed.lanes = [pid for pid in self.lanes if pid in used]
+        if used and len(self.lifelines) > MAX_ROOMY_LIFELINES:
+            narrowed.lifelines = [pid for pid in self.lifelines if pid in used]
         return narrowed
 
     def list_rows(self, page: DiagramPage, gap: int) -> Iterator[DiagramPage]:
         """Divide a page into consecutive ones, each of which has room for all its labels."""
-        fitter = Fitter(self.lanes, gap, 0, TEXT_WIDTH - ends.MAX_NAME_WIDTH)
-        flying = page.carried  # the messages in flight before the row
+        fitter = Fitter(self.lifelines, gap, 0, TEXT_WIDTH - ends.MAX_NAME_WIDTH)
+        in_flight = page.carried  # the messages in flight before the row
         first = page.steps.start
         while first < page.steps.stop:
             steps = self.steps[first : min(first + MAX_ROW_STEPS, page.steps.stop)]
@@ -105,8 +105,8 @@ class Diagram:
             if first + count < page.steps.stop:  # another row follows, so find a natural break
                 count = find_row_end(self.steps[first : first + count + 1])
             beat = beat._replace(last=steps[count - 1].n)
-            yield DiagramPage(range(first, first + count), beat, first, flying)
-            flying = list_flying_after(flying, steps[:count])
+            yield DiagramPage(range(first, first + count), beat, first, in_flight)
+            in_flight = list_in_flight_after(in_flight, steps[:count])
             first += count
 
     def draw(
@@ -128,8 +128,8 @@ class Diagram:
             )
             if cast:
                 return cast
-        ys, gap = space_lifelines(self.lanes, top, bottom)
-        has_roles = is_wide and gap >= ROOMY_GAP and ys[self.lanes[-1]] + ROLE_DEPTH <= bottom
+        ys, gap = space_lifelines(self.lifelines, top, bottom)
+        has_roles = is_wide and gap >= ROOMY_GAP and ys[self.lifelines[-1]] + ROLE_DEPTH <= bottom
         names = ends.list_names(self._list_views(page), self.wording.roles, has_roles)
         shown_cards = self._list_cards(page, focus, gap) if is_wide else []
         start = left + ends.measure_names(names) + SPACING
@@ -150,7 +150,7 @@ class Diagram:
 
     def _list_views(self, page: DiagramPage) -> list[NodeView]:
         state = self.steps[page.steps.stop - 1].state
-        return [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
+        return [node_view(pid, None, state) for pid in self.lifelines if pid in state.world.nodes]
 
     def _list_cards(self, page: DiagramPage, focus: Focus, gap: int) -> list[cards.Card]:
         """Return the boxes with the nodes' state. A row has none, and neither has an overview that
@@ -161,7 +161,7 @@ class Diagram:
             return []
         steps = self.list_steps(page)
         chooser = RowChooser(steps, self._get_state_before(page), page, focus, self.wording)
-        rows = {pid: chooser.list_rows(pid) for pid in self.lanes}
+        rows = {pid: chooser.list_rows(pid) for pid in self.lifelines}
         has_outputs = any(event.outputs for step in steps for event in step.events.values())
         # Outputs tell the outcome of a whole run, and half of a state might contradict them.
         return cards.fit_cards(rows, gap, is_all_or_none=focus.view == "overview" and has_outputs)
@@ -178,7 +178,7 @@ class Diagram:
         """Choose the past, the steps and the captions that fit between `left` and `right`."""
         steps = self.list_steps(page)
         past = recall_past(self.steps, page, focus, self.wording, gap)
-        fitter = Fitter(self.lanes, gap, left, right)
+        fitter = Fitter(self.lifelines, gap, left, right)
         shown = fitter.choose_steps(steps, past, needed={*focus.cited, *focus.violations})
         on_cards = {pid: card.contents for card in shown_cards for pid in card.pids}
         traffic, captions = self._caption(shown, page.beat, focus, on_cards, gap)
@@ -218,17 +218,17 @@ class Diagram:
     def _describe_unseen(self, page: DiagramPage, carried: Sequence[Transfer]) -> Iterator[str]:
         """Yield remarks on the nodes and the messages in flight that a figure does not draw."""
         state = self.steps[page.steps.stop - 1].state
-        if unused := len(state.world.nodes.keys() - {*self.lanes}):
+        if unused := len(state.world.nodes.keys() - {*self.lifelines}):
             yield f"{format_count(unused, 'idle node')} not drawn"
         drawn = {*carried}
         if unseen := [m for m in page.carried if m.end > state.step and m not in drawn]:
             yield f"also in flight: {count_kinds(unseen)}"
 
 
-def order_lanes(steps: Sequence[RunStep]) -> list[Pid]:
+def order_lifelines(steps: Sequence[RunStep]) -> list[Pid]:
     """Return the nodes, by the sides of the first partition. A large run omits unused ones."""
     pids: Sequence[Pid] = steps[-1].state.world.rules.pids
-    if len(pids) > MAX_LANES_WITH_IDLE:
+    if len(pids) > MAX_LIFELINES_WITH_IDLE:
         used = {pid for step in steps for pid in step.events}
         used |= {pid for step in steps for message in step.sent for pid in message.link}
         pids = [pid for pid in pids if pid in used] or pids

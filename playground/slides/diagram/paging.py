@@ -19,7 +19,7 @@ MAX_PAST_STEPS = 9
 
 def list_pages(steps: Sequence[RunStep], beats: Sequence[Beat]) -> Iterator[DiagramPage]:
     starts: list[int] = []  # the first index of each usual page
-    flying: list[Transfer] = []
+    in_flight: list[Transfer] = []
     page = None
     first = 0  # the index of the first step that no beat has covered yet
     for beat in beats:
@@ -30,17 +30,17 @@ def list_pages(steps: Sequence[RunStep], beats: Sequence[Beat]) -> Iterator[Diag
         elif page and any(event.interrupts for event in own[0].events.values()):
             page = _resume(steps, page, range(first - 1, stop), beat)
         else:
-            page = DiagramPage(range(first, stop), beat, _find_past(starts, first), flying)
+            page = DiagramPage(range(first, stop), beat, _find_past(starts, first), in_flight)
             starts.append(first)
         yield page
-        flying = list_flying_after(flying, own)
+        in_flight = list_in_flight_after(in_flight, own)
         first = stop
 
 
 def _resume(steps: Sequence[RunStep], earlier: DiagramPage, own: range, beat: Beat) -> DiagramPage:
     """Return a page that begins with an earlier page's last step, which a crash interrupts."""
-    flying = list_flying_after(earlier.carried, steps[earlier.steps.start : own.start])
-    return DiagramPage(own, beat, _find_past([earlier.steps.start], own.start), flying)
+    in_flight = list_in_flight_after(earlier.carried, steps[earlier.steps.start : own.start])
+    return DiagramPage(own, beat, _find_past([earlier.steps.start], own.start), in_flight)
 
 
 def _find_past(starts: Sequence[int], first: int) -> int:
@@ -49,14 +49,14 @@ def _find_past(starts: Sequence[int], first: int) -> int:
     return min(recent, default=first)
 
 
-def list_flying_after(before: Sequence[Transfer], steps: Sequence[RunStep]) -> list[Transfer]:
+def list_in_flight_after(before: Sequence[Transfer], steps: Sequence[RunStep]) -> list[Transfer]:
     """Return the messages in flight after some steps, in the order of their sending."""
-    flying = dict.fromkeys(before)
+    in_flight = dict.fromkeys(before)
     for step in steps:
-        flying |= dict.fromkeys(step.sent)
+        in_flight |= dict.fromkeys(step.sent)
         for message in step.ended:
-            flying.pop(message, None)
-    return [*flying]
+            in_flight.pop(message, None)
+    return [*in_flight]
 
 
 def find_row_end(steps: Sequence[RunStep]) -> int:

@@ -111,8 +111,8 @@ class _PartRanker:
     def choose_parts(self, message: Transfer, step: RunStep) -> tuple[str, ...]:
         """Return the parts that are worth showing, the best first. `step` sends the message."""
         worth = self._weigh_parts(message, step)
-        if telling := [part for part in worth if worth[part] > Worth.EXPECTED]:
-            return tuple(sorted(telling, key=lambda part: -worth[part]))
+        if notable := [part for part in worth if worth[part] > Worth.EXPECTED]:
+            return tuple(sorted(notable, key=lambda part: -worth[part]))
         # An echo of the request still tells one exchange from the next.
         constant = self._constant[message.kind]
         echoes = [part for part in worth if worth[part] is Worth.EXPECTED and part not in constant]

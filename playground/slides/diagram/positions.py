@@ -77,7 +77,7 @@ CAPTION_MARGIN = 6
 ARROW_CAPTION_MARGINS = 16
 """The room on each side of an event's caption, and above and below an arrow's taken together."""
 
-MAX_STAGGERED_LANES = 5
+MAX_STAGGERED_LIFELINES = 5
 """With more lifelines, arrows that avoid each other's ends would spread a broadcast too far."""
 
 LOSS_LABEL_WIDTH = 50
@@ -90,7 +90,7 @@ Strip = tuple[Literal["above", "on", "below", "gap"], int]
 """A strip by the index of its lifeline, or of its gap."""
 
 
-class _Claim(NamedTuple):
+class _Room(NamedTuple):
     """The room that an event's caption takes in a strip, to the left and right of the event."""
 
     strip: Strip
@@ -113,14 +113,14 @@ class Positions:
     tips     where each message ends that is lost or still in flight
     extents  how much room is used after each step
 
-    `lanes` has the index of each node's lifeline, and `gap` is their distance. The labels of
+    `lifelines` has the index of each node's lifeline, and `gap` is their distance. The labels of
     outputs keep their room even if the positions are then multiplied by a `zoom` below 1.
     """
 
     def __init__(
         self,
         steps: Sequence[RunStep],
-        lanes: Mapping[Pid, int],
+        lifelines: Mapping[Pid, int],
         gap: int,
         captions: Iterable[Caption] = (),
         scale: float = 1,
@@ -132,7 +132,7 @@ class Positions:
         self.tips: dict[Transfer, float] = {}
         self.breaks: list[Break] = []
         self.extents: list[float] = []
-        self._lanes = lanes
+        self._indices = lifelines
         self._gap = gap
         self.scale = scale
         self._zoom = zoom
@@ -201,7 +201,7 @@ class Positions:
         for event in step.events.values():
             self._record_limits(event)
         for message in step.ended:
-            if message.fate == "lost":
+            if message.outcome == "lost":
                 self._place_loss(message, step)
         for message in step.sent:
             if message.end > self._last:
@@ -247,11 +247,11 @@ class Positions:
         caption = self._captions.get((place, subject))
         return caption.width if caption else 0
 
-    def _get_lane(self, event: NodeEvent) -> int:
+    def _get_index(self, event: NodeEvent) -> int:
         """Return the index of an event's lifeline, or -1 if the figure leaves its node out."""
-        return self._lanes.get(event.pid, -1)
+        return self._indices.get(event.pid, -1)
 
-    def _list_claims(self, event: NodeEvent) -> Iterator[_Claim]:
+    def _list_room(self, event: NodeEvent) -> Iterator[_Room]:
         """Yield the room that each of an event's captions takes.
 
         Lifelines       The caption "above"            The caption "below"
@@ -261,27 +261,27 @@ class Positions:
 
         An output takes the strip of a caption "below", from its dot on.
         """
-        lane = self._get_lane(event)
+        index = self._get_index(event)
         above = self._measure_caption("above", event)
         below = self._measure_caption("below", event)
         output = 0 if event in self._fatal else self._measure_caption("output", event)
         if self._gap < TIGHT_GAP:  # the cause stands before the dot, and the effect after it
             if above:
-                yield _Claim(("on", lane), left=above + EVENT_GAP, right=0)
+                yield _Room(("on", index), left=above + EVENT_GAP, right=0)
             if below or output:
-                yield _Claim(("on", lane), left=0, right=max(below, output) + 2 * EVENT_GAP)
+                yield _Room(("on", index), left=0, right=max(below, output) + 2 * EVENT_GAP)
             return
         if above:
             is_shared = self._gap < 3 * ROW_HEIGHT  # with the captions below the previous lifeline
-            yield _claim_centred(("below", lane - 1) if is_shared else ("above", lane), above)
+            yield _centre_room(("below", index - 1) if is_shared else ("above", index), above)
         if below:
-            yield _claim_centred(("below", lane), below)
+            yield _centre_room(("below", index), below)
         if output:
-            yield _Claim(("below", lane), left=CAPTION_MARGIN, right=output + CAPTION_MARGIN)
+            yield _Room(("below", index), left=CAPTION_MARGIN, right=output + CAPTION_MARGIN)
 
     def _find_position(self, event: NodeEvent) -> float:
         """Return the leftmost position that satisfies all limits on an event."""
-        lifeline_end = self._strip_ends["on", self._get_lane(event)]
+        lifeline_end = self._strip_ends["on", self._get_index(event)]
         limits = [self._floor, lifeline_end, *map(self._allot_arrow, event.received)]
         if not event.is_visible:
             return max(limits)
@@ -292,10 +292,10 @@ class Positions:
         limits.append(lifeline_end + event_gap * gaps)
         limits += self._list_output_limits(event, lifeline_end)
         limits += self._list_sibling_arrivals(event)
-        limits += (self._strip_ends[claim.strip] + claim.left for claim in self._list_claims(event))
+        limits += (self._strip_ends[room.strip] + room.left for room in self._list_room(event))
         limits += self._list_real_time_limits(event)
         x = max(limits)
-        if len(self._lanes) > MAX_STAGGERED_LANES or self._is_compressed:  # no room to dodge
+        if len(self._indices) > MAX_STAGGERED_LIFELINES or self._is_compressed:  # no room to dodge
             return x
         return max((self._dodge_siblings(message, x) for message in event.received), default=x)
 
@@ -358,7 +358,7 @@ class Positions:
         strip is taken up to 150, and the caption is 200 wide, with no overhang. The caption begins
         at 150, so the strip is then taken, and the arrow reaches, up to 150 + 0.9 * 200 + 24.
         """
-        top, bottom = sorted(self._lanes[pid] for pid in message.link)
+        top, bottom = sorted(self._indices[pid] for pid in message.link)
         crossed = range(top, max(bottom, top + 1))  # a message to itself uses the gap below
         height = len(caption.rows) * ROW_HEIGHT + ARROW_CAPTION_MARGINS
         # A caption that is two gaps high needs gaps 0 and 1 as one strip, 2 and 3 as the next.
@@ -381,7 +381,7 @@ class Positions:
         self.tips[message] = x
         # The receiver's next message must miss the cross.
         self._extend_strip(
-            ("on", self._lanes[message.envelope.dst]), x - 2 * EVENT_GAP * self.scale
+            ("on", self._indices[message.envelope.dst]), x - 2 * EVENT_GAP * self.scale
         )
         self._rightmost_event = max(self._rightmost_event, x)
         self._extent = max(self._extent, x + LOSS_LABEL_WIDTH)
@@ -394,14 +394,16 @@ class Positions:
         110 + 24 (EVENT_GAP), and so the end to twice that, 268.
         """
         sent = self.events.get(message.source, EARLIER_X)
-        src, dst = (self._lanes[pid] for pid in message.link)
+        src, dst = (self._indices[pid] for pid in message.link)
         rise = dst - src - copysign(shortfall, dst - src)  # the arrow's signed height, in gaps
         earlier = (m.target for m in message.source.sent if m.target and m.end < message.end)
-        arrivals = sorted((self.events[e], self._lanes[e.pid]) for e in earlier if e in self.events)
+        arrivals = sorted(
+            (self.events[e], self._indices[e.pid]) for e in earlier if e in self.events
+        )
         clearance = EVENT_GAP * self.scale
-        for arrival, lane in arrivals:
+        for arrival, index in arrivals:
             # The part of the arrow up to the sibling's lifeline: between 0 and 1 if it crosses it.
-            share = (lane - src) / (rise or 1)
+            share = (index - src) / (rise or 1)
             crossing = sent + share * (x - sent)
             if 0 < share < 1 and abs(crossing - arrival) < clearance:
                 x = sent + (arrival + clearance - sent) / share
@@ -410,13 +412,13 @@ class Positions:
     def _record_limits(self, event: NodeEvent) -> None:
         """Note the limits that a placed event sets for later ones."""
         x = self.events[event]
-        self._extend_strip(("on", self._get_lane(event)), x)
+        self._extend_strip(("on", self._get_index(event)), x)
         if not event.is_visible:
             return
         self._rightmost_event = max(self._rightmost_event, x)
-        for claim in self._list_claims(event):
-            self._extend_strip(claim.strip, x + claim.right)
-            self._extent = max(self._extent, x + claim.right)
+        for room in self._list_room(event):
+            self._extend_strip(room.strip, x + room.right)
+            self._extent = max(self._extent, x + room.right)
         if event.is_turning_point:
             self._floor = x + EVENT_GAP * self.scale
         if event.verb is StepVerb.ASK:
@@ -436,9 +438,9 @@ def _find_fatal_events(steps: Sequence[RunStep]) -> set[NodeEvent]:
     return {crash.interrupts or crash for crash in crashes}
 
 
-def _claim_centred(strip: Strip, width: float) -> _Claim:
+def _centre_room(strip: Strip, width: float) -> _Room:
     half = width / 2 + CAPTION_MARGIN
-    return _Claim(strip, half, half)
+    return _Room(strip, half, half)
 
 
 def _begins_exchange(step: RunStep, previous: RunStep) -> bool:

@@ -11,11 +11,11 @@ script proposes or writes, such as A. Narration can name a message by its kind, 
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from playground.slides.diagram.batches import list_batches
+from playground.slides.diagram.bundles import list_bundles
 from playground.slides.diagram.captions import Caption, Rank
 from playground.slides.diagram.events import RunStep, Transfer
 from playground.slides.diagram.layout import Prelude
-from playground.slides.diagram.message_captions import caption_batch
+from playground.slides.diagram.message_captions import caption_bundle
 from playground.slides.diagram.rings import find_rings
 from playground.slides.diagram.summary import (
     Beat,
@@ -57,19 +57,21 @@ def recall_past(
         return Prelude(messages=arriving, is_cut=focus.view == "overview" and has_earlier_steps)
 
     recall = _Recall(own, focus.reword(page.beat), wording)
-    flying = [message for message in page.carried if message.end > own_steps[-1].n]
-    mentioned = find_mentioned(flying, own, page.beat, focus.is_question)
-    mentioned = mentioned or recall.find_flying(flying)
+    in_flight = [message for message in page.carried if message.end > own_steps[-1].n]
+    mentioned = find_mentioned(in_flight, own, page.beat, focus.is_question)
+    mentioned = mentioned or recall.find_in_flight(in_flight)
     steps = _list_past_steps(run, page)
     ended = list_ended(steps)
     named = [*mentioned, *recall.find_arrived(ended, mentioned)]
-    labels = _label_forgeries([*ended, *flying], wording) | wording.label_messages(named, page.beat)
+    labels = _label_forgeries([*ended, *in_flight], wording) | wording.label_messages(
+        named, page.beat
+    )
     captions = [
-        *_caption_last_batches(labels, gap),
+        *_caption_last_bundles(labels, gap),
         *recall.caption_outputs(steps, own_steps),
         *_caption_rings(steps, focus),
     ]
-    messages = [*dict.fromkeys([*arriving, *mentioned, *_list_bystanders(flying)])]
+    messages = [*dict.fromkeys([*arriving, *mentioned, *_list_bystanders(in_flight)])]
     # These are drawn across the whole figure, so that the page's own messages overtake them.
     overtaken = mentioned if len(mentioned) <= MAX_OVERTAKEN else []
     return Prelude(steps, messages, captions, overtaken)
@@ -81,11 +83,11 @@ def _list_past_steps(run: Sequence[RunStep], page: DiagramPage) -> Sequence[RunS
     return steps if any(step.is_visible for step in steps) else []
 
 
-def _list_bystanders(flying: Sequence[Transfer]) -> Sequence[Transfer]:
-    """Return the flying messages to draw in any case: all if they are few, else only forgeries."""
-    if len(flying) <= MAX_BYSTANDERS:
-        return flying
-    return [message for message in flying if message.is_tampered]
+def _list_bystanders(in_flight: Sequence[Transfer]) -> Sequence[Transfer]:
+    """Return the messages in flight to draw in any case: all if few, else only forgeries."""
+    if len(in_flight) <= MAX_BYSTANDERS:
+        return in_flight
+    return [message for message in in_flight if message.is_tampered]
 
 
 def _label_forgeries(messages: Sequence[Transfer], wording: Wording) -> dict[Transfer, Rows]:
@@ -98,10 +100,10 @@ def _label_forgeries(messages: Sequence[Transfer], wording: Wording) -> dict[Tra
     return labels
 
 
-def _caption_last_batches(labels: Mapping[Transfer, Rows], gap: int) -> list[Caption]:
+def _caption_last_bundles(labels: Mapping[Transfer, Rows], gap: int) -> list[Caption]:
     """Caption the most recent groups of equal messages."""
-    batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
-    return [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
+    bundles = list_bundles([*labels], labels)[-MAX_PAST_CAPTIONS:]
+    return [caption_bundle(bundle, labels[bundle[0]], Rank.STORY, gap) for bundle in bundles]
 
 
 def _caption_rings(steps: Sequence[RunStep], focus: Focus) -> Iterator[Caption]:
@@ -126,20 +128,22 @@ class _Recall:
         own_parts = (part for message in own for part in message.parts)
         self._own_values = wording.find_named_values(own_parts, beat)
 
-    def find_flying(self, flying: Sequence[Transfer]) -> list[Transfer]:
+    def find_in_flight(self, in_flight: Sequence[Transfer]) -> list[Transfer]:
         """Return the messages in flight that the narration names by a value."""
-        return self._find_by_value(list_at_named_nodes(flying, self._own, self._beat))
+        return self._find_by_value(list_at_named_nodes(in_flight, self._own, self._beat))
 
     def _find_by_value(self, messages: Sequence[Transfer]) -> list[Transfer]:
         """Return those with a named value that none of the step's own messages has."""
         return self._keep_if_few([*filter(self._has_other_value, messages)])
 
-    def find_arrived(self, ended: Sequence[Transfer], flying: Sequence[Transfer]) -> list[Transfer]:
+    def find_arrived(
+        self, ended: Sequence[Transfer], in_flight: Sequence[Transfer]
+    ) -> list[Transfer]:
         """Return those of the `ended` messages that the narration names, by kind or else by value.
 
-        One is left out if an equal message among the `flying` ones is labelled already.
+        One is left out if an equal message among those `in_flight` is labelled already.
         """
-        labelled = {message.content for message in flying}
+        labelled = {message.content for message in in_flight}
         others = [message for message in ended if message.content not in labelled]
         by_kind = [*filter(self._is_named_by_kind, others)]
         return self._keep_if_few(by_kind) or self._find_by_value(others)

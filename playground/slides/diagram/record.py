@@ -45,7 +45,7 @@ from playground.session.transitions import (
 )
 from playground.session.verbs import StepVerb, inflect
 from playground.slides.diagram.events import NodeEvent, RunStep, Transfer, find_mode
-from playground.slides.diagram.step_looks import Fate, find_look
+from playground.slides.diagram.step_looks import Outcome, find_look
 from playground.values import format_time, text
 from playground.views.event_text import event_text
 from playground.views.grouping import group_by
@@ -65,9 +65,9 @@ def record_run(start: State, taken: Iterable[TakenStep]) -> list[RunStep]:
 class _Recorder:
     """Builds the diagram's steps one by one.
 
-    step      the step that is being recorded, and `_before` the state before it
-    _flying   the messages in flight, by their keys in the session
-    _last_up  for each node that is down, the state before its crash
+    step        the step that is being recorded, and `_before` the state before it
+    _in_flight  the messages in flight, by their keys in the session
+    _last_up    for each node that is down, the state before its crash
     """
 
     def __init__(self, start: State) -> None:
@@ -75,7 +75,7 @@ class _Recorder:
         self._before = start
         self._ignoring: set[Pid] = set()  # the nodes that have ignored a message
         self._last_up: dict[Pid, State] = {}
-        self._flying = {f.key: self._send(f.envelope) for f in start.in_flight()}
+        self._in_flight = {f.key: self._send(f.envelope) for f in start.in_flight()}
 
     def add(self, action: SessionAction, result: Transition) -> RunStep:
         previous = self.step
@@ -174,11 +174,11 @@ class _Recorder:
     def _move_messages(self, record: StepRecord, lost: Sequence[Envelope]) -> None:
         """End the messages that a step delivers or loses, and start those that it sends."""
         subject = self._apply_to_message(record)
-        lost_on_sending = self._lose_flying(lost)
+        lost_on_sending = self._lose_in_flight(lost)
         for flight in record.sent:
             # A duplicate or an edited message starts where its original did.
             source = subject.source if subject and flight.made else None
-            self._flying[flight.key] = self._send(flight.envelope, source, flight.made)
+            self._in_flight[flight.key] = self._send(flight.envelope, source, flight.made)
         for envelope in lost_on_sending:
             self._end(self._send(envelope), "lost")
 
@@ -187,28 +187,28 @@ class _Recorder:
         if not isinstance(record.action, MessageAction | EditInFlight):
             return None
         key = record.action.key
-        message = self._flying[key]
+        message = self._in_flight[key]
         if record.verb is StepVerb.DELIVER:
             message.target = self._get_event(message.envelope.dst)
             message.target.received.append(message)
         if key not in self.step.state.flights:
-            self._end(self._flying.pop(key), find_look(record.verb).fate)
+            self._end(self._in_flight.pop(key), find_look(record.verb).outcome)
         return message
 
-    def _lose_flying(self, lost: Sequence[Envelope]) -> list[Envelope]:
+    def _lose_in_flight(self, lost: Sequence[Envelope]) -> list[Envelope]:
         """End those of the `lost` messages that were in flight, and return the others."""
         if not lost:
             return []
         others = [*lost]
-        for key in [key for key in self._flying if key not in self.step.state.flights]:
-            message = self._flying.pop(key)
+        for key in [key for key in self._in_flight if key not in self.step.state.flights]:
+            message = self._in_flight.pop(key)
             others.remove(message.envelope)
             self._end(message, "lost")
         return others
 
     def _note_heal(self) -> None:
         if healed_links := self._before.world.cuts - self.step.state.world.cuts:
-            for message in self._flying.values():
+            for message in self._in_flight.values():
                 if message.link in healed_links:
                     message.healed = self.step
 
@@ -222,16 +222,16 @@ class _Recorder:
         self.step.sent.append(message)
         return message
 
-    def _end(self, message: Transfer, fate: Fate) -> None:
+    def _end(self, message: Transfer, outcome: Outcome) -> None:
         message.end = self.step.n
-        message.fate = fate
+        message.outcome = outcome
         self.step.ended.append(message)
 
     # ---- a crash in mid-step
 
     def _withdraw_unsent(self, previous: RunStep, result: Transition) -> None:
         """Take back the messages that the crash has kept the previous step from sending."""
-        unsent = self._renumber_flying(result.state)
+        unsent = self._renumber_in_flight(result.state)
         for message in unsent:
             self._end(message, "withdrawn")
         if unsent:
@@ -239,14 +239,14 @@ class _Recorder:
         # A message that was lost on sending is withdrawn too, if the shortened step no longer loses
         # it.
         for message in previous.sent:
-            if message.fate == "lost" and message.envelope not in result.step.lost:
-                message.fate = "withdrawn"
+            if message.outcome == "lost" and message.envelope not in result.step.lost:
+                message.outcome = "withdrawn"
 
-    def _renumber_flying(self, state: State) -> list[Transfer]:
+    def _renumber_in_flight(self, state: State) -> list[Transfer]:
         """Give the messages their keys in a state whose last step was redone. Return the rest."""
-        copies = group_by(lambda message: message.envelope, self._flying.values())
+        copies = group_by(lambda message: message.envelope, self._in_flight.values())
         flights = sorted(state.flights.items())
-        self._flying = {key: copies[flight.envelope].pop(0) for key, flight in flights}
+        self._in_flight = {key: copies[flight.envelope].pop(0) for key, flight in flights}
         return [*chain(*copies.values())]
 
     def _interrupt_events(self, previous: RunStep, result: Transition) -> None:

@@ -84,7 +84,7 @@ def list_spots_along(arrows: Sequence[Arrow], caption: Caption) -> list[Anchor]:
 
 
 def _weigh_arrow(arrow: Arrow, caption: Caption) -> float:
-    cost = 0 if arrow.fate == "delivered" else UNARRIVED_COST
+    cost = 0 if arrow.outcome == "delivered" else UNARRIVED_COST
     return cost if arrow.message in caption.favoured else cost + UNNAMED_COST
 
 

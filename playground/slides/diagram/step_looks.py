@@ -5,7 +5,7 @@ from typing import Literal, NamedTuple, assert_never
 
 from playground.session.verbs import StepVerb
 
-Fate = Literal["in flight", "delivered", "lost", "withdrawn"]
+Outcome = Literal["in flight", "delivered", "lost", "withdrawn"]
 
 MomentVerb = Literal[StepVerb.TICK, StepVerb.ADVANCE, StepVerb.CUT, StepVerb.HEAL]
 """A *moment* is a step that concerns all nodes. It is drawn as a vertical line."""
@@ -14,13 +14,13 @@ MomentVerb = Literal[StepVerb.TICK, StepVerb.ADVANCE, StepVerb.CUT, StepVerb.HEA
 class StepLook(NamedTuple):
     """A step acts on a message, on one node, or on all nodes. Each has its fields here.
 
-    fate              what becomes of its message
+    outcome           what becomes of its message
     tag               the colour of the caption at its node
     is_turning_point  it is always captioned at its node, and keeps its order with all other events
     moment            its verb, if it concerns all nodes
     """
 
-    fate: Fate = "in flight"
+    outcome: Outcome = "in flight"
     tag: str = "warn"
     is_turning_point: bool = False
     moment: MomentVerb | None = None
@@ -30,15 +30,15 @@ class StepLook(NamedTuple):
 def find_look(verb: StepVerb) -> StepLook:
     match verb:
         case StepVerb.DELIVER:
-            return StepLook(fate="delivered")
+            return StepLook(outcome="delivered")
         case StepVerb.DROP:
-            return StepLook(fate="lost")
+            return StepLook(outcome="lost")
         case StepVerb.EDIT:  # the edited message gets an arrow of its own
-            return StepLook(fate="withdrawn")
+            return StepLook(outcome="withdrawn")
         case StepVerb.DUPLICATE | StepVerb.REPLAY | StepVerb.FORGE:  # these add an arrow
-            return StepLook(fate="in flight")
+            return StepLook(outcome="in flight")
         case StepVerb.HOLD | StepVerb.RELEASE:  # these only delay one
-            return StepLook(fate="in flight")
+            return StepLook(outcome="in flight")
         case StepVerb.ASK:
             return StepLook(tag="strong")
         case StepVerb.FIRE | StepVerb.CHOOSE:

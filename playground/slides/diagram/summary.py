@@ -84,16 +84,16 @@ class Focus(NamedTuple):
 def list_messages(steps: Sequence[RunStep]) -> list[Transfer]:
     """Return the messages that these steps send or end, except those that they withdraw."""
     messages = dict.fromkeys(m for step in steps for m in (*step.ended, *step.sent))
-    return [m for m in messages if m.fate != "withdrawn" or m.end > steps[-1].n]
+    return [m for m in messages if m.outcome != "withdrawn" or m.end > steps[-1].n]
 
 
 def list_ended(steps: Iterable[RunStep]) -> list[Transfer]:
     """Return the messages that these steps deliver or lose."""
-    return [message for step in steps for message in step.ended if message.fate != "withdrawn"]
+    return [message for step in steps for message in step.ended if message.outcome != "withdrawn"]
 
 
 def find_mentioned(
-    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat, is_question: bool
+    in_flight: Sequence[Transfer], own: Sequence[Transfer], beat: Beat, is_question: bool
 ) -> list[Transfer]:
     """Return those of some earlier messages in flight that the narration talks about.
 
@@ -104,7 +104,7 @@ def find_mentioned(
     by sender    "c1's write", although the figure has other nodes' writes of its own
     by "flight"  "two messages are in flight"
     """
-    at_named_nodes = list_at_named_nodes(flying, own, beat)
+    at_named_nodes = list_at_named_nodes(in_flight, own, beat)
     if by_kind := _find_named_by_kind(at_named_nodes, own, beat, is_question):
         return by_kind
     if by_sender := _find_named_by_sender(at_named_nodes, own, beat):
@@ -115,7 +115,7 @@ def find_mentioned(
 
 
 def _find_named_by_kind(
-    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat, is_question: bool
+    in_flight: Sequence[Transfer], own: Sequence[Transfer], beat: Beat, is_question: bool
 ) -> list[Transfer]:
     """Return the messages in flight whose kind the narration names.
 
@@ -123,7 +123,7 @@ def _find_named_by_kind(
     about delay. Then, and in a question, an inflected word counts as well: "votes" for `Vote`.
     """
     own_kinds = {message.kind for message in own}
-    candidates = [m for m in flying if beat.is_about_delay or m.kind not in own_kinds]
+    candidates = [m for m in in_flight if beat.is_about_delay or m.kind not in own_kinds]
     named = [m for m in candidates if m.kind in beat.words]
     if not named and (beat.is_about_delay or is_question):
         return [m for m in candidates if beat.mentions(m.kind)]
@@ -131,19 +131,19 @@ def _find_named_by_kind(
 
 
 def list_at_named_nodes(
-    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat
+    in_flight: Sequence[Transfer], own: Sequence[Transfer], beat: Beat
 ) -> list[Transfer]:
     """Return the messages in flight from or to a narrated node, or all if none is named."""
-    named = beat.words.intersection(pid for m in (*flying, *own) for pid in m.link)
-    return [m for m in flying if not named or not named.isdisjoint(m.link)]
+    named = beat.words.intersection(pid for m in (*in_flight, *own) for pid in m.link)
+    return [m for m in in_flight if not named or not named.isdisjoint(m.link)]
 
 
 def _find_named_by_sender(
-    flying: Sequence[Transfer], own: Sequence[Transfer], beat: Beat
+    in_flight: Sequence[Transfer], own: Sequence[Transfer], beat: Beat
 ) -> list[Transfer]:
     """Return messages such as "c1's write", if the figure's `own` are all from other nodes."""
     senders = beat.words - {message.envelope.src for message in own}
-    return [m for m in flying if m.envelope.src in senders and beat.mentions(m.kind)]
+    return [m for m in in_flight if m.envelope.src in senders and beat.mentions(m.kind)]
 
 
 def choose_shown(steps: Sequence[RunStep], most: int, needed: Collection[int]) -> set[int]:

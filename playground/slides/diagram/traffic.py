@@ -16,7 +16,7 @@ Every message is drawn, and a *routine* one is faint. Which are routine depends 
 `beat` has the narration's words and the figure's last step. `focus` says whether the figure is a
 "step" or an "overview", and which steps it cites. A message is sent in step `n` by its `source`
 event, and arrives or is lost in step `end`. Its `parts` are those of its label, such as "term 2",
-the most important first. A *batch* is the equal messages of one phase, such as a broadcast, and a
+the most important first. A *bundle* is the equal messages of one phase, such as a broadcast, and a
 *fan* those of them with one sender or receiver. The limits below trade detail against clutter.
 """
 
@@ -25,12 +25,12 @@ from collections.abc import Collection, Sequence
 
 from playground.protocol import Pid
 from playground.session.verbs import StepVerb
-from playground.slides.diagram.batches import list_batches, split_into_fans
+from playground.slides.diagram.bundles import list_bundles, split_into_fans
 from playground.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.slides.diagram.summary import Beat, Focus, list_messages
 from playground.slides.diagram.wording import Wording
 
-MAX_DETAILED_BATCHES = 9
+MAX_DETAILED_BUNDLES = 9
 MAX_DETAILED_ARROWS = 20
 """The overview of a larger run is an outline, whose labels have hardly any values."""
 
@@ -51,8 +51,8 @@ class SlideTraffic:
     """The messages of some steps, as a slide with the words of `beat` shows them.
 
     labels    the rows of each message's label
-    batches   the groups of messages that share a label
-    is_roomy  there are so few arrows that each fan is a batch of its own, with its own label
+    bundles   the groups of messages that share a label
+    is_roomy  there are so few arrows that each fan is a bundle of its own, with its own label
     attempts  the messages with which an outline's attempts begin, one for each
     salient   those that stand out of an outline
     routine   those that are faint
@@ -68,13 +68,13 @@ class SlideTraffic:
         self._events = [event for step in steps for event in step.events.values()]
         self._messages = messages = list_messages(steps)
         self.labels = wording.label_messages(messages, beat)
-        self.batches = list_batches(messages, self.labels)
-        is_large = len(self.batches) > MAX_DETAILED_BATCHES or len(messages) > MAX_DETAILED_ARROWS
+        self.bundles = list_bundles(messages, self.labels)
+        is_large = len(self.bundles) > MAX_DETAILED_BUNDLES or len(messages) > MAX_DETAILED_ARROWS
         self.is_outline = focus.view == "overview" and is_large
-        fans = [fan for batch in self.batches for fan in split_into_fans(batch)]
+        fans = [fan for bundle in self.bundles for fan in split_into_fans(bundle)]
         self.is_roomy = not is_large and len(fans) <= MAX_LABELLED_FANS
         if self.is_roomy:
-            self.batches = fans
+            self.bundles = fans
         self.routine = self._find_routine()
         self.attempts: list[Transfer] = []
         self.salient: set[Transfer] = set()
@@ -162,7 +162,7 @@ class SlideTraffic:
         refusals = (message for message in self._messages if message.is_refusal)
         refused = {request for refusal in refusals for request in refusal.source.received}
         by_kind: dict[str, dict[str, Transfer]] = defaultdict(dict)
-        for first, *_ in self.batches:
+        for first, *_ in self.bundles:
             is_spontaneous = first.source.verb is not None  # an input, timer or fault has caused it
             is_attempt = first not in self.routine or first in refused
             if is_spontaneous and first.parts and is_attempt:
@@ -171,7 +171,7 @@ class SlideTraffic:
 
     def _is_faulty(self, message: Transfer) -> bool:
         """Check whether a message is forged, edited, copied, late, lost or held up by a cut."""
-        is_lost = message.fate == "lost" and self.has_ended(message)
+        is_lost = message.outcome == "lost" and self.has_ended(message)
         is_held_up = (
             not self.has_ended(message) and message.link in self._steps[-1].state.world.cuts
         )
@@ -248,7 +248,7 @@ def _find_idle(
             has_idle_cause = _is_idle_timer(source, beat, leading_to_change)
         else:  # a reply is idle if all that it answers is
             has_idle_cause = bool(source.received) and idle.issuperset(source.received)
-        is_lost = message.fate == "lost" and message.end <= beat.last
+        is_lost = message.outcome == "lost" and message.end <= beat.last
         is_of_interest = message.origin or is_lost or message.kind in beat.words
         if has_idle_cause and not is_of_interest:
             idle.add(message)
@@ -280,5 +280,5 @@ def _is_idle_timer(event: NodeEvent, beat: Beat, leading_to_change: set[Transfer
 def _find_undeliverable(steps: Sequence[RunStep]) -> set[Transfer]:
     """Return the messages that are lost at the end of a round, because their receivers are down."""
     ends = (step for step in steps if step.verb is StepVerb.TICK)
-    lost = ((m, step) for step in ends for m in step.ended if m.fate == "lost")
+    lost = ((m, step) for step in ends for m in step.ended if m.outcome == "lost")
     return {message for message, step in lost if message.envelope.dst in step.state.world.down}

@@ -79,13 +79,13 @@ class Wording:
     def __init__(
         self,
         steps: Sequence[RunStep],
-        lanes: Sequence[Pid],
+        lifelines: Sequence[Pid],
         hues: Hues,
         expected: Collection[str],
         narrated: Collection[str],
     ) -> None:
         self.hues = hues
-        self._lanes = lanes
+        self._lifelines = lifelines
         ticks = [step for step in steps if step.verb is StepVerb.TICK]
         self._last_tick = ticks[-1] if ticks else None
         self._skewed = _find_skewed_nodes(steps)
@@ -107,9 +107,9 @@ class Wording:
                 assert world.time  # or it could not have passed
                 return line((f"time {format_time(world.time.now)}", "dim"))
             case StepVerb.CUT:
-                return wrap_cuts(describe_cuts(world, self._lanes) or "partition")
+                return wrap_cuts(describe_cuts(world, self._lifelines) or "partition")
             case StepVerb.HEAL:
-                cuts = describe_cuts(world, self._lanes)
+                cuts = describe_cuts(world, self._lifelines)
                 remaining = wrap_cuts(f"; still {cuts}") if cuts else ()
                 return line(("heal", "good"), *remaining)
             case _:
@@ -302,8 +302,8 @@ def list_named_fields(message: Transfer, beat: Beat) -> list[str]:
     if not beat.mentions(message.kind):
         return []
     named = (part for part in message.fields if beat.mentions(find_part_name(part)))
-    telling = (part for part in named if not has_no_value(part))
-    return [part for part in telling if find_part_name(part) not in FILLERS]
+    notable = (part for part in named if not has_no_value(part))
+    return [part for part in notable if find_part_name(part) not in FILLERS]
 
 
 def _find_grounds(messages: Sequence[Transfer], beat: Beat) -> set[tuple[str, str]]:

@@ -142,7 +142,7 @@ def _cross(a: complex, b: complex, c: complex, d: complex) -> bool:
 
     def separates(start: complex, end: complex, one: complex, other: complex) -> bool:
         # Turned so that the line is level, a point's imaginary part says on which side it lies.
-        turn = (end - start).conjugate()
-        return ((one - start) * turn).imag * ((other - start) * turn).imag < 0
+        rotation = (end - start).conjugate()
+        return ((one - start) * rotation).imag * ((other - start) * rotation).imag < 0
 
     return separates(a, b, c, d) and separates(c, d, a, b)

@@ -65,7 +65,7 @@ AXIS_HEAD_HALF_WIDTH = 8
 FILLS = {"bad": "alarm", "warn": "step"}
 
 Place = tuple[int, int]
-"""A lane, and the index of a bar in it."""
+"""A row, and the index of a bar in it."""
 
 
 class LabelledBar(NamedTuple):
@@ -78,7 +78,7 @@ class LabelledBar(NamedTuple):
     is_new: bool = False
 
 
-class BarLane(NamedTuple):
+class BarRow(NamedTuple):
     name: Line
     spans: list[LabelledBar]
 
@@ -86,7 +86,7 @@ class BarLane(NamedTuple):
 class TimelineLayout(NamedTuple):
     """Rows of spans that do not overlap, and the position of each of their ends."""
 
-    rows: list[BarLane]
+    rows: list[BarRow]
     xs: dict[float, float]  # by time
     row_height: float
 
@@ -105,64 +105,60 @@ class TimelineLayout(NamedTuple):
 def draw_timeline(now: Timeline, then: Timeline, hues: Hues, top: int, bottom: int) -> Figure:
     """Draw a timeline that has bars. One that has not ended points to the right."""
     for room in LABEL_WIDTHS:
-        lanes = _read_lanes(now, then, hues, room)
-        layout = _lay_out(lanes)
+        rows = _read_rows(now, then, hues, room)
+        layout = _lay_out(rows)
         if layout.choose_size(bottom - top) >= MIN_SIZE:
             return Figure([*_draw(layout, top, bottom)])
-    kept = _select(lanes, bottom - top)
-    left_out = sum(len(lane.spans) for lane in lanes) - len(kept)
-    layout = _lay_out(_mark_gaps(lanes, kept))
+    kept = _select(rows, bottom - top)
+    left_out = sum(len(row.spans) for row in rows) - len(kept)
+    layout = _lay_out(_mark_gaps(rows, kept))
     return Figure([*_draw(layout, top, bottom)], [f"without {format_count(left_out, 'bar')}"])
 
 
-def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[BarLane]:
+def _read_rows(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[BarRow]:
     earlier = dict(then.lanes)
-    lanes = []
+    rows = []
     for name, bars in now.lanes:
         known = {*earlier.get(name, ())}
         spans = []
         for bar in sorted(bars, key=lambda each: each.start):
             cells = paint_value(Cell(add_symbol(bar.text, bar.mark), bar.mark), hues)
-            label = [row.cells for row in abridge(cells, MIN_SIZE, MAX_LABEL_ROWS, room)]
+            label = [each.cells for each in abridge(cells, MIN_SIZE, MAX_LABEL_ROWS, room)]
             end = inf if bar.end is None else max(bar.end, bar.start + MIN_DURATION)
             spans.append(LabelledBar(bar.start, end, label, bar, bar not in known))
         if spans:
-            lanes.append(BarLane(shorten(line((name, "title")), MIN_SIZE, MAX_NAME_WIDTH), spans))
-    return lanes
+            rows.append(BarRow(shorten(line((name, "title")), MIN_SIZE, MAX_NAME_WIDTH), spans))
+    return rows
 
 
-def _select(lanes: Sequence[BarLane], height: int) -> set[Place]:
+def _select(rows: Sequence[BarRow], height: int) -> set[Place]:
     """Take the marked, the new and the latest bars, in that order, until one does not fit. The
     first is always taken.
     """
 
     def rank(place: Place) -> tuple[bool, bool, float, float]:
-        lane_index, n = place
-        span = lanes[lane_index].spans[n]
+        row_index, n = place
+        span = rows[row_index].spans[n]
         is_marked = bool(span.bar and span.bar.mark in FILLS)
         return is_marked, span.is_new, span.end, span.start
 
-    places = [
-        (lane_index, n) for lane_index, lane in enumerate(lanes) for n in range(len(lane.spans))
-    ]
+    places = [(row_index, n) for row_index, row in enumerate(rows) for n in range(len(row.spans))]
     kept: set[Place] = set()
     for place in sorted(places, key=rank, reverse=True):
-        if kept and _lay_out(_mark_gaps(lanes, kept | {place})).choose_size(height) < MIN_SIZE:
+        if kept and _lay_out(_mark_gaps(rows, kept | {place})).choose_size(height) < MIN_SIZE:
             break
         kept.add(place)
     return kept
 
 
-def _mark_gaps(lanes: Sequence[BarLane], kept: Collection[Place]) -> list[BarLane]:
-    """Replace each run of bars that are not `kept` by an ellipsis. Lanes that keep no bar give way
-    to a single last lane, whose name is an ellipsis.
+def _mark_gaps(rows: Sequence[BarRow], kept: Collection[Place]) -> list[BarRow]:
+    """Replace each run of bars that are not `kept` by an ellipsis. Rows that keep no bar give way
+    to a single last row, whose name is an ellipsis.
     """
     shown = []
-    for lane_index in sorted({lane_index for lane_index, _ in kept}):
+    for row_index in sorted({row_index for row_index, _ in kept}):
         spans = []
-        flagged = (
-            ((lane_index, n) in kept, span) for n, span in enumerate(lanes[lane_index].spans)
-        )
+        flagged = (((row_index, n) in kept, span) for n, span in enumerate(rows[row_index].spans))
         for is_kept, pairs in groupby(flagged, lambda pair: pair[0]):
             run = [span for _, span in pairs]
             spans += (
@@ -170,11 +166,11 @@ def _mark_gaps(lanes: Sequence[BarLane], kept: Collection[Place]) -> list[BarLan
                 if is_kept
                 else [LabelledBar(run[0].start, run[0].start + MIN_DURATION, [ELLIPSIS])]
             )
-        shown.append(BarLane(lanes[lane_index].name, spans))
-    return shown if len(shown) == len(lanes) else [*shown, BarLane(ELLIPSIS, [])]
+        shown.append(BarRow(rows[row_index].name, spans))
+    return shown if len(shown) == len(rows) else [*shown, BarRow(ELLIPSIS, [])]
 
 
-def _lay_out(lanes: Sequence[BarLane]) -> TimelineLayout:
+def _lay_out(rows: Sequence[BarRow]) -> TimelineLayout:
     """Place each end of a bar right of the one before, and far enough for the bar's label.
 
     Say that the names end at x = 2, a bar from time 0 to 5 needs the width 4, and one from 1 to 3
@@ -183,35 +179,35 @@ def _lay_out(lanes: Sequence[BarLane]) -> TimelineLayout:
         time  0    1    3              5
         x     2.6  3.2  4.2 (3.2 + 1)  6.6 (2.6 + 4)
     """
-    spans = [span for lane in lanes for span in lane.spans]
+    spans = [span for row in rows for span in row.spans]
     # Each time at which a span starts or ends, with the spans that end then.
     ending: dict[float, list[LabelledBar]] = {span.start: [] for span in spans}
     for span in spans:
         ending.setdefault(span.end, []).append(span)
     xs: dict[float, float] = {}
-    x = max(measure(lane.name, 1) for lane in lanes)
+    x = max(measure(row.name, 1) for row in rows)
     for at in sorted(ending):
         needed = (xs[span.start] + _measure_label(span) for span in ending[at])
         x = max([x + MIN_ADVANCE, *needed])
         xs[at] = x
     row_height = max(len(span.label) for span in spans) * LINE_SPACING + 2 * PADDING
-    return TimelineLayout([row for lane in lanes for row in _stack(lane)], xs, row_height)
+    return TimelineLayout([part for row in rows for part in _stack(row)], xs, row_height)
 
 
 def _measure_label(span: LabelledBar) -> float:
     return max(measure(cells, 1) for cells in span.label) + 2 * PADDING
 
 
-def _stack(lane: BarLane) -> list[BarLane]:
+def _stack(row: BarRow) -> list[BarRow]:
     """Give overlapping bars rows of their own."""
-    rows: list[list[LabelledBar]] = [[]]
-    for span in lane.spans:
-        free = next((row for row in rows if not row or row[-1].end <= span.start), None)
+    parts: list[list[LabelledBar]] = [[]]
+    for span in row.spans:
+        free = next((part for part in parts if not part or part[-1].end <= span.start), None)
         if free is None:
-            rows.append([span])
+            parts.append([span])
         else:
             free.append(span)
-    return [BarLane(lane.name, row) for row in rows]
+    return [BarRow(row.name, part) for part in parts]
 
 
 def _draw(layout: TimelineLayout, top: int, bottom: int) -> Iterator[Element]:
