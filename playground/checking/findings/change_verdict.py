@@ -1,7 +1,4 @@
-"""The verdict on a change, which a search, the fuzzer and the library share.
-
-A *change* is a user's variant of a protocol, which overrides some of its methods.
-"""
+"""The verdict on a change, which a search, the fuzzer and the library share."""
 
 from collections.abc import Collection, Iterator
 from contextlib import suppress

@@ -62,7 +62,7 @@ def _spell_actions(session: Session, actions: Iterable[Action]) -> Iterator[str]
     """Yield the commands for these actions; each must be executed before the next is requested. A
     crash in the middle of an event is written after that event.
 
-    The actions have it before: `Crash(p1, after=1)` sets a *crash point*, and p1's next event then
+    The actions have it before: `Crash(p1, after=1)` sets a crash point, and p1's next event then
     stops after one effect. The commands are that event, and then `crash p1 after=1`.
     """
     world = session.world

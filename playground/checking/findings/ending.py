@@ -3,7 +3,7 @@
 A run may be stuck because nobody has reported a crash yet, and the correct protocol would be stuck
 there too. The bug then lies in what the report sets off. So a counterexample ends only after the
 recoveries, the oracles' reports, the inputs that users owe and the repeated requests, each with a
-command of its own. Between them runs the *live schedule*, as on `run live`.
+command of its own. Between them runs the live schedule, as on `run live`.
 """
 
 from collections.abc import Iterable

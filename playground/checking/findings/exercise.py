@@ -1,10 +1,9 @@
 """Measures whether searches have exercised a change. If not, "no violation" says nothing about it.
 
-A *change* is a user's variant of a protocol, which overrides some of its methods or fields. Its
-*targets* are its lines, and DIFFERENCE: a step that the original code would have taken otherwise.
-Lines alone are not enough. An acceptor that relabels its vote with its promise runs all its lines
-with one proposal, but the two ballots are then equal. The difference is no target for a *copy*,
-whose source is that of the original, nor for a change that takes effect as the nodes start.
+A change's *targets* are its lines, and DIFFERENCE: a step that the original code would have taken
+otherwise. Lines alone are not enough. An acceptor that relabels its vote with its promise runs all
+its lines with one proposal, but the two ballots are then equal. The difference is no target for a
+change whose source is that of the original, nor for one that takes effect as the nodes start.
 
 A known bug is measured too. Its only target is the difference, since most repeat correct lines.
 

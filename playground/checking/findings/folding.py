@@ -4,12 +4,12 @@ A *fold* is a command `run fifo N` that stands for N steps. It replaces exactly 
 fair schedule takes anyway. So steps keep their numbers, and `why` cites the same ones in the
 printed trace and in the saved scenario. No new fold hides a step that `why` cites.
 
-A run has a *main part*, which may be rewritten so that more of it folds (`straighten`), and an
-*ending* of commands that stay as they are. The invariant is that every rewritten or folded script
+A run has a main part, which may be rewritten so that more of it folds (`straighten`), and an
+`ending` of commands that stay as they are. The invariant is that every rewritten or folded script
 has been replayed, and fails as the original does. If one does not, the longer form is kept.
 
 To *pad* a run is to add steps that it does not need, so that it follows the fair schedule for
-longer: it gets more steps, but fewer commands. A crash is *plain* if it interrupts no step.
+longer: it gets more steps, but fewer commands. A plain crash is one that interrupts no step.
 
 `fold_run` has three passes: it simplifies the main part, pads it if it still has too many commands,
 and folds it. For example, if steps 2 to 7 are fair deliveries and `why` cites step 5, steps 2 to 4

@@ -1,7 +1,7 @@
 """Tells the violation of a lemma from that of a promise.
 
-A *promise* is a safety property that users rely on, such as agreement. A *lemma* is an invariant
-that only serves its proof, so a variant of the protocol may violate it and still be correct.
+A *promise* is a safety property that users rely on, such as agreement. A change must keep it,
+whereas it may violate a lemma and still be correct.
 """
 
 from playground.checking.findings.syntax import Syntax

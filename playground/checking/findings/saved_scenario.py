@@ -1,7 +1,7 @@
 """A counterexample as a short scenario, which expects the failure and the facts behind it.
 
-A *fold* is one command, such as `run fifo 20`, that stands for many steps. Only its line of the
-script has a `summary`. A *fact* is a value or an output on which the explanation rests.
+Only the line of a fold (see `folding`) has a `summary`. The facts are the values and outputs on
+which the explanation rests.
 """
 
 from collections.abc import Iterable, Iterator

@@ -5,8 +5,7 @@ matter. `run fifo N` delivers all of them, oldest first. `straighten` changes on
 only where the world is the same afterwards, so a shortest run stays one. `pad` also delivers
 messages that were left out, where that saves commands and the violation stays the same.
 
-To *fold* is to write consecutive deliveries as one such command. A *stretch* is a sequence of
-deliveries in the fair schedule's order.
+A fold replaces a stretch of deliveries in the fair schedule's order.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

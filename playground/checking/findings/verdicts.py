@@ -1,7 +1,4 @@
-"""Chooses the verdict on what a search or the fuzzer has found, for their reports and the library.
-
-A *change* is a user's variant of a protocol, which overrides some of its methods.
-"""
+"""Chooses the verdict on the finding of a search or the fuzzer, for reports and the library."""
 
 from contextlib import suppress
 from typing import Literal

@@ -1,6 +1,6 @@
 """The values that a forger tries for each type: those of honest runs, and new ones.
 
-Types that differ only in their spelling, or in marks such as `ranked`, share one *pool* of observed
+Types that differ only in their spelling, or in marks such as `ranked`, share one pool of observed
 values, and so get the same candidates. Where a type does not say what its values are, new ones are
 modelled on those that were observed.
 

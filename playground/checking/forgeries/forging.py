@@ -8,8 +8,9 @@ signed. From Vote(1, "A") come Vote(2, "A") and Vote(1, "Z"), for example.
 The list is finite and the same in every run, but it may miss an attack. So a verdict says that the
 forgeries came from a fixed list, and names the fields that got no new value (see `unvaried`).
 
-A message goes to an *instance* if its layer exists many times in the receiver, such as once per log
-slot. Other messages are sent *plainly*. Dicts with the values None serve as ordered sets.
+If a layer exists many times in the receiver, such as once per log slot, its messages go to one
+instance. Other messages are sent plainly, without naming one. Dicts with the values None serve as
+ordered sets.
 """
 
 from collections.abc import Collection, Iterable, Iterator

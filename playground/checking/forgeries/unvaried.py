@@ -3,9 +3,9 @@
 A clean verdict says little about such a field. It is found by comparing values, so the cause does
 not matter: a type for which no new value is known, the cap on candidates, or a search that stopped.
 
-Messages of one kind are taken apart side by side, into a *column* for each field. A column without
-a new value is named. One that has a new value is split in turn, since a pair may be new although
-its first member never is, and a forged None says nothing about the bytes of `bytes | None`.
+Messages of one kind are taken apart side by side, into a column for each field. A column without a
+new value is named. One that has a new value is split in turn, since a pair may be new although its
+first member never is, and a forged None says nothing about the bytes of `bytes | None`.
 """
 
 import ast

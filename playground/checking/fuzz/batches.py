@@ -1,8 +1,7 @@
 """Lets a campaign run the fuzzer of a protocol, in this process or in a worker's.
 
-A campaign consists of numbered *batches* of random runs, which it gets from a *sampler*. A worker
-is sent a pickled *job* (the session and the scope), builds the same sampler from it, and sends back
-pickled reports on its batch.
+A `Campaign` gets its batches from a `Sampler`. A worker is sent the pickled session and scope as
+its job, builds the same sampler from it, and sends back pickled reports on its batch.
 """
 
 import gc

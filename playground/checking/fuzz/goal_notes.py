@@ -1,9 +1,8 @@
 """Notes on goals that a run reached only after further requests, where that is no proven bug.
 
-A *hang* is a goal that is missed once the faults have stopped and the run has settled. A campaign
-judges only some hangs, and keeps the simplest of the others as *suspects*. If it has found no
-failure, each suspect is shrunk, judged and replayed here. It becomes a failure after all, a note
-with the reason why it is none, or nothing if a session does not confirm it.
+A campaign judges only some hangs, and keeps the simplest of the others, each as a `Suspect`. If it
+has found no failure, each suspect is shrunk, judged and replayed here. It becomes a failure after
+all, a note with the reason why it is none, or nothing if a session does not confirm it.
 """
 
 from collections.abc import Iterable, Sequence

@@ -1,8 +1,7 @@
 """Shrinks a run that misses a goal, and confirms it by replay.
 
-A run has a *hang* if it misses a goal once its faults have stopped and it has settled, and a
-*stall* if further requests do not help either. A hang fails only if it is judged to be a bug. A
-stall fails if the live schedule ends or repeats itself without the goal, even without a proof.
+A hang fails only if it is judged to be a bug. A stall, in which further requests do not help
+either, fails if the live schedule ends or repeats itself without the goal, even without a proof.
 
 Shrinking has two passes. The first shrinks the steps before the faults stop. If the run settles in
 a dead end, the second adds the steps in which it does, and keeps those that the dead end needs.

@@ -1,6 +1,6 @@
 """Recognises a workload that only starts an algorithm, as one `Start` at the root of a tree does.
 
-Many such algorithms assume a single *initiator*, but a file has no way to say so. The fuzzer tries
+Many such algorithms assume a single initiator, but a file has no way to say so. The fuzzer tries
 that input at other nodes too, and sets a failure aside if it needs one of them.
 """
 

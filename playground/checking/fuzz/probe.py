@@ -1,8 +1,8 @@
 """Finds short runs that exercise a change, to tell which faults and inputs a search of it needs.
 
-A *change* is a user's variant of a protocol, and `search.exercise` defines its *targets*. A fixed
-number of the fuzzer's steps shows which targets runs can reach. The shortest run to a target is
-then shrunk like a counterexample, and the faults that are left are those that the target needs.
+`findings.exercise` defines a change's targets. A fixed number of the fuzzer's steps shows which
+targets runs can reach. The shortest run to a target is then shrunk like a counterexample, and the
+faults that are left are those that the target needs.
 """
 
 from collections import Counter

@@ -2,8 +2,8 @@
 
 A workload is a few requests, and many bugs need more. So each request becomes a *template*, which
 lists the values that each field may take. `p1 Put key=x value=A` gives a Put of the key x at any
-node of p1's role, with a value that no other request has. Such *repeats* stay close to what the
-author meant, so runs with them must still reach their goals. The *others* go further: more keys,
+node of p1's role, with a value that no other request has. Such `repeats` stay close to what the
+author meant, so runs with them must still reach their goals. The `others` go further: more keys,
 operations that the workload lacks, and kinds of input that it never uses.
 
 An input's *payload* is the field that carries its data, such as `value`. A `FreshValue` among a

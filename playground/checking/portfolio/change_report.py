@@ -1,8 +1,4 @@
-"""Says what an outcome means for the question whether a change is safe.
-
-A *change* is a user's modification of a protocol's rules. A *promise* is a safety property that the
-protocol guarantees, and a *lemma* one that only its proof needs.
-"""
+"""Says what an outcome means for the question whether a change is safe."""
 
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,4 @@
-"""Checks a change to a protocol: with every method of `--auto`.
-
-A *change* is a user's modification of the protocol's rules.
-"""
+"""Checks a change to a protocol: with every method of `--auto`."""
 
 from collections.abc import Callable
 from dataclasses import replace

@@ -124,7 +124,7 @@ def _must_count_messages(world: World) -> bool:
 def _list_crashes(world: World) -> list[Crashes]:
     """Return the bounds on crashes. A crash that counts as Byzantine is left to the traitors.
 
-    Nodes are *free* if the model lets any number of them be down, as clients are. Without recovery,
+    Nodes are free if the model lets any number of them be down, as clients are. Without recovery,
     the counts end where no further node may go down. If only free nodes may crash, a bound has a
     count for each role that is wholly free, as in 0, {client: 1}, {client: 2}.
     """

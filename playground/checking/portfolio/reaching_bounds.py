@@ -1,9 +1,9 @@
 """Searches a change with the least faults and inputs that reach it, and then with more inputs.
 
-A *change* is a user's modification of the protocol's rules, and `search.exercise` defines its
-*targets*, such as its lines. For each target that no completed search has reached yet, the probe
-supplies a short run, and a search gets just the faults and inputs of that run. So a change to
-`recover` is searched with a crash and a recovery, and one to a timer's handler with a timeout.
+`findings.exercise` defines a change's targets, such as its lines. For each target that no completed
+search has reached yet, the probe supplies a short run, and a search gets just the faults and inputs
+of that run. So a change to `recover` is searched with a crash and a recovery, and one to a timer's
+handler with a timeout.
 """
 
 from collections import Counter

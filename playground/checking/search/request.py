@@ -11,9 +11,9 @@
 Each may end with bounds, called `Limits` here: crashes=1 timers=any time=60. Of a repeated bound,
 the last counts.
 
-A *showpiece* is a notable situation that the protocol declares for `show`. Every search reports the
-run that it finds as a `violation`, also a path to a goal. So `find_path` with `depth=0` finds one
-exactly if the goal holds at its start.
+The protocol declares each situation for `show` as a `Showpiece`. Every search reports the run that
+it finds as a `violation`, also a path to a goal. So `find_path` with `depth=0` finds one exactly if
+the goal holds at its start.
 """
 
 import re

@@ -2,7 +2,7 @@
 
 Each line takes the message or timer that it describes. If there is none, the protocol may have
 gained a phase, so the follower adds steps of kinds that the run does not name. Failing that, it
-takes the most similar event that no later line describes, and otherwise the line is *missed*.
+takes the most similar event that no later line describes, and otherwise the line counts as missed.
 
 A *variation* departs further from the lines. Whatever it does, its steps are ordinary ones or the
 run's own faults and inputs, and a session executes them. So any failure that it shows is real.

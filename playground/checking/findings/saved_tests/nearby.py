@@ -1,8 +1,8 @@
 """Searches the variations of a saved run for the failure that the run itself no longer shows.
 
-The first variations are *faithful*: they only take some kinds of message or timer to be new. The
-others depart from the run at random. All are seeded, and the search ends after a fixed amount of
-work, so a test has the same result on every machine.
+The first variations stay faithful to the lines, and only take some kinds of message or timer to be
+new. The others depart from the run at random. All are seeded, and the search ends after a fixed
+amount of work, so a test has the same result on every machine.
 
 A variation must not accuse a fixed protocol of what was never promised. So it counts only if its
 failure is a bug, or needs no more than the saved run did.

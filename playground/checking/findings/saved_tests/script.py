@@ -1,8 +1,8 @@
 """The lines of a saved test, and the messages and timers that each may mean after an edit.
 
-A message or timer *fits* a line if it has the line's kind and nodes. If the protocol no longer
-knows that kind, it may have been renamed, so every kind that the run does not name fits. The
-*distance* of a fitting event is the number of the line's fields whose values it lacks.
+A message or timer fits a line if it has the line's kind and nodes. If the protocol no longer knows
+that kind, it may have been renamed, so every kind that the run does not name fits. The distance of
+a fitting event is the number of the line's fields whose values it lacks.
 """
 
 import re

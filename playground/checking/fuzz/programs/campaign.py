@@ -1,12 +1,12 @@
 """Fuzzes a program: short runs within the budget, and then Maelstrom's test if it is asked for.
 
 Programs run in virtual time where possible. If one has waited in a way that virtual time does not
-cover, its missing answers may not be its own fault. Such a result is *doubtful*, and the whole
-campaign is repeated in real time.
+cover, its missing answers may not be its own fault. Because of that doubt, the whole campaign is
+then repeated in real time.
 
-A *timed* run follows a schedule of requests and faults, and keeps no worlds. A `load` has
-Maelstrom's options, such as the request rate, and asks for its full test as one long timed run. A
-*complaint* is a failure that has no counterexample, such as too few successful requests.
+A `load` has Maelstrom's options, such as the request rate, and asks for its full test as one long
+timed run (see `timed_sampler`). A `Complaint` is a failure that has no counterexample, such as too
+few successful requests.
 """
 
 from collections import Counter

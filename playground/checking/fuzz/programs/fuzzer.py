@@ -1,6 +1,6 @@
 """Tries random runs of a program in virtual time, step by step.
 
-A run has a few phases of requests and faults. Then it may *settle*: the faults stop, and every node
+A run has a few phases of requests and faults. Then it may settle: the faults stop, and every node
 is asked, as in `finish`. That takes many steps, so only some runs settle, unless the workload
 promises convergence. Each run has a seed of its own, and starts with new processes.
 """

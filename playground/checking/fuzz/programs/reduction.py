@@ -56,12 +56,12 @@ def limit_time(poll: Poll, clock: Callable[[], float], seconds: float) -> Poll:
 class ProgramReduction:
     """Turns a failure into a finding. If no replay shows it, the finding says why, as its doubt.
 
-    A *timed* run drives the programs under a request rate, without worlds. So its failure has no
+    A timed run drives the programs under a request rate, without worlds. So its failure has no
     steps and no world at first, and `repeat` tries to supply them. The methods are called in the
     order `repeat` (for such a run only), `shrink` and `confirm`. Throughout, a failure whose
     `world` is None has not been reproduced in steps.
 
-    *Real time* is another matter: it is a property of the program, whose clock the playground does
+    Real time is another matter: it is a property of the program, whose clock the playground does
     not control. Each of its steps takes real waiting, and a replay may take other steps.
     """
 

@@ -1,16 +1,13 @@
 """The tactics that strategies are made of. A tactic that the model forbids does nothing.
 
-Most tactics take a `side`: the nodes that are connected at present, to which the tactic is
+A *tactic* is a method such as `crash` or `suspect`, which draws its own details and takes any
+number of actions. Most take a `side`: the nodes that are connected at present, to which it is
 confined. Partitions need no action of their own, since a message that is not delivered stays in
 flight. It is *fresh* until a strategy passes it over, and *delayed* from then on. Where a round or
 a delay bound forbids further delay, it is delivered or lost just before time passes.
 
-A *traitor* is a Byzantine node, and a *forgery* a message that it makes up.  An *oracle* is a
-failure detector, a leader elector or a membership service, whose reports reach nodes as inputs.
-
-A *tactic* is a method such as `crash` or `suspect`, which draws its own details and takes any
-number of actions. A *crash point* makes a node crash after some of the effects of its next step, as
-between two messages of a broadcast. `run.now` is None in a model without clocks.
+An *oracle* is a failure detector, a leader elector or a membership service, whose reports reach
+nodes as inputs. `run.now` is None in a model without clocks.
 """
 
 from collections.abc import Sequence
@@ -364,8 +361,8 @@ class Adversary:
     def _draw_duration(self) -> Instant:
         """Return how far time advances: mostly to the next deadline, or by 1 if there is none.
 
-        A *pause* goes on to any deadline, so that the timers before it fire late. Either way, time
-        sometimes goes only a part of the distance.
+        In a pause, it goes on to any deadline, so that the timers before it fire late. Either way,
+        time sometimes goes only a part of the distance.
         """
         run = self.run
         random = self.random

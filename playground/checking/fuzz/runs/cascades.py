@@ -1,15 +1,12 @@
-"""A cascade starts one thing, and delivers its consequences hop by hop to some of the nodes.
+"""A *cascade* starts one thing, and delivers its consequences hop by hop to some of the nodes.
 
 Deep bugs need several exchanges in a row, each completed with a bare quorum or left unfinished.
 Independent faults rarely let an exchange get that far. So a cascade has one cause, such as a
-request or a timeout, and no random crashes or duplicates. A *hop* delivers all fresh messages at
-once, and their replies make up the next hop. Messages of earlier cascades stay delayed, unless the
-cause of this one is to deliver them.
+request or a timeout, and no random crashes or duplicates. Messages of earlier cascades stay
+delayed, unless the cause of this one is to deliver them.
 
-A *fresh* message has been neither delivered nor passed over yet, and the *side* is the nodes that
-the partition leaves connected. Unlike an epoch, a cascade assumes nothing about leaders. Its rates
-come from the run's *policy*, the random settings that a run passes on to those that continue it. A
-tuple below is a menu from which one value is drawn.
+Unlike an epoch, a cascade assumes nothing about leaders. Its rates come from the run's `Policy`.
+`exchanges` explains hops, and `adversary` fresh messages and the side.
 """
 
 from collections.abc import Sequence

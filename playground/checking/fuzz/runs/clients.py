@@ -1,6 +1,6 @@
 """Keeps a sequential client from getting a request while its last one is open.
 
-A node is *sequential* if it is a client, or if the workload gives it a sequence of inputs. Two
+A node is sequential if it is a client, or if the workload gives it a sequence of inputs. Two
 separate entries for one node may overlap, so such a node is not.
 """
 

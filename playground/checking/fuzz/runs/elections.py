@@ -6,10 +6,9 @@ It tells success from the outside: the candidates are the nodes that send after 
 have failed if no other node changes its state. Nothing relies on that guess being right, since a
 failed election is a valid run too.
 
-`strategy.side` are the nodes that the current partition leaves connected. `adversary.fresh` are the
-messages that have been sent but neither delivered nor delayed. An *exchange* delivers those within
-the side, then their replies, and so on; each such generation is a *hop*. `adversary.suspect(nodes)`
-fires a timer of these nodes that may depose a leader.
+`strategy.side` are the nodes that the current partition leaves connected, within which `exchanges`
+delivers the fresh messages. `adversary.suspect(nodes)` fires a timer of these nodes that may depose
+a leader.
 """
 
 from collections.abc import Sequence

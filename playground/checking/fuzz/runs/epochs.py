@@ -10,15 +10,13 @@ outline of one leader's term, and leaves only the details to chance:
 4. Submit a few requests, until one is interrupted.
 5. Perhaps let old messages or a deposed leader interfere.
 
-A *bare* quorum has no node to spare. An *exchange* delivers messages and their replies within it,
-and is *interrupted* if it stops before they have run out. Messages to nodes outside the quorum are
-delayed, not lost, so a later epoch can still deliver them.
+A bare quorum has no node to spare. Messages and their replies are delivered within it, hop by hop,
+and may be interrupted before they have run out (`exchanges`). Messages to nodes outside the quorum
+are delayed, not lost, so a later epoch can still deliver them.
 
-A tuple below is a menu from which one value is drawn; the run's policy keeps some of these draws.
-
-`strategy.side` holds the present quorum. A *hop* delivers all fresh messages at once, and their
-replies make up the next hop. `adversary.recovery` is set once a node has sent messages as it
-recovered, that is, has asked its peers for help.
+`strategy.side` holds the present quorum. `adversary.recovery` is set once a node has sent messages
+as it recovered, that is, has asked its peers for help. The run's policy keeps some of the draws
+below.
 """
 
 from collections.abc import Callable, Sequence

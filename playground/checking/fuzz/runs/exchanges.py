@@ -5,10 +5,7 @@ example, the hops are Prepare, Promise, Accept and Accepted. Stopping after a wh
 aims at the states between two phases of a protocol, such as "promised but not accepted". The last
 hop reaches one node at most, so that a node may know what no other does.
 
-A message is *fresh* until it is delivered or passed over, and an exchange leaves none fresh. What
-it has not delivered stays in flight, for later phases.
-
-A tuple of options below is a menu from which one value is drawn, so a repeated value is likelier.
+An exchange leaves no message fresh. What it has not delivered stays in flight, for later phases.
 """
 
 from collections.abc import Sequence

@@ -1,12 +1,10 @@
 """A strategy for reliable links: a node fails just as it sends, and the others carry on.
 
 Crashes at random moments mostly hit idle nodes, and further faults stop all progress. So this
-strategy delivers hop by hop, where a *hop* is all the messages that the hop before has caused, and
-has one sort of fault in each run. Either some senders fail, and a part of what they have just sent
-is lost or late, as in a broadcast that reaches only some nodes. Or a single message is overtaken.
-Apart from what traitors do, nothing else goes wrong, so the run has almost settled when it ends.
-
-A tuple of options below is a menu from which one value is drawn.
+strategy delivers hop by hop (see `exchanges`), and has one sort of fault in each run. Either some
+senders fail, and a part of what they have just sent is lost or late, as in a broadcast that reaches
+only some nodes. Or a single message is overtaken. Apart from what traitors do, nothing else goes
+wrong, so the run has almost settled when it ends.
 """
 
 from playground.checking.fuzz.runs.adversary import Adversary

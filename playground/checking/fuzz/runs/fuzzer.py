@@ -5,11 +5,8 @@ one from the guide, and adds some phases to it (`phases`). Safety is checked alo
 guide saves runs that reach rare states. Some runs end with a liveness check, in which the faults
 stop and the goals must be reached (`convergence`).
 
-A goal that such a check misses is a *hang*, and a *stall* if further requests do not help either.
-
-An `Adversary` is a run together with the state of its random choices. `run_kinds` defines *deep*
-and *operated* runs, and `twins` the traitors that are played by two honest copies. A run *owes* its
-goals if missing them would count against the protocol.
+An `Adversary` is a run together with the state of its random choices. `run_kinds` describes deep
+and operated runs. A run owes its goals if missing them would count against the protocol.
 
 A batch depends only on the plan, the seed and its number, so any process can run it.
 """

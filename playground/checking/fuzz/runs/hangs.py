@@ -1,9 +1,9 @@
-"""Has *hangs* judged: runs that miss a goal once their faults have stopped and they have settled.
+"""Has hangs judged, as far as the budget allows.
 
 The fuzzer asks the judge of all commands (`model_checker.liveness.judge`), if there is
 evidence that the run's inputs are enough for the goal (`enough_inputs`).
 
-A *trial* judges one hang. It is slow and hangs are common, so `HangFilter` rations the trials.
+The trial of a hang is slow and hangs are common, so `HangFilter` rations the trials.
 """
 
 from collections import Counter

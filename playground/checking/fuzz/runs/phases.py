@@ -4,11 +4,8 @@ A *phase* is one call of a strategy, such as one partition or one change of lead
 guide sees the state, and saves the run if that state is rare. A later run may resume it from there,
 so long runs come about a few phases at a time, and only where the earlier phases led somewhere.
 
-A run is *fresh* (`explore_afresh`), *resumed* (`resume_run`) or *deep* (`deepen_run`). A deep run
-adds mostly *epochs*, each of which follows one leader's term (`epochs`). A *cascade* starts one
-thing and delivers its consequences hop by hop (`cascades`). *Twins* are two honest copies of a node
-that together act as one traitor (`twins`). The tuples of lengths, strides and quotas are drawn from
-at random, so a repeated value is more likely.
+A run is new (`explore_afresh`), resumed (`resume_run`) or deep (`deepen_run`). A deep run adds
+mostly `epochs`, and some `cascades`.
 
 A run whose goals are checked gets only the workload and repetitions of it. Other inputs, such as
 removing a server, may rightly put a goal out of reach.

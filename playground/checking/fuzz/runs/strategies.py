@@ -11,8 +11,7 @@ Strategies only choose. The adversary refuses whatever the model forbids, so no 
 cause a false alarm.
 
 Every run draws its own settings, and many of them are zero (swarm testing): a run with every kind
-of fault seldom gets far enough to break anything. A tuple below is a menu from which one value is
-drawn, and a repeated value is drawn more often.
+of fault seldom gets far enough to break anything.
 """
 
 from collections import defaultdict

@@ -1,8 +1,8 @@
 """Detects goals that describe the outcome of the workload, such as "the log is a, b".
 
-The *workload* is the requests that a protocol's file lists, and the fuzzer invents further ones.
-Say that the workload appends a and b, and the fuzzer adds c. The log is now a, b, c, and that goal
-is out of reach, although the protocol is right. The goal "all logs are equal" survives.
+The fuzzer invents requests beyond the workload. Say that the workload appends a and b, and the
+fuzzer adds c. The log is now a, b, c, and that goal is out of reach, although the protocol is
+right. The goal "all logs are equal" survives.
 
 The two kinds are told apart by experiment. If a run without any fault reaches a goal with the
 workload alone, and misses it with a further request, the request is to blame. The fuzzer then
@@ -39,8 +39,8 @@ MAX_ORDERS = 24
 def with_workload_goals(plan: FuzzPlan, own: Sequence[str]) -> FuzzPlan:
     """Mark the lasting goals that a fault-free run reaches only without further requests.
 
-    A goal is *lasting* if it must stay true once it is reached. The user's `own` goals need not be,
-    and are also tried with a request in the middle of the workload.
+    The user's `own` goals need not be lasting, and are also tried with a request in the middle of
+    the workload.
     """
     runner = Runner(Behaviour(plan.start, trusting=True))
     only_workload = replace(plan, inputs=Inputs(plan.inputs.workload))

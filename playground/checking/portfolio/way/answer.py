@@ -1,6 +1,6 @@
 """Answers whether a condition can follow a session's state.
 
-A typed bound asks for one search, in which traitors lie. Without any, the *plain search* with the
+A typed bound asks for one search, in which traitors lie. Without any, the plain search with the
 default bounds is only the beginning. If it finds no path, a short series with rising bounds
 follows, then random runs with every fault and request of the model, and then a search for each
 bound that is still unraised. Each has a fixed amount of work, which only a typed time limit cuts.

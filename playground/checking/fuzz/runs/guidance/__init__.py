@@ -1,6 +1,6 @@
 """Picks the earlier runs that are worth continuing, without any knowledge of the protocol.
 
-Almost every state of a random run is new, so novelty alone says nothing. A *projection* maps states
+Almost every state of a random run is new, so novelty alone says nothing. A projection maps states
 to a few coarse values, such as "the nodes' logs have two different lengths". Each value is a
 *cell*. A run that enters a cell which few runs enter has done something unusual, so it is saved and
 continued. Guidance only decides where steps are spent: every saved run is a real run from the

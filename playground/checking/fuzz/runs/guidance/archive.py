@@ -3,15 +3,13 @@
 This is Go-Explore (Ecoffet et al., 2021). A bug that needs five unlikely events in a row is out of
 reach of independent runs, but not of runs that restart after each of them.
 
-A *cell* is one value of a projection of the state, and a *grid* holds the cells of one projection.
-Every cell that a run has entered has exactly one saved run and one place in a priority queue. The
-cheapest is continued next. Its cost rises whenever a run enters the cell and whenever its own run
-is picked, so rare cells come first, and none is picked for ever. A run's *penalty* scales that
-cost: it is higher for a run that is long or has little left to break. A full archive forgets whole
-grids.
+A *grid* holds the cells of one projection. Every cell that a run has entered has exactly one saved
+run and one place in a priority queue. The cheapest is continued next. Its cost rises whenever a run
+enters the cell and whenever its own run is picked, so rare cells come first, and none is picked for
+ever. A run's penalty scales that cost: it is higher for a run that is long or has little left to
+break. A full archive forgets whole grids.
 
-A *projection* keeps a small part of the state, such as the shape of each node's log, so that many
-states share a cell. A run is saved as its `Adversary`, which holds the run and can be forked.
+A run is saved as its `Adversary`, which holds the run and can be forked.
 """
 
 from collections.abc import Hashable, Sequence

@@ -1,24 +1,20 @@
 """Maps a run's state to its cells: its values under many small projections.
 
 The fuzzer continues from states that are new in some respect. Whole states are nearly always new,
-so it compares coarse views of them. A *projection* is such a view, and a *cell* is one of its
-values. The state is read after each *phase*, a few steps that a strategy takes in one go.
+so it compares projections of them, after each phase.
 
-A field is read at up to four *levels* of detail (see `shapes`): its "size"; its "shape", which has
+A field is read at up to four levels of detail (see `shapes`): its "size"; its "shape", which has
 ranks in place of numbers; "names", the shape with the nodes that it names; and its "colours".
 
 A *column* is one field at one level of detail, with a hash for each node. A projection combines up
-to three columns, and a node's *row* is its hashes in those. Take the shapes of `term` and of `log`
-in Raft. The *global* projection has a cell for each combination of all nodes' rows, in any order,
-such as "one node has a higher term and a shorter log than the other two". The *local* one has a
-cell for each row of a single node, so it is coarse enough for a new cell to stand out.
+to three columns, and a node's row is its hashes in those. Take the shapes of `term` and of `log` in
+Raft. The global projection has a cell for each combination of all nodes' rows, in any order, such
+as "one node has a higher term and a shorter log than the other two". The local one has a cell for
+each row of a single node, so it is coarse enough for a new cell to stand out.
 
 No single projection suits every protocol, so there are many: each column that changes for the first
-time is used alone, and an important one also with the node's colour and with other important ones.
-
-A field is *important* if it is stable, observed or read by a property. A node's *colour* says which
-of the observed values it holds (see `colours`), such as whether its log has all committed entries.
-A *grid* holds the cells of one projection, and a higher weight gives it more turns.
+time is used alone, and that of an important field also with the node's colour (see `colours`) and
+with other important ones. Those are the fields that are stable, observed or read by a property.
 
 A cell counts as entered only when one of its columns has changed, so the work for a phase depends
 on what the phase did, and a run that stays in a cell does not visit it again.

@@ -5,10 +5,11 @@ that was not the observed one, or relies on nodes that lack it: a quorum of vote
 configuration. So each item and each node gets a colour, and a field is abstracted to the colours of
 the items and nodes that it mentions.
 
-An *item* is a record or a payload, such as a log entry. A *colour* is a set of observations, as a
-bit mask: for an item, those that include it; for a node, those whose items it holds in full. If A
-is the only committed entry, A has colour 1 and B has 0, as has a node whose log lacks A. Two votes
-from such nodes then differ from two votes of nodes that hold A, whatever their names and terms.
+An *item* is a record, such as a log entry, or a text that an input carried. A *colour* is a set of
+observations, as a bit mask: for an item, those that include it; for a node, those whose items it
+holds in full. If A is the only committed entry, A has colour 1 and B has 0, as has a node whose log
+lacks A. Two votes from such nodes then differ from two votes of nodes that hold A, whatever their
+names and terms.
 
 An `Outline` is a field's value taken apart. Its `items` are the items in it, and its `pids` the
 indexes of the nodes that it names.

@@ -12,9 +12,8 @@ One more projection is for recovery protocols, in which a restarted node asks th
 state. Its cell says how much the properties have observed since the last such recovery. The more
 that is, the more out of date are the replies to it, should they arrive after the next restart.
 
-A *cell* is a class of states that count as alike: a `Grid`, and a key within it. A *projection*
-maps a state to its cell. The table of fields has an `Outline` of each node's value, whose `entries`
-are its values by key or index.
+The table of fields has an `Outline` of each node's value, whose `entries` are its values by key or
+index.
 """
 
 from collections.abc import Hashable, Sequence, Sized

@@ -7,8 +7,7 @@ are those of fields that are not variables, so that they cannot clash with one.
 The table is read after every phase, and most of it has been seen before. So everything is cached,
 by the numbers that a Behaviour gives to the states of nodes: a new Behaviour needs new Fields.
 
-A `Run` has these numbers in `bodies`, one for each node. An *item* is a record, such as a log
-entry, or a *payload*, which is a text that an input carried. `colours` explains a `Colouring`.
+A `Run` has these numbers in `bodies`, one for each node. See `colours` for a `Colouring`.
 """
 
 from collections.abc import Hashable, Set

@@ -1,8 +1,7 @@
 """Decides which earlier run to continue, by automatic projections and by those of the author.
 
-A projection maps states to a few values, its *cells*, and an archive saves a run for each cell and
-hands out those in rare cells first. The guide keeps four archives, so that the many cells of one
-cannot crowd out the few of another:
+An archive saves a run for each cell, and hands out those in rare cells first. The guide keeps four
+archives, so that the many cells of one cannot crowd out the few of another:
 
 automatic  combinations of the nodes' fields, for ordinary runs
 deep       the conflicts between replicas, for deep runs
