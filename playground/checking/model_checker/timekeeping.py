@@ -7,7 +7,7 @@ A search has three kinds of work:
     finishing   shrinking, folding and explaining a run that has been found
 
 A limit that the user has given counts the time on the wall, and covers all three. Finishing shares
-one *deadline* just after it, and leaves out what is optional once that has passed.
+one deadline just after it, and leaves out what is optional once that has passed.
 
 The default limit of a plain search counts the processor time that it gets, and ends only the
 open-ended work. So a busy machine takes longer, but gives the same verdict.

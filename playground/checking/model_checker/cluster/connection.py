@@ -4,10 +4,10 @@ The exchange runs in a thread of its own, and every call has a timeout, so no wa
 In that thread, `_watch` lists the workers once a second and keeps one `_drive` coroutine for each.
 A driver takes tasks from a shared queue, and polls its worker until the answer arrives. If the
 worker is lost, the driver puts its task back, so a task is dropped only if it is cancelled.
-A worker with other code is *refused*, and gets no new driver.
+A worker with other code is refused, and gets no new driver.
 
-A worker runs its tasks in a *child* process, which `relay` starts and polls. The first task is a
-*greeting*, whose reply shows whether the worker has the same code.
+A worker runs its tasks in a child process, which `relay` starts and polls. The first task is a
+greeting, whose reply shows whether the worker has the same code.
 """
 
 import asyncio

@@ -3,7 +3,7 @@
 The search expands one *level* at a time: all worlds at the same distance from the first. `seen`
 maps each visited world to its parent, so the parents of the first violation form a shortest trace.
 
-A level is expanded in *chunks*, so that the inner loop (`advance`) does nothing but compute
+A level is expanded in chunks, so that the inner loop (`advance`) does nothing but compute
 successors. Properties are checked after each chunk, and then come the bounds, the prover and the
 caches. The invariant is that between chunks every world in `seen` has been checked. If a limit or
 Ctrl-C ends a chunk early, its new worlds are removed again, so the result counts none unchecked.

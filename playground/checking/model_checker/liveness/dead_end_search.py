@@ -12,17 +12,16 @@ The invariant is that a reported dead end is real, whatever the bounds. So a wor
 unknown counts as viable: one that is not expanded yet, whose time limit cuts off a step, or in
 which too many nodes are down.
 
-The exception is a `single` search, which *skips* the worlds with two equal messages in flight. They
-do not count as viable, so what remains are only *suspects*, and each needs a proof of its own. A
+The exception is a `single` search, which skips the worlds with two equal messages in flight. They
+do not count as viable, so what remains are only suspects, and each needs a proof of its own. A
 search that stops at its limit on states gets further suspects from `lookahead`.
 
 A periodic timer leads from every world to the time limit, also from a dead end. So a world is
 *late* if nothing else makes it viable. To be complete, a search must then reach the goal from
 each late world in a lookahead past that limit. One from which it does not is a suspect too.
 
-A dead end is *owed* if it lies within the goal's own assumptions, and otherwise *excused*. A world
-is *shifted* if it equals an earlier one but for higher ballots. Worlds here are packed: each is one
-integer with bit fields.
+A dead end is *owed* if it lies within the goal's own assumptions, and otherwise *excused*. A
+shifted world equals an earlier one but for higher ballots (`rank_shifts`). Worlds here are packed.
 """
 
 from collections.abc import Callable, Sequence

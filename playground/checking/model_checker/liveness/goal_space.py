@@ -1,6 +1,6 @@
 """The state space of a search that checks whether a goal remains reachable.
 
-A safety search asks what *can* go wrong, so it may leave out steps that only help. A search for a
+A safety search asks what can go wrong, so it may leave out steps that only help. A search for a
 goal asks whether anything can still go right, and must have them all, or it would report dead ends
 that are none. It also needs the steps twice: with faults, to find the worlds to ask about, and
 without, since a goal must not depend on a lucky crash.
@@ -10,8 +10,8 @@ end. But p1's user owes a `Release`, so this space adds that input. And if p1 cr
 adds the failure detector's report to p2. The crash is only in the inherited `table`, whereas the
 input and the report are in `fault_free_table` too.
 
-A world is one integer (`packed.layout`). `i` is the index of a node, a *body* is its state, and
-`bits` are the bits on which its edges depend. A budget's `at` is the position of its lowest bit.
+Worlds are packed (`packed.layout`). `i` is the index of a node, and `bits` are the bits on which
+its edges depend. A budget's `at` is the position of its lowest bit.
 """
 
 from collections.abc import Callable, Iterable, Iterator

@@ -1,8 +1,7 @@
 """Checks that a goal remains reachable, by searching for a dead end or a livelock.
 
-A *dead end* is a world from which no fault-free path reaches the goal (`dead_end_search`). A
-*livelock* is a fair cycle that avoids a goal which may well be reachable (`livelock`). The state
-space is often infinite, so the cheap searches come first:
+`dead_end_search` finds the former, and `livelock` the latter, in which the goal may well be
+reachable. The state space is often infinite, so the cheap searches come first:
 
 1. a shallow search for a dead end;
 2. random walks that look for a livelock;

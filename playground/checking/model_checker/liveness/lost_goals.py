@@ -1,7 +1,4 @@
-"""Finds a step that undoes a lasting goal, which a session reports as a violation.
-
-A goal is *lasting* if it must keep holding once it is reached. Worlds are packed integers here.
-"""
+"""Finds a step that undoes a lasting goal, which a session reports as a violation."""
 
 from collections.abc import Sequence
 from dataclasses import replace

@@ -3,7 +3,7 @@
 Two proposers that outbid each other never reach the same world twice, but the world with ballots 11
 and 12 behaves like the one with 1 and 2. So each world gets a key in which all such numbers are
 lowered by the same amount (`core.ranks`), and only the first world with a key is expanded. The
-amount is a multiple of a *period*, which depends on the numbers of nodes. This assumes that the
+amount is a multiple of a period, which depends on the numbers of nodes. This assumes that the
 protocol compares these numbers only with each other, which the verdict says.
 """
 

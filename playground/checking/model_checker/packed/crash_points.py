@@ -7,8 +7,8 @@ Rules
 -----
 
 A search tries a plain crash in every world, so it already has two runs that resemble each point:
-the *crash before* the step, and the step followed by the *crash after* it. A point is skipped only
-if one of these runs has the same outcome.
+the crash before the step, and the step followed by the crash after it. A point is skipped only if
+one of these runs has the same outcome.
 
 1. These points are tried without any comparison (`_is_required`):
 

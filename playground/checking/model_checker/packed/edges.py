@@ -1,9 +1,8 @@
 """The edges of the state graph from a packed world: what may happen next, and what that adds.
 
-A *packed world* is the state of all nodes and links as bit fields of one integer (`BitLayout`), so
-an edge is applied by adding its *delta*. This is `core.enabled_actions` and `core.step` for such
-integers, within the fault budgets. The package's docstring says which edges are omitted, and why
-that is safe. The methods share these parameters:
+A packed world is one integer (`BitLayout`), so an edge is applied by adding its *delta*. This is
+`core.enabled_actions` and `core.step` for such integers, within the fault budgets. The package's
+docstring says which edges are omitted, and why that is safe. The methods share these parameters:
 
     i       the index of the node that acts
     bits    the world, of which only the bits under `mask(i)` may be read
@@ -306,7 +305,7 @@ class EdgeGenerator(BitLayout):
         if not (may_drop or may_duplicate):
             return
         duplicate_cost = 0 if self.copies_on_demand else self._budget_delta("duplicates")
-        # A duplicate that *travels* is put in flight by one edge, and delivered by another. Any
+        # A duplicate that travels is put in flight by one edge, and delivered by another. Any
         # other arrives as it is made, and the original stays in flight.
         duplicates_travel = self.patient and not self.merges_copies
         # A duplicate joins the end of a FIFO link, so it matters how early it is made.  A loss can

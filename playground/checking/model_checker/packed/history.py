@@ -1,8 +1,7 @@
 """Ordered traces in packed worlds, for properties that check a whole history.
 
-A *trace* is the sequence of the events that one observation records, and the *history* is the tuple
-of all traces. Each distinct history gets a number, which a packed world (one integer) holds in a
-bit field. So appending events adds the difference of two such numbers to the world.
+The *history* is the tuple of all traces. Each distinct history gets a number, which a packed world
+holds in a bit field. So appending events adds the difference of two such numbers to the world.
 """
 
 from collections.abc import Iterable, Sequence

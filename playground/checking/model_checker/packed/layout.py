@@ -1,6 +1,6 @@
 """Packs a world into one integer, and unpacks it.
 
-A node's state is called its *body*, and *facts* are what observations have recorded at it. Such
+A node's state is called its *body*, and facts are what observations have recorded at it. Such
 values are numbered, and the integer holds their numbers. Its fields are, from the lowest bit up:
 
     body_fields  for each node, the number of its state in `Behaviour.bodies`
@@ -17,7 +17,7 @@ a packed world keeps its meaning for as long as the layout exists. If a number o
 
 `number << field.at` puts a number into an empty `BitField`, and `field.of(packed)` reads it. A node
 is known by its index `i` in `pids`. What a `World` keeps in `ghosts` is stored in two places: the
-observations that are sets as facts, and those that are sequences of events as the *history*.
+observations that are sets as facts, and those that are sequences of events as the history.
 """
 
 from typing import Any

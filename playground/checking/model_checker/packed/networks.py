@@ -8,9 +8,9 @@ flight:
     SetNetwork    one bit per message, which delivery clears: further copies are not counted
     PackedFifo    a field per link, which holds the index of its queue
 
-Each compiles a `PackedEdge` to a *step*: the form that its own inner loop, `advance`, applies
-fastest. These loops run once per transition, so each is written out in full, without calls. All
-networks have the same methods:
+Each compiles a `PackedEdge` to the form that its own inner loop, `advance`, applies fastest, and
+which that loop calls `step`. These loops run once per transition, so each is written out in full,
+without calls. All networks have the same methods:
 
     heads     the messages that may arrive at a node next
     take      the number to add to a world to remove a message
@@ -206,8 +206,8 @@ class PackedBag:
     """An unordered network with a counter per distinct message, allocated on first use.
 
     Sending adds the counter's lowest bit to the world, and delivery subtracts it. A counter of
-    width 2 holds up to three copies. A fourth carries into a spare *guard* bit above it, and so
-    does not change the next counter. For a counter at offset 4, `one` is 0b001_0000, `mask` is
+    width 2 holds up to three copies. A fourth carries into a spare guard bit above it, and so does
+    not change the next counter. For a counter at offset 4, `one` is 0b001_0000, `mask` is
     0b011_0000, and the guard bit is 0b100_0000.
     """
 

@@ -3,8 +3,8 @@
 A round ends once every message that can arrive has arrived. All nodes then handle the tick in one
 step, so its edges are all combinations of what each node may do: complete the tick, or crash in it.
 
-A packed world is one integer, and an edge changes it by adding its `delta`. `network.take` returns
-the delta that removes a message, and `network.heads` the messages that may arrive next at a node.
+`network.take` returns the delta that removes a message, and `network.heads` the messages that may
+arrive next at a node.
 """
 
 from __future__ import annotations

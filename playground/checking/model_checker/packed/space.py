@@ -1,14 +1,13 @@
 """The transition table of packed worlds: the edges of each node, compiled and cached.
 
-A *step* is a `PackedEdge` that the network has compiled for its inner loop, usually to one integer
-that is added to the world, which is an integer too. The table is a list of (mask, cache), and the
-steps from a world are those under `cache[world & mask]` for each entry. A miss asks
-`EdgeGenerator`, so the caches can be cleared or regrouped at any time without changing the set of
-successors.
+The network compiles each `PackedEdge` for its inner loop (`Steps`), usually to one integer that is
+added to the world. The table is a list of (mask, cache), and the steps from a world are those under
+`cache[world & mask]` for each entry. A miss asks `EdgeGenerator`, so the caches can be cleared or
+regrouped at any time without changing the set of successors.
 
 There are three levels, of which each is filled from the one below:
 
-1. a *group* of nodes has one entry in the table, so that a world takes fewer lookups (`regroup`);
+1. a group of nodes has one entry in the table, so that a world takes fewer lookups (`regroup`);
 2. a node has a cache by its state and its whole inbox;
 3. a node's state has its steps per message, from which those for a new inbox are assembled.
 
@@ -16,9 +15,9 @@ Levels 1 and 2 are `_groups` and `_node_caches`, and level 3 is `_state_steps`. 
 messages m1 and m2 in its inbox, and later m2 and m3 in the same state, level 2 misses both times,
 but level 3 computes the delivery of m2 only once.
 
-`i` is the index of a node, and `bits` are the bits of a world under `mask(i)`: the node's *own*
-bits, such as its state, the budgets and the time, and those of its messages. The *common* edges
-involve all nodes: the end of a round and the passing of time. They have their own entry.
+`i` is the index of a node, and `bits` are the bits of a world under `mask(i)`: the node's own bits,
+such as its state, the budgets and the time, and those of its messages. The common edges involve all
+nodes: the end of a round and the passing of time. They have their own entry.
 """
 
 from collections.abc import Callable, Iterable

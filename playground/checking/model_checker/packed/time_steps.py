@@ -1,14 +1,12 @@
 """The passing of time in packed worlds, which are integers with a bit field for the time.
 
-A *deadline* is the real time at which a timer is due or, if the model bounds delays, by which a
-message must arrive. The *grain* is an optional further step size of the search. With a grain of 2:
+A deadline is the real time at which a timer is due or, if the model bounds delays, by which a
+message must arrive. `Faults.grain` is an optional further step size. With a grain of 2:
 
 next deadline  steps with bounded delays  steps without
 in 3           2, 3                       2, 3
 in 1           1                          1, 2
 now            none                       2, and the time until the first future deadline
-
-A *body* is one state of a node. A world holds the number of each node's body.
 """
 
 from collections.abc import Iterator

@@ -1,9 +1,9 @@
 """Safety proofs by over-approximation, for state spaces that are too large to enumerate.
 
-A *region* consists of the messages sent so far, the history, the time, and a *set* of states for
-each node. It stands for every combination of these states that fits the fault budgets. A step that
-sends nothing new, such as a vote that completes no quorum, only adds a state to one set. So the
-orders of such steps at different nodes are never enumerated.
+A *region* consists of the messages sent so far, the history, the time, and a set of states for each
+node. It stands for every combination of these states that fits the fault budgets. A step that sends
+nothing new, such as a vote that completes no quorum, only adds a state to one set. So the orders of
+such steps at different nodes are never enumerated.
 
 Rules
 -----

@@ -1,9 +1,7 @@
 """Safety proofs for asynchronous models, with one region per set of sent messages.
 
-A *region* has the messages sent so far, the history, the time, and a set of states for each node.
-It *covers* every world that combines one state per node. A step that sends a new message or extends
-the history is an *exit*, and leads to another region. Any other step is *local*, and only adds a
-state to its node's set.
+A step that sends a new message or extends the history is an *exit* of a region, and leads to
+another region. Any other step is local, and only adds a state to its node's set.
 
 In Paxos, an acceptor's first promise for a ballot is an exit, since its Promise is new. A proposer
 that counts a promise without reaching a quorum takes a local step. So its set holds every count at
@@ -20,7 +18,7 @@ A set of messages is an integer with a bit for each (`Messages`). `shared` are t
 world that belong to no node: the time and the history.
 
 A node's state is a packed world too, with only that node's fields, the time, and what it has left
-of the fault budgets. Its *share* is how much of those budgets it may spend (see `budgets`). A
+of the fault budgets. Its share is how much of those budgets it may spend (see `budgets`). A
 `Closure` is a node's set after it has been closed, together with its exits. `traced` are the events
 that a step adds to the history.
 """
@@ -73,7 +71,7 @@ class AsyncRegions(Regions):
     def explore(self) -> None:
         """Expand regions until none is queued.
 
-        A message is *free* if adding it to a region removes no state from any set. If a region has
+        A message is free if adding it to a region removes no state from any set. If a region has
         such messages, it is only passed on to the region that includes them. This avoids a region
         for each subset of them.
         """

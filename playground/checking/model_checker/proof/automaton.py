@@ -1,9 +1,9 @@
 """The transition graph of a single node.
 
-A proof looks at one node at a time, so a *state* here is a packed world that has only this node's
-fields, the budgets and the time. Its edges are the node's edges in `Space`, but a delivery does not
-consume its message: it only *needs* it. Edges are computed when a state first meets a message, and
-serve every region (a set of sent messages, with a set of states for each node).
+A proof looks at one node at a time, so a state here is a packed world that has only this node's
+fields, the budgets and the time. Its edges are those of the node in `Space`, but a delivery does
+not consume its message: it only needs it. Edges are computed when a state first meets a message,
+and serve every region.
 
 A set of messages is an integer with a bit for each (`Messages`), so `inbox & ~tried` are those in
 `inbox` that have not been tried. `traced` are the events that a step adds to the history.

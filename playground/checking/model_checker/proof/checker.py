@@ -1,9 +1,9 @@
 """Checks a property on a region, evaluating it once per group of indistinguishable worlds.
 
-A *region* has a set of states for each node (its `Closure`), and stands for every combination of
-one state per node, which are far too many to try. But a property reads few fields (its `ReadSet`),
-so each node's states fall into few classes that it can distinguish: if it reads only `decided`,
-a node's states form one class per decision. One *representative* stands for each class, and the
+A region has a set of states for each node (its `Closure`), and stands for every combination of one
+state per node, which are far too many to try. But a property reads few fields (its `ReadSet`), so
+each node's states fall into few classes that it can distinguish: if it reads only `decided`, a
+node's states form one class per decision. One representative stands for each class, and the
 property is evaluated on the combinations of representatives that fit the fault budgets. A *witness*
 is a combination that violates the property or, for a goal, reaches it.
 

@@ -5,8 +5,8 @@ large correct protocol, but it may never end. So the prover's allowance grows wi
 search has done, at first faster (WORK_RATIO) and then at the same rate (MAX_LEAD). Work is counted,
 not timed, so they alternate in the same way on every machine.
 
-A proof explores *regions*, each of which stands for many worlds (see the package's docstring). It
-has a `Space` of its own, and takes the model, the faults and the work done from the search's.
+A proof explores regions, each of which stands for many worlds (see the package's docstring). It has
+a `Space` of its own, and takes the model, the faults and the work done from the search's.
 """
 
 from collections.abc import Callable

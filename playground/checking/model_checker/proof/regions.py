@@ -1,7 +1,6 @@
 """The base class of the region searches for asynchronous and round-based models.
 
-A *region* has the messages sent so far, the history, the time, and a set of states for each node.
-It stands for every world that combines one state per node. So a property that holds in all
+A region stands for every world that combines one state per node. So a property that holds in all
 reachable regions holds in every run; the package's docstring has the argument.
 """
 

@@ -1,16 +1,17 @@
 """Safety proofs for round-based models, with one region per possible start of a round.
 
-A *region* has the messages of a round, the history, and a set of states for each node. The regions
-are searched breadth first. In each, every node explores alone the orders in which its messages may
-arrive, and then takes the tick that ends the round. The node's *exits* are the different things
-that it may send and output then, and each combination of one exit per node starts a further region.
+Here a region has the messages of one round, the history, and a set of states for each node. The
+regions are searched breadth first. In each, every node explores alone the orders in which its
+messages may arrive, and then takes the tick that ends the round. The node's exits are the different
+things that it may send and output then, and each combination of one exit per node starts a further
+region.
 
 This is sound only while nodes cannot influence each other within a round. So the proof is given up
 as soon as one sends, signs or outputs between two ticks.
 
-A set of messages is an integer with a bit for each (`Messages`). A node's `share` is the part of
-the fault budgets that it may spend (`budgets`). A node's state is a packed integer, which also has
-the bits of those budgets. Its *closure* is all the states that it can reach within the round.
+`Messages` and `budgets` describe sets of messages and a `share`. A node's state is a packed
+integer, which also has the bits of those budgets. Its closure is all the states that it can reach
+within the round.
 """
 
 from collections import defaultdict, deque

@@ -1,16 +1,16 @@
 """Checks properties on packed worlds, once for each value of their read sets.
 
-A packed world is one integer, with bit fields for each node's state. Evaluating a property costs
-far more than finding a world, so most worlds must be skipped. There are two filters. A world is
-skipped if it equals a checked one in all the *bits* that properties have read. The rest go to each
-property's `VerdictCache`, which compares only the nodes' *fields* that were read.
+Evaluating a property costs far more than finding a world, so most worlds must be skipped. There are
+two filters. A world is skipped if it equals a checked one in all the bits that properties have
+read. The rest go to each property's `VerdictCache`, which compares only the nodes' fields that were
+read.
 
 The invariant is that the set of checked worlds was built with the current mask: it is emptied
 whenever a property reads a further bit. `between` properties are checked on steps in the same way.
-The bits that they read are *watched*, and a step that changes none of those is skipped.
+The bits that they read are watched, and a step that changes none of those is skipped.
 
 For example, if Agreement has read only the nodes' decisions, all worlds with the same decisions
-form one *class*, and only the first of them is checked. Once it also reads a ballot, the classes
+form one class, and only the first of them is checked. Once it also reads a ballot, the classes
 split. The *images* of a world are those with interchangeable nodes permuted; without symmetry
 reduction there are none. The kinds of property are "always" (an invariant), "eventually" (a goal)
 and "between" (a condition on the worlds before and after a step).

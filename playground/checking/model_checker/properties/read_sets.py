@@ -1,14 +1,11 @@
 """Read sets: the observations and node fields that a property depends on.
 
 A property that reads only `decided` gives the same verdict on all worlds whose nodes agree on that
-field, whatever their ballots and logs. The *projection* of a node is its values of the fields read.
-Equal projections get the same number, and a verdict is cached under these numbers, one per node.
+field, whatever their ballots and logs. So the values that a node has in the fields read get a
+number, and a verdict is cached under these numbers, one per node.
 
 A read set starts empty, and grows as evaluations read further fields. That is safe because a
 deterministic property reads the same things again in a world that agrees on all that it has read.
-
-A world is one integer with bit fields for each node. A `Body` is the state of a node, and its
-`Facts` are what observations have recorded at it.
 """
 
 from collections.abc import Iterable, Sequence

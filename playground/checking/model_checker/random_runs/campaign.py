@@ -3,12 +3,12 @@
 The fuzzer, the fuzzer of programs and `search --walks` are Samplers: they differ in how they make
 runs and replay them, and leave the rest to a Campaign.
 
-A sampler's work is a sequence of numbered batches, each of which depends only on its number. The
+A sampler's work is a sequence of numbered *batches*, each of which depends only on its number. The
 steps of the budget are dealt out to the batches in that order, and the tallies are added up in that
 order, as far as the first batch with a decisive failure. So the result is the same wherever each
 batch ran, unless the time runs out first.
 
-A *tally* is what a batch has done and found. A failure is *decisive* if no later batch could give a
+A `Tally` is what a batch has done and found. A failure is decisive if no later batch could give a
 better result, as with a safety violation; see `Campaign._record`.
 """
 

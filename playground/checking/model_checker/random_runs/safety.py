@@ -1,8 +1,8 @@
 """Checks properties along random runs, once for all states that a property cannot distinguish.
 
-Each `Check` caches its verdicts under a key that holds the state numbers of the *watched* nodes,
-which are those whose role the property has ever asked for, and the observations that it declares.
-A step at any other node then costs one lookup. The invariant is that a key covers all that the
+Each `Check` caches its verdicts under a key that holds the state numbers of the watched nodes,
+which are those whose role the property has ever asked for, and the observations that it declares. A
+step at any other node then costs one lookup. The invariant is that a key covers all that the
 property has read, so the cache is emptied when a further node is watched.
 """
 

@@ -2,7 +2,7 @@
 
 If acceptors a1 and a2 are interchangeable, the world in which only a1 has promised has the same
 future as that in which only a2 has, apart from the names. So each new world is renamed to a
-*canonical* one before it is stored. An *order* is a permutation of the group: the k-th node in it
+*canonical* one before it is stored. An `order` is a permutation of the group: the k-th node in it
 gets the group's k-th name. So in the group (a1, a2, a3), the order (a3, a1, a2) renames a3 to a1,
 a1 to a2, and a2 to a3.
 
@@ -17,11 +17,10 @@ apart. There is a test for each, and every counterexample is replayed with the r
   each of which offers a new edge. `detection.py` instead verifies every transition.
 - Properties: they are also checked on a world's `images`, which are its other renamings.
 
-Each renaming for either test is a *sample*. In a large group, both tests end after MAX_SAMPLES.
+In a large group, both tests end after MAX_SAMPLES renamings.
 
-A world is one integer with bit fields for each node. It is renamed in parts: each node's bits are
-looked up in a cache of what they become, and the results are added. A node's bits hold its *body*,
-which is its state, its *facts*, which observations have recorded at it, and its inbox (see
+A packed world is renamed in parts: each node's bits are looked up in a cache of what they become,
+and the results are added. A node's bits hold its body, its facts and its inbox (see
 `packed.layout`). `seen` maps each stored world to its predecessor.
 """
 
