@@ -4,9 +4,9 @@
     p1 has a majority, so press `space`.   →  p1 has a majority.    `keep_statement`
     Press `space`, and p1 decides.         →  p1 decides.           `keep_outcome`
 
-The patterns search the sentence's *mask*: its text with each character of code replaced by one from
-Unicode's private use area, which is no letter, space or punctuation (see `code_mask`). So
-punctuation within code ends no clause. A `position` is an index inside the instruction.
+The patterns search the masked sentence (see `code_mask`), in which code has no letter, space or
+punctuation. So punctuation within code ends no clause. A `position` is an index inside the
+instruction.
 """
 
 import re

@@ -1,12 +1,12 @@
 """Masks the code in a text, so that a regular expression can ask what kind of code stands where.
 
-Narration marks keys and commands as code, with backticks. The *mask* of a text is that text with
-each character of code replaced by a mark for its kind. With K for a key's name and C for a command:
+Narration marks keys and commands as code, with backticks. Masking replaces each character of code
+by a mark for its kind. With K for a key's name and C for a command:
 
-    text  Press space, then type crash p1.
-    mask  Press KKKKK, then type CCCCCCCC.
+    text    Press space, then type crash p1.
+    masked  Press KKKKK, then type CCCCCCCC.
 
-Both have the same length, so a position in the mask is also one in the text. The real marks are
+Both have the same length, so a position in one is also a position in the other. The real marks are
 characters of Unicode's private use area, which ordinary text does not have.
 """
 

@@ -1,6 +1,6 @@
 """Places a page on a slide: a heading, a figure, the failing verdicts and the text.
 
-An *alarm* is a line with failing verdicts. `abridge(line, size, n)` wraps to at most n rows.
+`verdicts` makes the alarms. `abridge(line, size, n)` wraps to at most n rows.
 """
 
 from collections.abc import Iterator, Sequence

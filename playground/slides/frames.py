@@ -2,9 +2,8 @@
 
 The record is a `Frame`. A step without narration usually gets none, and its events, notes and
 failed expectations go to the next frame. A script is a scenario with one run, or a comparison with
-a run for each *lane*; `lane_frames` records those. A script may have a *tail*: steps after the
-lesson's end, which get slides only on request. A *challenge* is a scenario that ends with a task
-for students.
+a run for each lane; `lane_frames` records those. A script may have a tail of steps after the
+lesson's end, which get slides only on request.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -253,7 +252,7 @@ def _withhold_stuck_goals(run: Snapshot, expected: Mapping[str, Any]) -> Snapsho
 
 
 def _add_task(frame: Frame, task: Task, is_narrated: bool) -> Frame:
-    """Add a challenge's task to a frame: the allowed moves, and how many are enough (the *par*).
+    """Add a challenge's task to a frame: the allowed moves, and its par.
 
     Narration states the goal in its own words, so the formal wording then goes to the notes.
     """

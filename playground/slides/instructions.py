@@ -9,8 +9,7 @@ These count only in two cases:
 
 In doubt a sentence stays, because a lost fact does more harm than a useless hint.
 
-The patterns search the sentence's *mask*, in which each character of code is replaced by a mark for
-its kind, such as `COMMAND` or `NAMED_KEY`. Positions in the mask and in the text are the same.
+The patterns search the masked sentence (see `code_mask`), with marks such as `COMMAND` for code.
 """
 
 import re

@@ -1,7 +1,7 @@
 """Reads the labels, values and statuses that a protocol shows, to tell how much they say.
 
 A protocol's author words these freely, with `label_as` and `__pane__`, so they exist only as text.
-A label is the name of its event and then *parts*, as in "Vote term 7 · granted". What is read here
+A label is the name of its event and then parts, as in "Vote term 7 · granted". What is read here
 only decides what a slide has room for, and never what it claims about a run.
 
 There are four tests for saying little, two of a variable's value and two of a label's part:

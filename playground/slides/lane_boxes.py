@@ -1,7 +1,7 @@
 """Fills the boxes in the overview of a comparison with their nodes and their clients' answers.
 
-A node is drawn as a *chip*, a rounded outline with a word in it. A *flag* such as "down" may stand
-below it. An answer is a line of text, such as "read → A".
+A node is drawn as a `ValueChip`, a rounded outline with a word in it. A flag such as "down" may
+stand below it. An answer is a line of text, such as "read → A".
 
 A box has its nodes at the left and the answers at the right or, if it is narrow, below. Whatever
 does not fit is broken, cut or left out, and each of these adds to the *loss* of a layout. Every

@@ -1,8 +1,8 @@
 """Plays a comparison and records, for each narrated step, everything that its slides show.
 
 A step's `Frame` has a snapshot of each lane, and their `Standing`, from which the overview is
-drawn. It also says which lanes are *featured* with diagrams of their own. Two lanes are *twins* if
-the script argues that a node cannot tell their runs apart.
+drawn. It also says which lanes are featured with diagrams of their own, and which two are `alike`,
+because the script argues that a node cannot tell their runs apart.
 """
 
 import re

@@ -1,9 +1,7 @@
 """Draws the overview of a comparison: a row for each lane, and in it a box for each side.
 
-All rows have one height, and begin with the lane's name and marks. The sides share the rest of a
-row evenly, with a wall between them. `lane_boxes` fills the boxes.
-
-A *lane* is one of the compared protocols, and a *side* is a part of its partitioned network.
+All rows have one height, and begin with the lane's name and marks. The sides of its partition share
+the rest of a row evenly, with a wall between them. `lane_boxes` fills the boxes.
 
                 a1 a2          a3            labels, only where they differ from the row above
     1 Paxos     [ box ]   ⌇   [ box ]

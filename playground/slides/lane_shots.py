@@ -1,9 +1,8 @@
 """Chooses the figures of a comparison's step: diagrams of some lanes, or the overview of all.
 
-A *lane* is one protocol's run, and a `Standing` has all lanes at one step. A *shot* is a figure
-that is yet to be drawn. The *featured* lanes, which the step chooses or names, get diagrams, two
-side by side if they fit. *Twins* are two lanes that a node cannot tell apart, and are shown as
-whole runs. While `asking`, a question is open, and no figure may give its answer away.
+A `Standing` has all lanes at one step. The featured lanes, which the step chooses or names, get
+diagrams, two side by side if they fit. Two lanes that a node cannot tell apart (`alike`) are shown
+as whole runs. While `asking`, a question is open, and no figure may give its answer away.
 
 A step may choose figures by name (`frame.figures`), and the overview or its own lanes
 (`frame.choice`). A standing `is_split` if a lane is partitioned now,
@@ -42,9 +41,10 @@ def shoot_lanes(frame: Frame, runs: Sequence[Snapshot], asking: bool) -> list[Sh
 def shoot_last_lanes(frame: Frame) -> list[Shot]:
     """Return the figures of a conclusion.
 
-    Stores in a partition get the overview of their last partition, where they differ most. Twins
-    stay side by side unless they are too long together. So do the lanes of a comparison of two if
-    the last step has featured both, and `_shoot_pair` allows it. Any other gets its overview.
+    Stores in a partition get the overview of their last partition, where they differ most. Alike
+    lanes stay side by side unless they are too long together. So do the lanes of a comparison of
+    two if the last step has featured both, and `_shoot_pair` allows it. Any other gets its
+    overview.
     """
     assert frame.standing
     standing = frame.standing
@@ -84,7 +84,7 @@ def _shoot_pair(
 
     Both lanes must have a diagram. The `names` of the figures that the step chooses then decide:
 
-        no name      for twins, the whole runs, or the present step if one is too long;
+        no name      if `alike`, the whole runs, or the present step if one is too long;
                      for other lanes, as for "diagram"
         "run"        the whole runs
         "diagram"    the present step, if each lane fits half a slide

@@ -8,8 +8,6 @@ The sentences after an instruction may depend on it, and there are two cases:
 
     Press `space`. Then p1 decides.        The next slide shows that, so the second sentence stays.
     Type `crash p1`. Then p2 takes over.   No slide shows that, so both go.
-
-A `Line` is styled text: a tuple of *cells*, each of which is a text and the tag of its style.
 """
 
 import re

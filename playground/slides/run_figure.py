@@ -89,7 +89,7 @@ def draw_cited(
 def _find_whole_attempts(diagram: Diagram, beat: Beat, first: int) -> int:
     """Return the index at which the figure of a livelock begins, which is at most `first`.
 
-    A livelock repeats *attempts*, such as ballots. The figure begins with one of them, early enough
+    A livelock repeats attempts, such as ballots. The figure begins with one of them, early enough
     to show `min(ATTEMPTS)`, since fewer would not be marked as a repetition.
     """
     start = diagram.steps[0].n  # the number of the step with index 0

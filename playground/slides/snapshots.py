@@ -4,10 +4,8 @@ The session moves on, and a script may even go back with `undo`. So each narrate
 `Snapshot`, which points into a `DrawnTrack`: the run along one branch of the history. A track only
 grows. When the script goes back, a new track begins, and earlier snapshots keep the old one.
 
-One step of the script may take many steps of the run. A `Beat` stands for the former: it has the
-words of the narration, and the number of the `last` step of the run that they cover. A property's
-verdict is a word such as "holds" or "violated", and a goal is *stuck* if it is "blocked" or in a
-"livelock".
+A `Beat` stands for a script step: it has the words of the narration, and the number of the `last`
+step of the run that they cover. A property's verdict is a word such as "holds" or "violated".
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

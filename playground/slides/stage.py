@@ -1,10 +1,9 @@
-"""Draws the *stage*, a run's present state: a card for each node, and the messages in flight.
+"""Draws the stage on a slide.
 
 Nodes with equal cards share one. If there are still too many cards, those that the step has changed
 are preferred, and a last one counts the other nodes. The cards form a grid, and each has rows of
 text. Distances and font sizes are pixels. A field's `was` is its earlier value if the step has
-changed it, and otherwise None. A *beat* is a step of the script, with the words of its narration
-and the fields that it chooses (see `snapshots`).
+changed it, and otherwise None.
 """
 
 from collections import Counter

@@ -1,9 +1,8 @@
 """The verdicts on a slide. Only those that fail are shown: silence means that all is well.
 
 A line with such verdicts is an *alarm*. A safety property fails if it is "violated", and a goal if
-it is *stuck*: "blocked", or in a "livelock". The loss of a property that the protocol gives up is
-only remarked on, unless the lesson may be about it. `run.known` are the verdicts that the previous
-slide has shown already.
+it is stuck. The loss of a property that the protocol gives up is only remarked on, unless the
+lesson may be about it. `run.known` are the verdicts that the previous slide has shown already.
 """
 
 from collections.abc import Collection, Iterator, Sequence

@@ -1,7 +1,7 @@
 """The slide that closes a failed run: what failed and why, under a diagram of the cited events.
 
-An `Explanation` is summed up in *points*: one for the failure, and one for each cause. A point has
-several `wordings`, from the longest to the shortest, and *cites* the `steps` that it refers to.
+An `Explanation` is summed up in points: one for the failure, and one for each cause. A point has
+several `wordings`, from the longest to the shortest, and cites the `steps` that it refers to.
 """
 
 from collections.abc import Iterable

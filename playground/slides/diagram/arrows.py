@@ -73,8 +73,8 @@ def route(message: Transfer, window: Window, run: Sequence[RunStep], now: State)
     """Return a message's arrow in the state `now`.
 
     `run` has consecutive steps, so step n is `run[n - run[0].n]`. A message is in flight until its
-    step `end`; one that ends without a `target` event is lost. A *wall* is the horizontal line of a
-    partition. `layout.tips` has the x at which an arrow ends if it reaches no event.
+    step `end`; one that ends without a `target` event is lost. `layout.tips` has the x at which an
+    arrow ends if it reaches no event.
     """
     src, dst = message.link
     x = window.locate(message.source)

@@ -1,14 +1,12 @@
 """Lists the rows that a node's card could have after some steps, each with the reason for it.
 
-A *card* stands at the right end of a node's lifeline in a slide's diagram, and shows a little of
-the node's state, in rows such as "✗ down", "LEADER · term 2" or "accepted: A". A row is worth
-having if the steps have changed it, if the narration mentions it, or if the script *chooses* it
-with its key `fields`. It is left out if a caption in the figure already says the same. `cards` then
-drops rows by their `Need`, until the rest fit.
+In a slide's diagram, a card stands at the right end of a node's lifeline, and shows a little of the
+node's state, in rows such as "✗ down", "LEADER · term 2" or "accepted: A". A row is worth having if
+the steps have changed it, if the narration mentions it, or if the script chooses it with its key
+`fields`. It is left out if a caption in the figure already says the same. `cards` then drops rows
+by their `Need`, until the rest fit.
 
-`beat.words` are the words of the slide's narration, and `beat.fields` the chosen fields or None.
-`focus.view` says whether the figure shows one "step" of the script, or is the "overview" of a run.
-A field's *rank* says how much it matters in this run; see `fields`.
+`fields` ranks the fields by how much they matter in this run.
 """
 
 from collections.abc import Collection, Iterator, Sequence

@@ -1,6 +1,6 @@
 """Moves events a little, so that no arrow seems to touch an event that it only passes.
 
-Each such *touch* is resolved once, greedily: by moving the passed event, and if that fails, the
+Each such touch is resolved once, greedily: by moving the passed event, and if that fails, the
 arrow's end. An event is shifted only if that leaves fewer touches at that event and its arrows.
 
 An event stays between its neighbours on its lifeline, after its causes and before its effects.

@@ -1,7 +1,7 @@
 """How a diagram shows cut links: as walls between lifelines, or else in words.
 
-`lifelines` has the node of each, from the top. A *wall* is a zigzag between two lifelines whose
-nodes are on different sides of a partition.
+`lifelines` has the node of each, from the top. A wall is drawn as a zigzag between two lifelines
+whose nodes are on different sides of a partition.
 """
 
 from collections.abc import Sequence

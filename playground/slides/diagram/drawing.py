@@ -4,9 +4,9 @@ A page shows nothing of what comes later, so that it can pose a question. In par
 in flight looks the same whatever will become of it.
 
 Arrows and events are drawn first, and note in the `Surroundings` what they cover. The labels then
-avoid that. An arrow's *weight* shows how much it matters: it is faint if it is earlier or routine
-and has no caption, thick if the slide is about it, and otherwise thin. A *break* stands for omitted
-steps, and a *moment* is a step that concerns all nodes, such as a partition.
+avoid that. An arrow's weight shows how much it matters: it is faint if it is earlier or routine and
+has no caption, thick if the slide is about it, and otherwise thin. A break stands for omitted
+steps.
 
 A `NodeEvent` is what happens at one node in step `n`. A `Transfer` is sent by its `source` event,
 and arrives or is lost in step number `end`. A `Caption` is a text that the layout has chosen for

@@ -1,7 +1,7 @@
 """Draws the two ends of a node's lifeline in a diagram.
 
-At the left is its name, with its role below. At the right is its *card*, a box with rows of its
-state. Lengths are pixels, and the `y` of a text is its baseline.
+At the left is its name, with its role below. At the right is its card. Lengths are pixels, and the
+`y` of a text is its baseline.
 """
 
 from collections.abc import Iterator, Mapping, Sequence

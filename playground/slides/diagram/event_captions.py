@@ -1,19 +1,14 @@
 """Lists the captions that the events of a space-time diagram could have, each with a rank.
 
-An event is a dot on a node's lifeline. It has at most two captions. Above it stands its *cause*: an
+An event is a dot on a node's lifeline. It has at most two captions. Above it stands its cause: an
 input, a timer or a fault. Below it stand its outputs, or else its new status or changed fields. A
-*moment* is a step that concerns all nodes, such as the end of a round, and is a vertical line with
-a caption.
+moment is a vertical line with a caption.
 
 A figure has room for few captions, so `layout` keeps them by `Rank`. Here only the ranks' order
 matters, and not their names: ESSENTIAL, STORY, KIND, VALUE, TRANSIENT, and last REPEAT.
 
-`beat` has the words of the slide's narration. `focus.cited` are the steps that an explanation
-refers to, and `focus.view` is "step" for one step of a script, "overview" for a whole run, and
-"row" for a part of a figure that labels everything.
-
-An *outline* is the overview of a long run, in which `traffic` draws the routine messages faintly. A
-*ring* marks the event of a violation, or the decisive one. A caption needs its first `least` rows.
+`traffic` says whether the figure is an outline. A ring marks the event of a violation, or the
+decisive one. A caption needs its first `least` rows.
 """
 
 from collections.abc import Iterator, Mapping, Sequence

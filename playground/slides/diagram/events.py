@@ -2,8 +2,7 @@
 
 They refer to each other, and are compared by identity, since equal messages have different arrows.
 
-A *moment* is a step that concerns all nodes, such as the end of a round. A *mishap* is why a
-message was not handled, or that a step lost messages or crashed a node midway.
+A *moment* is a step that concerns all nodes, such as the end of a round.
 """
 
 import sys

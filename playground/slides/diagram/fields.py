@@ -1,11 +1,11 @@
 """Finds the fields of each role that matter in a run, so that a figure can leave out the others.
 
 A field is a row of a node's card. If it ever changes, it gets points for each sign that the lesson
-is about it, and their sum is its *rank*. It is *notable* if its rank is at least `VALUE_POINTS`, or
-if no field of its role ranks higher. So a role whose fields change always has a notable one.
+is about it, and their sum is its rank. It is notable if its rank is at least `VALUE_POINTS`, or if
+no field of its role ranks higher. So a role whose fields change always has a notable one.
 
-A *variable* is an attribute of the role. A card's rows may show variables under other names, so a
-script that checks the variable `n` may be about the row "ballot". That row is then its *proxy*.
+A card's rows may show a role's variables under other names, so a script that checks the variable
+`n` may be about the row "ballot". That row then gets points as its proxy.
 """
 
 import re

@@ -6,18 +6,18 @@ Every message is drawn, and it is the captions that give way:
    width.
 2. Each caption is added, in the order of its rank, if the figure still fits and is not too wordy.
 3. The scale grows as far as the room allows.
-4. The *past*, a few earlier steps drawn faintly at the left, gets a part of the room that is left.
+4. The past, a few earlier steps drawn faintly at the left, gets a part of the room that is left.
 5. The positions are multiplied by a *zoom*, so that they fill the rest of the width.
 
     factor  multiplies                        so a small one
     scale   the width of arrows               makes room for captions
-    zoom    that, and the room for captions   *squeezes* them: they must find room above each other
+    zoom    that, and the room for captions   squeezes them: they must find room above each other
 
 So a figure never exceeds its width, and its events keep the order that `positions` gives them.
 Steps in the middle are omitted only if even the bare arrows do not fit, or beyond `MAX_STEPS`.
 
-A figure's *own steps* are those that its slide is about. `Positions` places steps from 0 at a
-scale, and a `Layout` has their final pixels. A smaller `Rank` marks a more important caption.
+A figure's own steps are those that its slide is about. `Positions` places steps from 0 at a scale,
+and a `Layout` has their final pixels. A smaller `Rank` marks a more important caption.
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence

@@ -3,11 +3,11 @@
 A figure has room for few labels, so `layout` keeps them by `Rank`, from ESSENTIAL down to REPEAT. A
 lower number is needed more, so `rank <= Rank.STORY` means "at least as needed as STORY".
 
-A label has the message's *kind* and some *parts*, as in "Accept" and "value A". A *bundle* is the
-equal messages of one phase, such as a broadcast, and gets at most one label. The bundles are taken
-in the order of their sending, and the rank of each depends on what is new in it: its kind, only its
-values, or nothing. A label then loses its parts where they would add words but no insight. For
-example, in an overview with many arrows, whose narration names none of these:
+A label has the message's kind and some parts, as in "Accept" and "value A". Each of the `bundles`
+gets at most one label. The bundles are taken in the order of their sending, and the rank of each
+depends on what is new in it: its kind, only its values, or nothing. A label then loses its parts
+where they would add words but no insight. For example, in an overview with many arrows, whose
+narration names none of these:
 
     Prepare 1, on an input         KIND     the first of its kind
     Promise 1, in reply            KIND     likewise
@@ -18,10 +18,8 @@ example, in an overview with many arrows, whose narration names none of these:
 Above these are STORY, for duplicates, losses and narrated kinds, and ESSENTIAL. In a figure with
 few arrows, the last three would be FAN, which is just below KIND.
 
-`traffic` has the bundles, and knows which messages are *routine*, such as heartbeats. It also says
-whether the figure is *roomy*, with few arrows, or the *outline* of a long run. `beat` has the words
-of the slide's narration. `focus.view` is "step" for one step of a script, "overview" for a whole
-run, and "row" for a part of a figure that labels everything.
+`traffic` has the bundles, and knows which messages are routine, such as heartbeats. It also says
+whether the figure is roomy, with few arrows, or the outline of a long run.
 """
 
 from collections.abc import Hashable, Sequence

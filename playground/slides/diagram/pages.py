@@ -1,8 +1,8 @@
 """A run's diagram, as one page for each piece of its narration. Each is laid out when drawn.
 
-Such a piece is a *beat*, and a page is the steps that it covers. A page can be drawn in several
-ways, of which a `Focus` chooses one. Its width is shared out from the outside in: the nodes' names
-and their cards take what they need, and the lifelines get the rest.
+A page is the steps that a `Beat` covers. A page can be drawn in several ways, of which a `Focus`
+chooses one. Its width is shared out from the outside in: the nodes' names and their cards take what
+they need, and the lifelines get the rest.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -5,8 +5,8 @@ gets a `Worth`: by whether it holds a proposed value, and by whether the reader 
 it from the arrow, from the request, or from the other messages of its kind. Afterwards, a message's
 `fields` are all its parts, and its `parts` those worth showing, the best first.
 
-Each proposed value has a colour, its *hue*. `hues.find(text)` returns that of the first value in a
-text, or "", and so it also tells whether the text has a value.
+`hues.find(text)` returns the colour of the first proposed value in a text, or "", and so it also
+tells whether the text has a value.
 """
 
 import re

@@ -15,13 +15,12 @@ Captions lie in horizontal *strips*: above, on or below a lifeline, and for thos
 between lifelines. For each strip, it is enough to know how far it is taken. This only makes room
 for the captions; `placement` chooses their exact spots.
 
-A *moment* is a step that concerns all nodes, such as the end of a round, and is drawn as a vertical
-line. A *turning point* is an event such as a crash, which keeps its order with all others.
-*Siblings* are the messages that one event sent. `n` is the number of a step: an event's own, or the
-one that sends a message. A message's `end` is the step that delivers or loses it.
+A moment is drawn as a vertical line. A turning point, such as a crash, keeps its order with all
+other events. Siblings are the messages that one event sent. `n` is the number of a step: an event's
+own, or the one that sends a message. A message's `end` is the step that delivers or loses it.
 
 Distances are pixels. To fit a figure's width, those of arrows and events are multiplied by a
-*scale*, while captions keep their size.
+scale, while captions keep their size.
 """
 
 from collections import defaultdict

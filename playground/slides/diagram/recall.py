@@ -4,8 +4,8 @@ Narration often relies on something earlier: a delayed message, or a value that 
 So a step's figure begins with a few faint steps, and with the messages still in flight. Of all
 these, only what the narration names gets a caption, and any forgery or violation.
 
-A page's *own* steps and messages are those that its narration covers, and `beat` has the words of
-that. *Flying* messages are earlier ones that stay in flight throughout. A *value* is one that the
+A page's own steps and messages are those that its narration covers, and `beat` has the words of
+that. `in_flight` are the earlier messages that stay in flight throughout. A value is one that the
 script proposes or writes, such as A. Narration can name a message by its kind, or by a value in it.
 """
 

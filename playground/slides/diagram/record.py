@@ -4,8 +4,7 @@ The recorder follows each copy of a message from the event that sends it to the 
 After every step, it knows exactly the messages that the session has in flight, under the same keys.
 
 A crash in mid-step is a step of its own, which takes back a part of the step before it. The
-recorder then corrects that step's messages and outputs. A *crash point* is such a crash that is set
-in advance, and happens within the node's next step.
+recorder then corrects that step's messages and outputs.
 """
 
 from collections.abc import Iterable, Sequence

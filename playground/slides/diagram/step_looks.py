@@ -8,7 +8,7 @@ from playground.session.verbs import StepVerb
 Outcome = Literal["in flight", "delivered", "lost", "withdrawn"]
 
 MomentVerb = Literal[StepVerb.TICK, StepVerb.ADVANCE, StepVerb.CUT, StepVerb.HEAL]
-"""A *moment* is a step that concerns all nodes. It is drawn as a vertical line."""
+"""A moment is drawn as a vertical line."""
 
 
 class StepLook(NamedTuple):

@@ -2,22 +2,20 @@
 
 Every message is drawn, and a *routine* one is faint. Which are routine depends on the figure:
 
-- In any figure but a very sparse one, *idle* messages are: those of a timer of which none leads to
-  a change, as with heartbeats, and the replies to them. So are the messages that a round sends to
+- In any figure but a very sparse one, idle messages are: those of a timer of which none leads to a
+  change, as with heartbeats, and the replies to them. So are the messages that a round sends to
   nodes that are down.
-- The overview of a long run would be a tangle, so it is an *outline*. There, *minor* messages
-  (acknowledgements, and those still in flight) and *repeats* are routine too, unless they are
-  faulty, refusals, cited or *salient*. Salient ones are drawn thick: the narration names them, they
-  end in a violation, or they begin an attempt. If timers start ballot after ballot, or term after
-  term, each is an *attempt*.
-- An outline that explains a failure needs only the faults, and what leads to the *cited* steps,
-  which are those that the explanation refers to.
+- The overview of a long run would be a tangle, so it is an *outline*. There, minor messages
+  (acknowledgements, and those still in flight) and repeats are routine too, unless they are faulty,
+  refusals, cited or *salient*. Salient ones are drawn thick: the narration names them, they end in
+  a violation, or they begin an attempt. If timers start ballot after ballot, or term after term,
+  each is an *attempt*.
+- An outline that explains a failure needs only the faults, and what leads to the steps that the
+  explanation cites.
 
-`beat` has the narration's words and the figure's last step. `focus` says whether the figure is a
-"step" or an "overview", and which steps it cites. A message is sent in step `n` by its `source`
-event, and arrives or is lost in step `end`. Its `parts` are those of its label, such as "term 2",
-the most important first. A *bundle* is the equal messages of one phase, such as a broadcast, and a
-*fan* those of them with one sender or receiver. The limits below trade detail against clutter.
+A message is sent in step `n` by its `source` event, and arrives or is lost in step `end`. Its
+`parts` are those of its label, such as "term 2", the most important first. `bundles` defines
+bundles and fans. The limits below trade detail against clutter.
 """
 
 from collections import defaultdict
@@ -154,7 +152,7 @@ class SlideTraffic:
         return []
 
     def _list_openings_by_kind(self) -> list[list[Transfer]]:
-        """Return, for each kind of message, its *openings*: the first one of each ballot or term.
+        """Return, for each kind of message, its openings: the first one of each ballot or term.
 
         A message's first part is taken to be its ballot or term. A reply opens nothing, and nor
         does a heartbeat. But a refused request is a failed attempt, although it may be idle.

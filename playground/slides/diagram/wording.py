@@ -1,9 +1,8 @@
 """Chooses the few words that a diagram has room for: on its arrows, and beside its events.
 
-A message's label has its kind, such as "Accept", and up to two *parts*, such as "value A". Its
-`fields` are all its parts, and its `parts` those worth showing, the best first. A *value* is one
-that the script proposes or writes: `hues` finds it in a text, and gives it a colour. A `Beat` has
-the words of the narration under a figure.
+A message's label has its kind, such as "Accept", and up to two parts, such as "value A". Its
+`fields` are all its parts, and its `parts` those worth showing, the best first. A value is one that
+the script proposes or writes: `hues` finds it in a text, and gives it a colour.
 
 Widths are in pixels. They trade the detail of one label against the number of labels that fit.
 """
