@@ -3,7 +3,7 @@
 check           `check_by_fuzzing()`, the entry point: a campaign, and the guards
 campaign        `fuzz()`, the random runs of a campaign
 workload        derives inputs from the workload and the roles
-planning        derives the rest of the plan from the protocol, and from the session's `past`
+planning        derives the rest of the plan from the protocol, and from the session's past
 batches         the fuzzer as a sampler for the loop in `model_checker.random_runs.campaign`
 workers         runs batches on other cores or on a cluster
 runs/           generates the runs: strategies, faults and traitors

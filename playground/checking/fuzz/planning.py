@@ -1,6 +1,7 @@
 """Derives what the fuzzer may do from a session."""
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Any
@@ -12,7 +13,6 @@ from playground.checking.forgeries.traitors import select_forgeries, unlisted_fo
 from playground.checking.forgeries.unvaried import find_unvaried
 from playground.checking.forgeries.writable import reread_forgery
 from playground.checking.fuzz.initiator import Initiators
-from playground.checking.fuzz.past import departs_from_workload, lacks_requests
 from playground.checking.fuzz.runs.enough_inputs import with_per_request_goals
 from playground.checking.fuzz.runs.inputs import Inputs
 from playground.checking.fuzz.runs.limits import Limits
@@ -164,8 +164,8 @@ def _plan_inputs(session: Session, scope: Scope) -> Inputs:
 
 def _may_lack_requests(session: Session, scope: Scope, coming: Sequence[Ask]) -> bool:
     if scope.only_proven:  # a script's inputs are nobody's word that they are enough
-        return departs_from_workload(session, coming)
-    return scope.vary and lacks_requests(session, coming)
+        return _departs_from_workload(session, coming)
+    return scope.vary and _lacks_requests(session, coming)
 
 
 def _list_traitors(session: Session) -> dict[Pid, list[type[Role]]]:
@@ -266,3 +266,27 @@ def list_fault_kinds(limits: Limits) -> list[str]:
         "Byzantine nodes": limits.byzantine,
     }
     return [kind for kind, allowed in kinds.items() if allowed]
+
+
+def _lacks_requests(session: Session, coming: Iterable[Ask]) -> bool:
+    """Check whether the inputs so far and to come leave out a part of the protocol's workload, for
+    which a goal may rightly wait. Only the node and the kind of an input count.
+    """
+    made = session.state.list_asks()
+    return not _count_kinds(parse_inputs(session)) <= _count_kinds([*made, *coming])
+
+
+def _departs_from_workload(session: Session, coming: Iterable[Ask]) -> bool:
+    """Check whether those inputs differ from the workload at all. A surplus may call for yet more,
+    as one arrival too many at a barrier does.
+    """
+    made = [*session.state.list_asks(), *coming]
+    return _count_kinds(_split(parse_inputs(session))) != _count_kinds(_split(made))
+
+
+def _split(asks: Iterable[Ask]) -> list[Ask]:
+    return [Ask(ask.pid, each) for ask in asks for each in (ask.input, *ask.then)]
+
+
+def _count_kinds(asks: Iterable[Ask]) -> Counter[tuple[str, type]]:
+    return Counter((ask.pid, type(ask.input)) for ask in asks)
