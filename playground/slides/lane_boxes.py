@@ -1,6 +1,6 @@
 """Fills the boxes in the overview of a comparison with their nodes and their clients' answers.
 
-A node is drawn as a `ValueChip`, a rounded outline with a word in it. A flag such as "down" may
+A node is drawn as a `ValuePill`, a rounded outline with a word in it. A flag such as "down" may
 stand below it. An answer is a line of text, such as "read → A".
 
 A box has its nodes at the left and the answers at the right or, if it is narrow, below. Whatever
@@ -16,7 +16,7 @@ from typing import NamedTuple
 from playground.slides.geometry import trace_box, trace_circle, trace_line
 from playground.slides.prose import LINE_SPACING, abridge, measure, shorten
 from playground.slides.slide import MIN_SIZE, Element, Figure, Shape, Text
-from playground.teaching.compare.overview.chips import ValueChip
+from playground.teaching.compare.overview.pills import ValuePill
 from playground.teaching.compare.overview.rows import SideBox
 from playground.text.styled_text import Line, line
 from playground.views.grouping import group_by
@@ -24,7 +24,7 @@ from playground.views.grouping import group_by
 SIZES = (44, 40, 36, 34, 32, MIN_SIZE)
 
 PADDING = 18
-CHIP_GAP = 8
+PILL_GAP = 8
 
 FLAG_HEIGHT = 38
 """The room for a flag below its nodes."""
@@ -32,16 +32,16 @@ FLAG_HEIGHT = 38
 FLAG_DESCENT = 3
 """The part of that room below the flag's baseline."""
 
-CHIP_HEIGHT = 1.7
-CHIP_PADDING = 0.8
+PILL_HEIGHT = 1.7
+PILL_PADDING = 0.8
 """In units of the font size. The padding is that of both sides."""
 
 BASELINE_DROP = 0.35
-"""How far the baseline of a chip's text is below its middle, in units of the font size."""
+"""How far the baseline of a pill's text is below its middle, in units of the font size."""
 
 BRACE_TOP = -2
 BRACE_BOTTOM = 7
-"""From the lower edge of some chips: the two ends of the brace that joins them above their flag."""
+"""From the lower edge of some pills: the two ends of the brace that joins them above their flag."""
 
 AWKWARD_LOSS = 1
 OMISSION_LOSS = 2
@@ -63,7 +63,7 @@ class PlacedBox(NamedTuple):
 class _Layout(NamedTuple):
     """The rows of a box's nodes and of its answers, which begin at `indent`."""
 
-    chips: Sequence[Sequence[ValueChip]]
+    pills: Sequence[Sequence[ValuePill]]
     lines: Sequence[Line]
     indent: float
     is_stacked: bool
@@ -99,7 +99,7 @@ def _lay_out_all(placed: Sequence[PlacedBox], size: int) -> list[_Layout]:
 
 def _lay_out(box: SideBox, area: BoxArea, size: int) -> _Layout:
     room = area.width - 2 * PADDING
-    height = area.height - CHIP_GAP
+    height = area.height - PILL_GAP
     beside = _lay_out_beside(box, size, room, height)
     stacked = _lay_out_stacked(box, size, room, height)
     return stacked if stacked.loss < beside.loss else beside
@@ -108,18 +108,18 @@ def _lay_out(box: SideBox, area: BoxArea, size: int) -> _Layout:
 def _lay_out_beside(box: SideBox, size: int, room: float, height: float) -> _Layout:
     """The nodes get the width that the answers leave, and at least a third."""
     for_lines = max((measure(cells, size) + 2 * PADDING for cells in box.lines), default=0)
-    chips, chip_loss = _wrap_chips(box.chips, size, max(room - for_lines, room / 3), height)
-    indent = max((_measure_row_width(row, size) + PADDING for row in chips), default=0)
+    pills, pill_loss = _wrap_pills(box.pills, size, max(room - for_lines, room / 3), height)
+    indent = max((_measure_row_width(row, size) + PADDING for row in pills), default=0)
     lines, line_loss = _wrap_lines(box.lines, size, room - indent, height)
-    return _Layout(chips, lines, indent, is_stacked=False, loss=chip_loss + line_loss)
+    return _Layout(pills, lines, indent, is_stacked=False, loss=pill_loss + line_loss)
 
 
 def _lay_out_stacked(box: SideBox, size: int, room: float, height: float) -> _Layout:
-    chips, chip_loss = _wrap_chips(box.chips, size, room, height)
+    pills, pill_loss = _wrap_pills(box.pills, size, room, height)
     lines, line_loss = _wrap_lines(
-        box.lines, size, room, height - _measure_total_height(chips, size)
+        box.lines, size, room, height - _measure_total_height(pills, size)
     )
-    return _Layout(chips, lines, indent=0, is_stacked=True, loss=chip_loss + line_loss)
+    return _Layout(pills, lines, indent=0, is_stacked=True, loss=pill_loss + line_loss)
 
 
 def _wrap_lines(
@@ -144,52 +144,52 @@ def _wrap_lines(
     return rows, loss
 
 
-def _wrap_chips(
-    chips: Sequence[ValueChip], size: int, room: float, height: float
-) -> tuple[list[list[ValueChip]], int]:
+def _wrap_pills(
+    pills: Sequence[ValuePill], size: int, room: float, height: float
+) -> tuple[list[list[ValuePill]], int]:
     """Return the first rows of nodes that fit, and the loss."""
-    rows: list[list[ValueChip]] = []
+    rows: list[list[ValuePill]] = []
     loss = 0
-    for chip in chips:
-        if _measure_chip_width(chip, size) > room:
-            chip = chip._replace(cells=shorten(chip.cells, size, room - size))
+    for pill in pills:
+        if _measure_pill_width(pill, size) > room:
+            pill = pill._replace(cells=shorten(pill.cells, size, room - size))
             loss += OMISSION_LOSS
-        if rows and _measure_row_width([*rows[-1], chip], size) <= room:
-            rows[-1].append(chip)
+        if rows and _measure_row_width([*rows[-1], pill], size) <= room:
+            rows[-1].append(pill)
         else:
-            rows.append([chip])
+            rows.append([pill])
     while len(rows) > 1 and _measure_total_height(rows, size) > height:
         loss += OMISSION_LOSS * len(rows.pop())
-        rows[-1][-1] = ValueChip(line(("…", "dim")))  # the last chip gives way to the ellipsis
+        rows[-1][-1] = ValuePill(line(("…", "dim")))  # the last pill gives way to the ellipsis
     if _measure_total_height(rows, size) > height:
         loss += AWKWARD_LOSS
     return rows, loss
 
 
-def _measure_chip_width(chip: ValueChip, size: int) -> float:
-    return max(measure(chip.cells, size) + size * CHIP_PADDING, size * CHIP_HEIGHT)
+def _measure_pill_width(pill: ValuePill, size: int) -> float:
+    return max(measure(pill.cells, size) + size * PILL_PADDING, size * PILL_HEIGHT)
 
 
-def _measure_group_width(chips: Sequence[ValueChip], size: int) -> float:
+def _measure_group_width(pills: Sequence[ValuePill], size: int) -> float:
     """Return the width of neighbours that share a flag, with the gap after them."""
-    own = sum(_measure_chip_width(chip, size) + CHIP_GAP for chip in chips)
-    return max(own, measure(chips[0].flag, MIN_SIZE) + 2 * CHIP_GAP)
+    own = sum(_measure_pill_width(pill, size) + PILL_GAP for pill in pills)
+    return max(own, measure(pills[0].flag, MIN_SIZE) + 2 * PILL_GAP)
 
 
-def _group_by_flag(chips: Sequence[ValueChip]) -> list[list[ValueChip]]:
-    return [[*group] for _, group in groupby(chips, lambda chip: chip.flag)]
+def _group_by_flag(pills: Sequence[ValuePill]) -> list[list[ValuePill]]:
+    return [[*group] for _, group in groupby(pills, lambda pill: pill.flag)]
 
 
-def _measure_row_width(chips: Sequence[ValueChip], size: int) -> float:
-    return sum(_measure_group_width(group, size) for group in _group_by_flag(chips))
+def _measure_row_width(pills: Sequence[ValuePill], size: int) -> float:
+    return sum(_measure_group_width(group, size) for group in _group_by_flag(pills))
 
 
-def _measure_row_height(chips: Sequence[ValueChip], size: int) -> float:
-    flag = FLAG_HEIGHT if any(chip.flag for chip in chips) else 0
-    return size * CHIP_HEIGHT + CHIP_GAP + flag
+def _measure_row_height(pills: Sequence[ValuePill], size: int) -> float:
+    flag = FLAG_HEIGHT if any(pill.flag for pill in pills) else 0
+    return size * PILL_HEIGHT + PILL_GAP + flag
 
 
-def _measure_total_height(rows: Sequence[Sequence[ValueChip]], size: int) -> float:
+def _measure_total_height(rows: Sequence[Sequence[ValuePill]], size: int) -> float:
     return sum(_measure_row_height(row, size) for row in rows)
 
 
@@ -198,13 +198,13 @@ def _measure_total_height(rows: Sequence[Sequence[ValueChip]], size: int) -> flo
 
 def _draw_box(box: SideBox, area: BoxArea, layout: _Layout, size: int) -> Iterator[Element]:
     yield Shape("side", trace_box(*area, radius=16), fill=box.fill)
-    chips_height = _measure_total_height(layout.chips, size)
+    pills_height = _measure_total_height(layout.pills, size)
     lines_height = len(layout.lines) * size * LINE_SPACING
     below = lines_height if layout.is_stacked else 0
-    # Centre the chips with any lines below them. The gap after their last row does not count.
-    y = area.y + (area.height - chips_height - below + CHIP_GAP) / 2
-    for row in layout.chips:
-        yield from _draw_chips(row, area.x + PADDING, y, size)
+    # Centre the pills with any lines below them. The gap after their last row does not count.
+    y = area.y + (area.height - pills_height - below + PILL_GAP) / 2
+    for row in layout.pills:
+        yield from _draw_pills(row, area.x + PADDING, y, size)
         y += _measure_row_height(row, size)
     if not layout.is_stacked:
         y = area.y + (area.height - lines_height) / 2
@@ -213,40 +213,40 @@ def _draw_box(box: SideBox, area: BoxArea, layout: _Layout, size: int) -> Iterat
         y += size * LINE_SPACING
 
 
-def _draw_chips(chips: Sequence[ValueChip], x: float, y: float, size: int) -> Iterator[Element]:
+def _draw_pills(pills: Sequence[ValuePill], x: float, y: float, size: int) -> Iterator[Element]:
     """Draw a row of nodes. Neighbours with equal flags share one, and are centred above it."""
-    diameter = size * CHIP_HEIGHT
-    for group in _group_by_flag(chips):
-        # A group is wider than its chips if it has a long flag.
-        group_width = _measure_group_width(group, size) - CHIP_GAP
-        chips_width = sum(_measure_chip_width(chip, size) + CHIP_GAP for chip in group) - CHIP_GAP
-        left = x + (group_width - chips_width) / 2
+    diameter = size * PILL_HEIGHT
+    for group in _group_by_flag(pills):
+        # A group is wider than its pills if it has a long flag.
+        group_width = _measure_group_width(group, size) - PILL_GAP
+        pills_width = sum(_measure_pill_width(pill, size) + PILL_GAP for pill in group) - PILL_GAP
+        left = x + (group_width - pills_width) / 2
         if flag := group[0].flag:
-            yield from _draw_flag(flag, left, chips_width, y + diameter, len(group) > 1)
-        for chip in group:
-            yield from _draw_chip(
-                chip, BoxArea(left, y, _measure_chip_width(chip, size), diameter), size
+            yield from _draw_flag(flag, left, pills_width, y + diameter, len(group) > 1)
+        for pill in group:
+            yield from _draw_pill(
+                pill, BoxArea(left, y, _measure_pill_width(pill, size), diameter), size
             )
-            left += _measure_chip_width(chip, size) + CHIP_GAP
-        x += group_width + CHIP_GAP
+            left += _measure_pill_width(pill, size) + PILL_GAP
+        x += group_width + PILL_GAP
 
 
-def _draw_chip(chip: ValueChip, area: BoxArea, size: int) -> Iterator[Element]:
+def _draw_pill(pill: ValuePill, area: BoxArea, size: int) -> Iterator[Element]:
     """Draw a node. Its outline is thick if its value is new, and dashed if it is down."""
     radius = round(area.height / 2)
     is_round = area.width <= area.height
     circle = trace_circle(area.x + radius, area.y + radius, radius)
     outline = circle if is_round else trace_box(*area, radius=radius)
-    if chip.is_down:
+    if pill.is_down:
         yield Shape("down", outline, "wire", width=2, dashes="6 6")
-    elif chip.is_changed:
+    elif pill.is_changed:
         yield Shape("node", outline, "ink", "paper", width=4)
     else:
         yield Shape("node", outline, "wire", "paper", width=2)
-    if chip.cells:
-        x = area.x + (area.width - measure(chip.cells, size)) / 2
+    if pill.cells:
+        x = area.x + (area.width - measure(pill.cells, size)) / 2
         baseline = area.y + area.height / 2 + size * BASELINE_DROP
-        yield Text(round(x), round(baseline), size, chip.cells, centred=True)
+        yield Text(round(x), round(baseline), size, pill.cells, centred=True)
 
 
 def _draw_flag(flag: Line, x: float, width: float, y: float, is_shared: bool) -> Iterator[Element]:

@@ -168,7 +168,7 @@ def read_rows(frame):
             [*map(plain_text, row.marks)],
             *(
                 (
-                    " ".join(plain_text(chip.cells) for chip in box.chips),
+                    " ".join(plain_text(pill.cells) for pill in box.pills),
                     *map(plain_text, box.lines),
                 )
                 for box in row.boxes

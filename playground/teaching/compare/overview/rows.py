@@ -1,6 +1,6 @@
 """What the overview of a comparison shows: a row for each lane, with a box for each side.
 
-A row has marks, such as verdicts, below the lane's name. A box has chips for the nodes on that side
+A row has marks, such as verdicts, below the lane's name. A box has pills for the nodes on that side
 of the partition, and a line for each answer: a request with its outcome, or an output.
 
 `standing` has all lanes after a step, and `lane` one of them: `lane.run` is its snapshot at that
@@ -16,8 +16,8 @@ from playground.protocol import Pid
 from playground.session.verbs import StepVerb
 from playground.teaching.compare.counterparts import pair_servers
 from playground.teaching.compare.overview.answers import LaneAnswer, list_answers
-from playground.teaching.compare.overview.chips import ValueChip, choose_rows, list_chips, name_idle
 from playground.teaching.compare.overview.marks import is_answered_between, list_marks
+from playground.teaching.compare.overview.pills import ValuePill, choose_rows, list_pills, name_idle
 from playground.teaching.compare.overview.standing import LaneStanding, Standing
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.text.english import format_count
@@ -40,7 +40,7 @@ class SideBox(NamedTuple):
     """
 
     label: str
-    chips: Sequence[ValueChip]
+    pills: Sequence[ValuePill]
     lines: Sequence[Line]
     fill: Fill
     is_between: bool = False
@@ -54,7 +54,7 @@ class LaneRow(NamedTuple):
 
     @property
     def is_empty(self) -> bool:
-        return not self.marks and not any(box.chips or box.lines for box in self.boxes)
+        return not self.marks and not any(box.pills or box.lines for box in self.boxes)
 
 
 def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
@@ -107,13 +107,13 @@ def _fill_box(
     lines = [_word_answer(each, is_anonymous) for each in own]
     if not (standing.has_partition or lane.has_clients_news):
         lines += _describe_traffic(lane)
-    chips = [*list_chips(standing, lane, pids)]
+    pills = [*list_pills(standing, lane, pids)]
     if lane.is_split and not standing.is_anonymous:
-        chips += name_idle(lane, pids, own)
-    if not (chips or lane.run.state.step):  # before anything happens, introduce the nodes
-        chips = [ValueChip(line((pid, "dim"))) for pid in pids]
+        pills += name_idle(lane, pids, own)
+    if not (pills or lane.run.state.step):  # before anything happens, introduce the nodes
+        pills = [ValuePill(line((pid, "dim"))) for pid in pids]
     paint = lane.run.track.hues.paint
-    painted = [chip._replace(cells=paint(chip.cells)) for chip in chips]
+    painted = [pill._replace(cells=paint(pill.cells)) for pill in pills]
     return SideBox(label, painted, [*map(paint, lines)], _choose_fill(standing, own))
 
 

@@ -1,8 +1,8 @@
 """The nodes in the overview of a comparison: their values or fields, and their condition.
 
-A node is shown as a `ValueChip`, a rounded outline with a word in it, and a flag such as "down"
-below. Nodes with equal chips share one, which lists their names. But where a store's values are
-short and names do not matter, each server gets a chip of its own, so that majorities can be
+A node is shown as a `ValuePill`, a rounded outline with a word in it, and a flag such as "down"
+below. Nodes with equal pills share one, which lists their names. But where a store's values are
+short and names do not matter, each server gets a pill of its own, so that majorities can be
 counted. A slide draws that as a small circle, and a terminal as a tile below the server's name.
 
 `standing` has all lanes after a step, and `lane` one of them: `lane.run` is its snapshot at that
@@ -36,7 +36,7 @@ _SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")
 """A value with three letters in a row, such as "prepared", needs no name. A Boolean does."""
 
 
-class ValueChip(NamedTuple):
+class ValuePill(NamedTuple):
     """One server's value, or the names of some nodes with what they have in common."""
 
     cells: Line
@@ -44,43 +44,43 @@ class ValueChip(NamedTuple):
     is_down: bool = False
     is_changed: bool = False
     is_leader: bool = False  # its flag says only that it leads
-    name: str = ""  # of a server that has a chip of its own
+    name: str = ""  # of a server that has a pill of its own
 
 
-def list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> list[ValueChip]:
-    """Return the chips of the nodes on one side."""
+def list_pills(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> list[ValuePill]:
+    """Return the pills of the nodes on one side."""
     every_server = list_servers(lane.run.state.world)
     servers = [pid for pid in pids if pid in every_server]
     # A store's servers show their values, unless the script has chosen fields to show instead.
     if standing.fields or not lane.whole.store:
-        chips = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
+        pills = {pid: _describe_fields(lane, pid, standing.shown_fields) for pid in pids}
     else:
-        chips = {pid: _describe_server(standing, lane, _view(lane, pid)) for pid in servers}
+        pills = {pid: _describe_server(standing, lane, _view(lane, pid)) for pid in servers}
         # A slide's circles have no names, so they do not suit a narration that names a node.
         suits_step = standing.is_anonymous or (standing.has_partition and standing.is_typed)
         if suits_step and _has_short_values(lane):
-            return [chip._replace(name=pid) for pid, chip in chips.items()]
+            return [pill._replace(name=pid) for pid, pill in pills.items()]
     # Where there are sides, it matters which servers are on them.
-    return [*_merge(chips, always_shown=servers if lane.is_split else [])]
+    return [*_merge(pills, always_shown=servers if lane.is_split else [])]
 
 
-def _merge(chips: Mapping[Pid, ValueChip], always_shown: Collection[Pid]) -> Iterator[ValueChip]:
-    """Yield one chip with the names of all nodes that have it. Empty ones are usually left out."""
-    shown = [pid for pid, chip in chips.items() if chip.cells or chip.flag or pid in always_shown]
-    for chip, group in group_by(lambda pid: chips[pid]._replace(is_changed=False), shown).items():
-        names = node_list(group) + ("  " if chip.cells else "")
-        is_changed = any(chips[pid].is_changed for pid in group)
-        yield chip._replace(cells=line((names, "dim"), *chip.cells), is_changed=is_changed)
+def _merge(pills: Mapping[Pid, ValuePill], always_shown: Collection[Pid]) -> Iterator[ValuePill]:
+    """Yield one pill with the names of all nodes that have it. Empty ones are usually left out."""
+    shown = [pid for pid, pill in pills.items() if pill.cells or pill.flag or pid in always_shown]
+    for pill, group in group_by(lambda pid: pills[pid]._replace(is_changed=False), shown).items():
+        names = node_list(group) + ("  " if pill.cells else "")
+        is_changed = any(pills[pid].is_changed for pid in group)
+        yield pill._replace(cells=line((names, "dim"), *pill.cells), is_changed=is_changed)
 
 
 def name_idle(
     lane: LaneStanding, pids: Sequence[Pid], answers: Sequence[LaneAnswer]
-) -> list[ValueChip]:
+) -> list[ValuePill]:
     """Return the clients of a side that no answer names."""
     world = lane.run.state.world
     named = {*list_servers(world), *world.down, *(pid for each in answers for pid in each.pids)}
     idle = node_list(pid for pid in pids if pid not in named)
-    return [ValueChip(line((idle, "dim")))] if idle else []
+    return [ValuePill(line((idle, "dim")))] if idle else []
 
 
 def _view(lane: LaneStanding, pid: Pid) -> NodeView:
@@ -101,8 +101,8 @@ def _has_short_values(lane: LaneStanding) -> bool:
     )
 
 
-def _describe_server(standing: Standing, lane: LaneStanding, view: NodeView) -> ValueChip:
-    """Return the chip of a store's server, with the value that it holds."""
+def _describe_server(standing: Standing, lane: LaneStanding, view: NodeView) -> ValuePill:
+    """Return the pill of a store's server, with the value that it holds."""
     store = lane.whole.store
     assert store and view.node and view.before
     flag = _flag_fault(view) or _flag_true_variable(lane, view)
@@ -111,10 +111,10 @@ def _describe_server(standing: Standing, lane: LaneStanding, view: NodeView) -> 
         flag = _flag_leader(view)
     contents = store.read(view.node)
     if not view.up or contents is None:
-        return ValueChip((), flag, not view.up, is_leader=is_leader)
+        return ValuePill((), flag, not view.up, is_leader=is_leader)
     cells = line((_word_contents(contents, store.has_keys), "strong"))
     is_changed = contents != store.read(view.before)
-    return ValueChip(cells, flag, is_changed=is_changed, is_leader=is_leader)
+    return ValuePill(cells, flag, is_changed=is_changed, is_leader=is_leader)
 
 
 def _word_contents(contents: Contents, has_keys: bool) -> str:
@@ -138,21 +138,21 @@ def choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[Vari
     return [rows[name] for name in names if name in rows]
 
 
-def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> ValueChip:
-    """Return the chip of a node with the named fields, except those that have stayed empty."""
+def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> ValuePill:
+    """Return the pill of a node with the named fields, except those that have stayed empty."""
     view = _view(lane, pid)
     flag = _flag_fault(view)
     if not view.up:
-        return ValueChip((), flag, is_down=True)
+        return ValuePill((), flag, is_down=True)
     chosen = choose_rows(lane, pid, names)
     # `was` is the earlier value of a field that has changed, and otherwise None.
     rows = [row for row in chosen if not row.is_empty or row.was is not None]
     if not flag and _is_notable_leader(lane, view, has_fields=bool(rows)):
         flag = _flag_leader(view)
     if not rows:
-        return ValueChip((), flag)
+        return ValuePill((), flag)
     is_changed = any(row.was is not None for row in rows)
-    return ValueChip(
+    return ValuePill(
         _word_fields(rows, is_only_field=len(chosen) == 1), flag, is_changed=is_changed
     )
 
