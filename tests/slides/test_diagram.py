@@ -268,7 +268,7 @@ def test_a_message_waits_at_a_partition_until_that_heals(tmp_path):
     do = [["cut {p1} | {a1,a2,a3}", PROPOSE], ["heal", "deliver m3"]]
     _, slide = tell(tmp_path, *do, setup={"proposers": 1})
     [arrow], [wall] = list_shapes(slide, "delivered"), list_shapes(slide, "partition")
-    _, healed = (list_points(moment)[0][0] for moment in list_shapes(slide, "moment"))
+    _, healed = (list_points(global_step)[0][0] for global_step in list_shapes(slide, "moment"))
     *waiting, arrival = list_points(arrow)
     assert (
         all(y < list_points(wall)[0][1] for _, y in waiting)

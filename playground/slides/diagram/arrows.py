@@ -97,14 +97,14 @@ def _trace_wait(message: Transfer, window: Window, run: Sequence[RunStep]) -> li
     if message.healed is None:
         return []
     sent = window.locate(message.source)
-    heal = window.layout.moments.get(message.healed, 0)  # its x, or 0 if the figure lacks it
+    heal = window.layout.global_steps.get(message.healed, 0)  # its x, or 0 if the figure lacks it
     if heal <= sent:
         return []
     before_heal = run[message.healed.n - run[0].n - 1].state
     wall = _find_wall(message, window, before_heal)
     if wall is None:
         return []
-    # The arrow slants to the wall, and then follows it up to the moment of healing.
+    # The arrow slants to the wall, and then follows it up to the global step of healing.
     return [(min(sent + STUB * window.layout.scale, heal), wall), (heal, wall)]
 
 

@@ -66,16 +66,16 @@ class Caption:
         return sum(len(plain_text(row).split()) for row in self.rows)
 
 
-def list_moments(steps: Sequence[RunStep]) -> list[RunStep]:
+def list_global_steps(steps: Sequence[RunStep]) -> list[RunStep]:
     """Return the steps that get a vertical line: those that concern all nodes.
 
     If time passes in several steps in a row, only the last gets one, and any in which a node acts.
     """
-    moments = []
+    global_steps = []
     next_verbs = [*(step.verb for step in steps[1:]), None]
     for step, next_verb in zip(steps, next_verbs, strict=True):
         goes_on = step.verb is StepVerb.ADVANCE and next_verb is StepVerb.ADVANCE
         is_eventful = any(event.is_visible for event in step.events.values())
-        if step.is_moment and (is_eventful or not goes_on):
-            moments.append(step)
-    return moments
+        if step.is_global and (is_eventful or not goes_on):
+            global_steps.append(step)
+    return global_steps

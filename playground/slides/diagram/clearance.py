@@ -123,7 +123,7 @@ class Clearer:
     def _list_barriers(self, event: NodeEvent) -> Iterator[float]:
         """Yield the positions that an event must not pass, on either side of it."""
         layout = self._window.layout
-        yield from (layout.start, layout.end, self._window.area.left, *layout.moments.values())
+        yield from (layout.start, layout.end, self._window.area.left, *layout.global_steps.values())
         yield from (each.x for each in layout.breaks)
         for other in self._events:
             if _are_ordered(event, other):

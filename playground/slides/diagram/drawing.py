@@ -10,8 +10,8 @@ steps.
 
 A `NodeEvent` is what happens at one node in step `n`. A `Transfer` is sent by its `source` event,
 and arrives or is lost in step number `end`. A `Caption` is a text that the layout has chosen for
-its `subjects`: a moment, an event, or equal messages. It becomes a `Placeable` here, with the spots
-where it may stand. `traffic.py` defines routine and salient messages, outlines and attempts.
+its `subjects`: a global step, an event, or equal messages. It becomes a `Placeable` here, with the
+spots where it may stand. `traffic.py` defines routine and salient messages, outlines and attempts.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -55,8 +55,8 @@ from playground.slides.diagram.placement import (
 from playground.slides.diagram.rings import Ring
 from playground.slides.diagram.spots import (
     list_cut_spots,
+    list_global_spots,
     list_loss_spots,
-    list_moment_spots,
     list_spots_along,
     list_spots_around,
 )
@@ -206,7 +206,7 @@ class SceneRenderer:
         before = run[max(first_index - 1, 0)].state
         yield from draw_lifelines(self._window, before, steps)
         yield from draw_partitions(self._window, before, steps)
-        yield from self._draw_moments()
+        yield from self._draw_global_steps()
 
     def _draw_highlights(self) -> Iterator[Shape]:
         """Shade the figure's own steps, every other attempt, and the marked lifelines."""
@@ -222,10 +222,10 @@ class SceneRenderer:
                 band = trace_box(left, band_top, right - left, HIGHLIGHT_HEIGHT, radius=12)
                 yield Shape("marked", band, fill="chip")
 
-    def _draw_moments(self) -> Iterator[Shape]:
+    def _draw_global_steps(self) -> Iterator[Shape]:
         """Draw a vertical line for each step that concerns all nodes, below its label's row."""
         area = self._window.area
-        for step, x in self._layout.moments.items():
+        for step, x in self._layout.global_steps.items():
             outline = trace_line((x, area.top + ROW_HEIGHT + 4), (x, area.bottom))
             faded = step.n < self._first
             yield Shape("moment", outline, "wire", width=2, dashes="4 7", faded=faded)
@@ -363,11 +363,11 @@ class SceneRenderer:
         ]
 
     def _make_label(self, caption: Caption) -> Placeable:
-        """Return a label with spots at a moment's line, around an event, or along arrows."""
+        """Return a label with spots at a global step's line, around an event, or along arrows."""
         subject = caption.subjects[0]
         if isinstance(subject, RunStep):
-            x = self._layout.moments[subject]
-            return Placeable(caption.rows, list_moment_spots(x, self._window.area))
+            x = self._layout.global_steps[subject]
+            return Placeable(caption.rows, list_global_spots(x, self._window.area))
         if isinstance(subject, NodeEvent):
             return self._label_event(subject, caption)
         arrows = [arrow for message, arrow in self._arrows.items() if message in caption.subjects]
@@ -380,7 +380,7 @@ class SceneRenderer:
             # A break without steps stands at the start, for the steps before the figure's own.
             count = len(omitted) or self._scene.before.step
             words = f"{format_count(count, 'event')} omitted"
-            yield Placeable([line((words, "dim"))], list_moment_spots(x, self._window.area))
+            yield Placeable([line((words, "dim"))], list_global_spots(x, self._window.area))
 
     def _label_cuts(self) -> Iterator[Placeable]:
         """State the cuts that no zigzag shows: at the start, and if omitted steps change them."""

@@ -2,7 +2,7 @@
 
 An event is a dot on a node's lifeline. It has at most two captions. Above it stands its cause: an
 input, a timer or a fault. Below it stand its outputs, or else its new status or changed fields. A
-moment is a vertical line with a caption.
+global step is a vertical line with a caption.
 
 A figure has room for few captions, so `layout` keeps them by `Rank`. Here only the ranks' order
 matters, and not their names: ESSENTIAL, STORY, KIND, VALUE, TRANSIENT, and last REPEAT.
@@ -15,7 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from playground.protocol import Pid
 from playground.session.verbs import PARTITION_VERBS, StepVerb
-from playground.slides.diagram.captions import FLAT_GAP, Caption, Rank, list_moments
+from playground.slides.diagram.captions import FLAT_GAP, Caption, Rank, list_global_steps
 from playground.slides.diagram.cards import NO_CARD, CardContents
 from playground.slides.diagram.events import NodeEvent, RunStep
 from playground.slides.diagram.rings import find_rings
@@ -113,17 +113,17 @@ class EventCaptioner:
             earlier_causes.add((event.pid, event.cause))
         return captions
 
-    def caption_moments(self) -> Iterator[Caption]:
-        moments = list_moments(self._steps)
-        has_many_times = self._is_overview and len(moments) > MAX_NAMED_TIMES
-        for step in moments:
+    def caption_global_steps(self) -> Iterator[Caption]:
+        global_steps = list_global_steps(self._steps)
+        has_many_times = self._is_overview and len(global_steps) > MAX_NAMED_TIMES
+        for step in global_steps:
             if step.n in self._focus.cited or step.verb in PARTITION_VERBS:
                 rank = Rank.ESSENTIAL
             elif step.verb is StepVerb.ADVANCE and has_many_times:
                 rank = Rank.VALUE
             else:
                 rank = Rank.STORY
-            yield Caption(rank, "moment", [step], [self._wording.name_moment(step)])
+            yield Caption(rank, "moment", [step], [self._wording.name_global_step(step)])
 
     def _caption_cause(self, event: NodeEvent, is_repeat: bool) -> Iterator[Caption]:
         """Yield the caption above an event, if it has a cause or a ring with words such as

@@ -2,7 +2,7 @@
 
 They refer to each other, and are compared by identity, since equal messages have different arrows.
 
-A *moment* is a step that concerns all nodes, such as the end of a round.
+A *global step* is a step that concerns all nodes, such as the end of a round.
 """
 
 import sys
@@ -16,7 +16,7 @@ from playground.protocol.replies import is_one_at_a_time
 from playground.session.state import Made, State
 from playground.session.step_record import Mishap, StepRecord
 from playground.session.verbs import StepVerb
-from playground.slides.diagram.step_looks import MomentVerb, Outcome, find_look
+from playground.slides.diagram.step_looks import GlobalVerb, Outcome, find_look
 from playground.views.event_text import REFUSAL_WORDS, event_text, is_refusal
 from playground.views.node_view import NodeView
 
@@ -29,7 +29,7 @@ class NodeEvent:
 
     view        the node afterwards, with its changes since it was last up
     status      its status, if that is new, or else the words for its `mishap`
-    verb        that of the step, unless a message or a moment has set the event off
+    verb        that of the step, unless a message or a global step has set the event off
     cause       the caption of that input, timer or fault
     cause_kind  the name of the class of the step's own input or timer
     emitted     its outputs, whose labels are in `outputs`
@@ -161,17 +161,17 @@ class RunStep:
         return bool(self.record and self.record.broken)
 
     @property
-    def moment(self) -> MomentVerb | None:
+    def global_step(self) -> GlobalVerb | None:
         """Its verb, if it concerns all nodes."""
-        return find_look(self.record.verb).moment if self.record else None
+        return find_look(self.record.verb).global_step if self.record else None
 
     @property
-    def is_moment(self) -> bool:
-        return self.moment is not None
+    def is_global(self) -> bool:
+        return self.global_step is not None
 
     @property
     def is_visible(self) -> bool:
-        return bool(self.is_moment or self.events or self.sent or self.ended)
+        return bool(self.is_global or self.events or self.sent or self.ended)
 
 
 def find_operation(pid: Pid, state: State) -> Input | None:

@@ -96,7 +96,7 @@ class Layout:
     start, end  the two ends of its own steps; its past lies left of `start`
     scale       the scale of its own steps, times their zoom
     events      an event without a position lies before the figure
-    moments     the steps that concern all nodes, each of which is a vertical line
+    global steps     the steps that concern all nodes, each of which is a vertical line
     tips        where each message ends that is lost or still in flight
     breaks      the gaps that stand for omitted steps
     """
@@ -107,14 +107,14 @@ class Layout:
     shows_past: bool = False
     captions: list[Caption] = field(default_factory=list)
     events: dict[NodeEvent, float] = field(default_factory=dict)
-    moments: dict[RunStep, float] = field(default_factory=dict)
+    global_steps: dict[RunStep, float] = field(default_factory=dict)
     tips: dict[Transfer, float] = field(default_factory=dict)
     breaks: list[Break] = field(default_factory=list)
 
     def add(self, positions: Positions, origin: float, zoom: float) -> None:
         """Take over some positions, multiplied by `zoom` and moved right to `origin`."""
         self.events |= {event: origin + x * zoom for event, x in positions.events.items()}
-        self.moments |= {step: origin + x * zoom for step, x in positions.moments.items()}
+        self.global_steps |= {step: origin + x * zoom for step, x in positions.global_steps.items()}
         self.tips |= {message: origin + x * zoom for message, x in positions.tips.items()}
         self.breaks += [Break(origin + x * zoom, omitted) for x, omitted in positions.breaks]
 

@@ -112,7 +112,7 @@ def _draw_section(mode: Mode, left: float, right: float, y: int, is_over: bool) 
 def draw_partitions(window: Window, start: State, steps: Sequence[RunStep]) -> Iterator[Shape]:
     """Draw a zigzag for each wall, from the step that raises it to the next cut or heal."""
     xs = {step: x for x, omitted in window.layout.breaks for step in omitted}
-    xs |= window.layout.moments
+    xs |= window.layout.global_steps
     changes = [step for step in steps if step.verb in PARTITION_VERBS]
     worlds = [start.world, *(step.state.world for step in changes)]
     edges = [window.area.left, *(xs[step] for step in changes), window.area.right]

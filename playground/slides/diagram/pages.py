@@ -208,7 +208,7 @@ class Diagram:
         """Return the messages of some steps, and all their captions, the most needed first."""
         traffic = SlideTraffic(steps, focus.reword(beat), focus, self.wording)
         events = EventCaptioner(steps, beat, focus, self.wording, traffic, on_cards, gap)
-        captions = [*events.caption_moments()]
+        captions = [*events.caption_global_steps()]
         captions += MessageCaptioner(traffic, self.wording, gap).list_captions()
         captions += events.list_captions()
         if traffic.is_outline:

@@ -15,9 +15,10 @@ Captions lie in horizontal *strips*: above, on or below a lifeline, and for thos
 between lifelines. For each strip, it is enough to know how far it is taken. This only makes room
 for the captions; `placement` chooses their exact spots.
 
-A moment is drawn as a vertical line. A turning point, such as a crash, keeps its order with all
-other events. Siblings are the messages that one event sent. `n` is the number of a step: an event's
-own, or the one that sends a message. A message's `end` is the step that delivers or loses it.
+A global step is drawn as a vertical line. A turning point, such as a crash, keeps its order with
+all other events. Siblings are the messages that one event sent. `n` is the number of a step: an
+event's own, or the one that sends a message. A message's `end` is the step that delivers or loses
+it.
 
 Distances are pixels. To fit a figure's width, those of arrows and events are multiplied by a
 scale, while captions keep their size.
@@ -30,7 +31,7 @@ from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
 from playground.session.verbs import StepVerb
-from playground.slides.diagram.captions import Caption, Place, Subject, list_moments
+from playground.slides.diagram.captions import Caption, Place, Subject, list_global_steps
 from playground.slides.diagram.events import NodeEvent, RunStep, Transfer
 from playground.slides.diagram.wording import ROW_HEIGHT
 
@@ -108,7 +109,7 @@ class Positions:
     """Where the events of some steps go, with room for `captions`. Only the `shown` take any.
 
     events   the position of each; those of omitted steps lie at their break
-    moments  that of each step that has a vertical line
+    global steps  that of each step that has a vertical line
     tips     where each message ends that is lost or still in flight
     extents  how much room is used after each step
 
@@ -127,7 +128,7 @@ class Positions:
         zoom: float = 1,
     ) -> None:
         self.events: dict[NodeEvent, float] = {}
-        self.moments: dict[RunStep, float] = {}
+        self.global_steps: dict[RunStep, float] = {}
         self.tips: dict[Transfer, float] = {}
         self.breaks: list[Break] = []
         self.extents: list[float] = []
@@ -150,7 +151,7 @@ class Positions:
         self._output_ends: dict[Pid, float] = defaultdict(float)  # of each node's last label
         self._last_input = 0.0
         self._last_output = 0.0
-        self._moment_captions_end = 0.0
+        self._global_captions_end = 0.0
         self._caption_ends: dict[Caption, float] = {}  # the earliest end of each caption's arrows
         self._is_compressed = scale < COMPRESSED_SCALE
         self._overhang = OVERHANG if self._is_compressed else 0
@@ -168,11 +169,11 @@ class Positions:
         return min([room / self.width, *zooms])
 
     def _place_steps(self, steps: Sequence[RunStep], shown: Collection[int] | None) -> None:
-        moments = {*list_moments(steps)}
+        global_steps = {*list_global_steps(steps)}
         previous = None
         for step in steps:
             if shown is None or step.n in shown:
-                self._place_step(step, previous, step in moments)
+                self._place_step(step, previous, step in global_steps)
             else:
                 self._omit(step, is_first=previous is None or previous.n in shown)
             self.extents.append(max(self._extent, self._rightmost_event))
@@ -191,12 +192,12 @@ class Positions:
         self._floor = after_break
         self._arrows_end = after_break
 
-    def _place_step(self, step: RunStep, previous: RunStep | None, is_moment: bool) -> None:
+    def _place_step(self, step: RunStep, previous: RunStep | None, is_global: bool) -> None:
         self._raise_floor(step, previous)
         for event in step.events.values():
             self.events[event] = self._find_position(event)
-        if is_moment:
-            self._place_moment(step)
+        if is_global:
+            self._place_global_step(step)
         for event in step.events.values():
             self._record_limits(event)
         for message in step.ended:
@@ -223,23 +224,23 @@ class Positions:
         self.tips[message] = max(self._allot_arrow(message), stub)
         self._extent = max(self._extent, self.tips[message])
 
-    def _place_moment(self, step: RunStep) -> None:
+    def _place_global_step(self, step: RunStep) -> None:
         """Place a step that concerns all nodes, such as the end of a round, at one position."""
         half_caption = self._measure_caption("moment", step) / 2
         # Before a heal, the messages in flight need room to wait at the partition.
         waiting = STUB if step.verb is StepVerb.HEAL and step.state.flights else 0
         limits = [self._rightmost_event + (ORDER_GAP + waiting) * self.scale]
         if half_caption:
-            limits.append(self._moment_captions_end + half_caption)
+            limits.append(self._global_captions_end + half_caption)
         limits += (self.events[event] for event in step.events.values())
         x = max(limits)
         self.events |= dict.fromkeys(step.events.values(), x)
-        self.moments[step] = x
+        self.global_steps[step] = x
         self._rightmost_event = x
         self._arrows_end = x
         self._floor = x + ORDER_GAP * self.scale
         if half_caption:
-            self._moment_captions_end = x + half_caption + EVENT_GAP
+            self._global_captions_end = x + half_caption + EVENT_GAP
             self._extent = max(self._extent, x + half_caption)
 
     def _measure_caption(self, place: Place, subject: Subject) -> float:
@@ -332,7 +333,7 @@ class Positions:
     def _find_start(self, message: Transfer) -> float:
         """Return where an arrow begins to slant: at its sender, or at the heal that frees it."""
         sent = self.events.get(message.source, EARLIER_X)
-        return max(sent, self.moments.get(message.healed, sent)) if message.healed else sent
+        return max(sent, self.global_steps.get(message.healed, sent)) if message.healed else sent
 
     def _allot_arrow(self, message: Transfer) -> float:
         """Take room for one more arrow, and return the leftmost position at which it can end.
@@ -371,9 +372,9 @@ class Positions:
 
     def _place_loss(self, message: Transfer, step: RunStep) -> None:
         """Place the cross of a lost message. One that expires at a vertical line ends there."""
-        has_expired = message.n < step.n and step in self.moments
+        has_expired = message.n < step.n and step in self.global_steps
         if has_expired:
-            x = self.moments[step]
+            x = self.global_steps[step]
         else:
             earliest = max(self._floor, self._allot_arrow(message))
             x = self._dodge_siblings(message, earliest, LOSS_GAP)

@@ -44,8 +44,8 @@ CROSS_DISTANCE_Y = 14
 FLUSH = 0.95
 """The `across` of a label that begins at its point."""
 
-MOMENT_SHIFTS = (0, 0.5, -0.5, FLUSH, -FLUSH)
-EVENT_SHIFTS = (*MOMENT_SHIFTS, 1.1, -1.1, 1.3, -1.3)
+GLOBAL_SHIFTS = (0, 0.5, -0.5, FLUSH, -FLUSH)
+EVENT_SHIFTS = (*GLOBAL_SHIFTS, 1.1, -1.1, 1.3, -1.3)
 """The values of `across` that are tried for the label of a vertical line, and of an event."""
 
 TOP_COST = 2
@@ -99,11 +99,11 @@ def list_loss_spots(cross: Point) -> list[Anchor]:
     ]
 
 
-def list_moment_spots(x: float, area: Box) -> list[Anchor]:
+def list_global_spots(x: float, area: Box) -> list[Anchor]:
     """Return the spots at the top and the bottom of a vertical line."""
-    at_top = [Anchor(TOP_COST + abs(shift), x, area.top, shift, 1) for shift in MOMENT_SHIFTS]
+    at_top = [Anchor(TOP_COST + abs(shift), x, area.top, shift, 1) for shift in GLOBAL_SHIFTS]
     at_bottom = [
-        Anchor(BOTTOM_COST + abs(shift), x, area.bottom, shift, -1) for shift in MOMENT_SHIFTS
+        Anchor(BOTTOM_COST + abs(shift), x, area.bottom, shift, -1) for shift in GLOBAL_SHIFTS
     ]
     return at_top + at_bottom
 
@@ -116,7 +116,7 @@ def list_cut_spots(x: float, area: Box, is_at_start: bool) -> list[Anchor]:
     """
     corner = [Anchor(0, area.left, area.top, 1, 1)] if is_at_start else []
     at_bottom = [Anchor(1, x, area.bottom, across, -1) for across in (1, 0, -1)]
-    return [*corner, *at_bottom, *list_moment_spots(x, area)]
+    return [*corner, *at_bottom, *list_global_spots(x, area)]
 
 
 def list_spots_around(

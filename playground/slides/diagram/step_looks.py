@@ -7,8 +7,8 @@ from playground.session.verbs import StepVerb
 
 Outcome = Literal["in flight", "delivered", "lost", "withdrawn"]
 
-MomentVerb = Literal[StepVerb.TICK, StepVerb.ADVANCE, StepVerb.CUT, StepVerb.HEAL]
-"""A moment is drawn as a vertical line."""
+GlobalVerb = Literal[StepVerb.TICK, StepVerb.ADVANCE, StepVerb.CUT, StepVerb.HEAL]
+"""A global step is drawn as a vertical line."""
 
 
 class StepLook(NamedTuple):
@@ -17,13 +17,13 @@ class StepLook(NamedTuple):
     outcome           what becomes of its message
     tag               the colour of the caption at its node
     is_turning_point  it is always captioned at its node, and keeps its order with all other events
-    moment            its verb, if it concerns all nodes
+    global step            its verb, if it concerns all nodes
     """
 
     outcome: Outcome = "in flight"
     tag: str = "warn"
     is_turning_point: bool = False
-    moment: MomentVerb | None = None
+    global_step: GlobalVerb | None = None
 
 
 @cache
@@ -50,6 +50,6 @@ def find_look(verb: StepVerb) -> StepLook:
         case StepVerb.RECOVER:
             return StepLook(tag="warn", is_turning_point=True)
         case StepVerb.TICK | StepVerb.ADVANCE | StepVerb.CUT | StepVerb.HEAL:
-            return StepLook(moment=verb)
+            return StepLook(global_step=verb)
         case _:
             assert_never(verb)

@@ -68,7 +68,7 @@ FILLERS = ("at", "by", "for", "from", "in", "of", "on", "to")
 
 
 class Wording:
-    """Words the moments, messages and events of a run.
+    """Words the global steps, messages and events of a run.
 
     `expected` are the fields that the script checks, and `narrated` the words of its narration.
     Where a method takes `most`, that is the most rows for one text. A clock's reading and a second
@@ -94,10 +94,10 @@ class Wording:
         # Each node's first role. A traitor that runs other code still plays it for the others.
         self.roles = {view.pid: view.role for view in reversed(views)}
 
-    def name_moment(self, step: RunStep) -> Line:
+    def name_global_step(self, step: RunStep) -> Line:
         """Return the label of a step that concerns all nodes."""
         world = step.state.world
-        verb = step.moment
+        verb = step.global_step
         assert verb is not None
         match verb:
             case StepVerb.TICK:
