@@ -144,12 +144,13 @@ class OpenSession:
         return cls.free_play(protocol, setup)
 
     def make_successor(
-        self, replay: ReloadedSession, moves: Sequence[TranscriptGroup]
+        self, replay: ReloadedSession, groups: Sequence[TranscriptGroup]
     ) -> OpenSession:
-        """Return this session's successor, after `moves` were replayed on edited files.
+        """Return this session's successor, after `groups` of commands were replayed on edited
+        files.
 
-        Its journal replaces this session's, unless that is the first to hold moves that could not
-        be replayed.
+        Its journal replaces this session's, unless that is the first to hold commands that could
+        not be replayed.
         """
         session = replay.session
         playback = replay.playback
@@ -167,7 +168,7 @@ class OpenSession:
         opened.is_lane = self.is_lane
         opened.review = self.review
         if replay.problems:
-            opened._unreplayed = moves
+            opened._unreplayed = groups
             opened._tips_after_reload = session.history.mark().tips
         return opened
 
@@ -454,7 +455,7 @@ class OpenSession:
         return played
 
     def explain_failed_step(self, error: str) -> str:
-        """Return the error of a script's step, unless that would blame it for the user's moves."""
+        """Return the error of a script's step, unless that would blame it for the user's steps."""
         if self.is_continued_off_script:
             return f"the script cannot go on from here; {key_of('return')} returns to it"
         return error

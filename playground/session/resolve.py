@@ -1,8 +1,9 @@
 """Resolves commands to actions, by looking up the messages, timers, nodes and fields they name.
 
 A `Selector` names messages in flight by id, as in `m3`, or by kind, link and fields, as in `Prepare
-p1>*`. Layers may define events of the same name, so a name resolves to several classes. A *variant*
-is a subclass of an event that repeats its label, and is also selected by the name of that original.
+p1>*`. Layers may define events of the same name, so a name resolves to several classes. A subclass
+of an event that repeats its label counts as a variant of it, and is also selected by the name of
+that original.
 """
 
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,8 @@
 """Finds the loops that may never end, and measures how far a running one is from its end.
 
-A loop is *suspect* if it is a `while`, a `for` over a list that its body extends, or if it consumes
-something that is built from an endless iterator. Any other `for` or comprehension most likely ends.
+A loop counts as suspect if it is a `while`, a `for` over a list that its body extends, or if it
+consumes something that is built from an endless iterator. Any other `for` or comprehension most
+likely ends.
 
 The watchdog uses both to tell a slow loop from an endless one. The distance of `while i < n` is the
 difference between `i` and `n`, and that of `while queue` is the queue's length. It is read from the

@@ -1,6 +1,6 @@
 """Decides which arrows of a space-time diagram stand out, and which are drawn faintly.
 
-Every message is drawn, and a *routine* one is faint. Which are routine depends on the figure:
+Every message is drawn, and a routine one is faint. Which count as routine depends on the figure:
 
 - In any figure but a very sparse one, idle messages are: those of a timer of which none leads to a
   change, as with heartbeats, and the replies to them. So are the messages that a round sends to
@@ -9,7 +9,7 @@ Every message is drawn, and a *routine* one is faint. Which are routine depends 
   (acknowledgements, and those still in flight) and repeats are routine too, unless they are faulty,
   refusals, cited or *salient*. Salient ones are drawn thick: the narration names them, they end in
   a violation, or they begin an attempt. If timers start ballot after ballot, or term after term,
-  each is an *attempt*.
+  each is an attempt.
 - An outline that explains a failure needs only the faults, and what leads to the steps that the
   explanation cites.
 

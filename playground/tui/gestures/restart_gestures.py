@@ -131,7 +131,7 @@ class RestartGestures(GesturePart):
         self.load_edits(f"Fix the file, then press {key_of('reload')}.")
 
     def load_edits(self, advice: str) -> None:
-        """Load the edited files, and replay the user's moves on them. `advice` follows an error."""
+        """Load the edited files, and replay the user's commands. `advice` follows an error."""
         old = self.opened
         self._pause()
         try:
@@ -140,17 +140,17 @@ class RestartGestures(GesturePart):
             retry = partial(self.load_edits, advice)
             if consent_screen.ask_if_refused(self.screen.app, refusal, retry):
                 return
-        # If the last reload failed to replay some moves, and the user has taken no step since, its
-        # moves are tried again. The shortened run would lack them.
-        moves = old.unreplayed or reload.group_transcript(old.session, old.playback)
-        self.play.sync(self.play.since)  # reading the moves travels through the history
-        task = reload.reload(old.session, old.playback, moves)
-        if error := self._commands.wait_for(task, lambda: self._finish_reload(task.result, moves)):
+        # If the last reload failed to replay some commands, and the user has taken no step since, its
+        # commands are tried again. The shortened run would lack them.
+        groups = old.unreplayed or reload.group_transcript(old.session, old.playback)
+        self.play.sync(self.play.since)  # reading the commands travels through the history
+        task = reload.reload(old.session, old.playback, groups)
+        if error := self._commands.wait_for(task, lambda: self._finish_reload(task.result, groups)):
             advice = f"The run and its code are unchanged. {advice}"
             self.screen.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
 
     def _finish_reload(
-        self, replay: reload.ReloadedSession | None, moves: Sequence[reload.TranscriptGroup]
+        self, replay: reload.ReloadedSession | None, groups: Sequence[reload.TranscriptGroup]
     ) -> None:
         if replay is None:
             self.play.notice("stopped; nothing was reloaded", wrong=False)
@@ -159,7 +159,7 @@ class RestartGestures(GesturePart):
         details = self._describe_problems(replay) if replay.problems else []
         details += [f"The script {each.describe_failure()}." for each in replay.unmet]
         notice = f"reloaded and replayed to event {replay.session.state.step:,}"
-        self.screen.post_message(Restarted(old.make_successor(replay, moves), notice, details))
+        self.screen.post_message(Restarted(old.make_successor(replay, groups), notice, details))
 
     def _describe_problems(self, replay: reload.ReloadedSession) -> list[str]:
         what = "The run" if replay.stopped else "Another branch of the run"

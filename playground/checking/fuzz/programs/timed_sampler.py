@@ -1,6 +1,6 @@
 """Timed runs of a program as a campaign's Sampler.
 
-A *timed run* follows a schedule of requests and faults on one clock, as Maelstrom's tests do, and
+A timed run follows a schedule of requests and faults on one clock, as Maelstrom's tests do, and
 keeps no worlds. A `TimedTrial` carries out one. A failure is shrunk twice: first as a schedule, and
 then as the steps of a session that repeats it.
 

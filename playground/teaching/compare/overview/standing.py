@@ -1,8 +1,8 @@
 """The state of a comparison after a step, from which its overview is drawn.
 
 A `Standing` has a `LaneStanding` for each lane at one step, whose `LaneRun` knows the lane's run up
-to the end of that step. A *phase* is a part of a run in which the sides of the network stay the
-same. A lane is a *store* if its clients read and write.
+to the end of that step. Each cut or heal that alters the sides of the network begins a phase of the
+run. A lane is a *store* if its clients read and write.
 """
 
 from collections import Counter
