@@ -109,7 +109,7 @@ class Positions:
     """Where the events of some steps go, with room for `captions`. Only the `shown` take any.
 
     events   the position of each; those of omitted steps lie at their break
-    global steps  that of each step that has a vertical line
+    global_steps  that of each step that has a vertical line
     tips     where each message ends that is lost or still in flight
     extents  how much room is used after each step
 
