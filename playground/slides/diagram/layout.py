@@ -93,12 +93,12 @@ WANTED_PAST_ZOOM = 2
 class Layout:
     """The horizontal positions in pixels of what a figure shows, and its captions.
 
-    start, end  the two ends of its own steps; its past lies left of `start`
-    scale       the scale of its own steps, times their zoom
-    events      an event without a position lies before the figure
-    global_steps     the steps that concern all nodes, each of which is a vertical line
-    tips        where each message ends that is lost or still in flight
-    breaks      the gaps that stand for omitted steps
+    start, end    the two ends of its own steps; its past lies left of `start`
+    scale         the scale of its own steps, times their zoom
+    events        an event without a position lies before the figure
+    global_steps  the steps that concern all nodes, each of which is a vertical line
+    tips          where each message ends that is lost or still in flight
+    breaks        the gaps that stand for omitted steps
     """
 
     start: float

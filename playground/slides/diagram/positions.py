@@ -108,10 +108,10 @@ class Break(NamedTuple):
 class Positions:
     """Where the events of some steps go, with room for `captions`. Only the `shown` take any.
 
-    events   the position of each; those of omitted steps lie at their break
+    events        the position of each; those of omitted steps lie at their break
     global_steps  that of each step that has a vertical line
-    tips     where each message ends that is lost or still in flight
-    extents  how much room is used after each step
+    tips          where each message ends that is lost or still in flight
+    extents       how much room is used after each step
 
     `lifelines` has the index of each node's lifeline, and `gap` is their distance. The labels of
     outputs keep their room even if the positions are then multiplied by a `zoom` below 1.

@@ -17,7 +17,7 @@ class StepLook(NamedTuple):
     outcome           what becomes of its message
     tag               the colour of the caption at its node
     is_turning_point  it is always captioned at its node, and keeps its order with all other events
-    global_step            its verb, if it concerns all nodes
+    global_step       its verb, if it concerns all nodes
     """
 
     outcome: Outcome = "in flight"
