@@ -1,4 +1,4 @@
-"""Projections: an author's abstract view of the state, which guides the fuzzer."""
+"""A *projection* keeps the part of a state that matters to an author, and so guides the fuzzer."""
 
 from collections.abc import Callable, Hashable, Sequence
 from typing import Any
