@@ -140,8 +140,8 @@ class RestartGestures(GesturePart):
             retry = partial(self.load_edits, advice)
             if consent_screen.ask_if_refused(self.screen.app, refusal, retry):
                 return
-        # If the last reload failed to replay some commands, and the user has taken no step since, its
-        # commands are tried again. The shortened run would lack them.
+        # If the last reload failed to replay some commands, and the user has taken no step since,
+        # its commands are tried again. The shortened run would lack them.
         groups = old.unreplayed or reload.group_transcript(old.session, old.playback)
         self.play.sync(self.play.since)  # reading the commands travels through the history
         task = reload.reload(old.session, old.playback, groups)
