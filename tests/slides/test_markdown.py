@@ -231,14 +231,14 @@ def test_a_failed_export_leaves_the_old_one_whole(
 ) -> None:
     write_markdown([COVER, *map(make_figure_page, "ab")], tmp_path)
     before = read_folder(tmp_path)
-    write_draft = writing._write_draft
+    write_temporary = writing._write_temporary
 
     def fill_disk(data: bytes, path: Path, *others: Any) -> Path:
         if path.suffix == ".svg":
             raise OSError(28, "No space left on device")
-        return write_draft(data, path, *others)
+        return write_temporary(data, path, *others)
 
-    monkeypatch.setattr(writing, "_write_draft", fill_disk)
+    monkeypatch.setattr(writing, "_write_temporary", fill_disk)
     with pytest.raises(BadInput, match="is unchanged: No space"):
         write_markdown([COVER, make_figure_page("c")], tmp_path)
     assert read_folder(tmp_path) == before

@@ -37,6 +37,6 @@ def test_each_kind_of_action_is_counted_in_the_overview_and_drawn_on_slides(kind
     history, last = session.history, session.state.step
     assert type(history.action(last)).__name__ == kind
     assert [count for _, count in RunOverview(session).span(last, last).counts] == [1]
-    moves = [(history.action(n), result) for n, result in history.walk(1, last)]
-    step = record_run(history.at(0), moves)[-1]
-    assert step.events or step.sent or step.ended or step.is_moment
+    taken = [(history.action(n), result) for n, result in history.walk(1, last)]
+    step = record_run(history.at(0), taken)[-1]
+    assert step.events or step.sent or step.ended or step.is_global
