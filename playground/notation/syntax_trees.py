@@ -1,4 +1,4 @@
-"""The first stage of parsing the notation: from text to syntax trees, which have no types yet."""
+"""The first pass of parsing the notation: from text to syntax trees, which have no types yet."""
 
 import re
 from typing import Literal

@@ -3,7 +3,7 @@
     -  None      true      12      A  "any text"      (1, p1)      {a1, a2}      {a1: (1, A)}
     Prepare((1, p1))       a message inside a value, or another record
 
-Parsing has two stages: `syntax_trees.read` builds a tree, and `conform` converts it to the expected
+Parsing has two passes: `syntax_trees.read` builds a tree, and `conform` converts it to the expected
 type.  So `A` needs no quotes, and `1` can be a number in one field and a name in another. Only
 where the type is `Any` does the text decide.
 """

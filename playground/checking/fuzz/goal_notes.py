@@ -233,12 +233,12 @@ def _confirm(
     if stuck is None:
         return None
     session, ending = stuck
-    sequel = Ending(session.fork(), hang.goal, is_optional=True)
-    if not any(sequel.advance(requests) for requests in rounds):
+    continued = Ending(session.fork(), hang.goal, is_optional=True)
+    if not any(continued.advance(requests) for requests in rounds):
         return None
     verdict = hang.goal(session.world)
     why = str(verdict) if isinstance(verdict, Clash) else ""
-    commands = tuple(line.command for line in sequel.lines)
+    commands = tuple(line.command for line in continued.lines)
     return GoalNote(hang.goal, why, reason, start.state.step, session, ending, commands)
 
 

@@ -1,4 +1,4 @@
-"""What the line mode says: after a move only what is new, and the rest on request."""
+"""What the line mode says: after a command only what is new, and the rest on request."""
 
 import re
 from collections.abc import Iterator

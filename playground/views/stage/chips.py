@@ -1,8 +1,8 @@
 """The text of a message's chip: its name, and as much of its content as tells it from others.
 
-A chip is the box that stands for a message in flight, or for several equal ones. It reads
-"‖ p1: 2× Prepare 7": signs for its state, its senders, its count, and its label. The senders are a
-part of the route, so they give way to the value (see `message_labels`).
+Equal messages share a chip. It reads "‖ p1: 2× Prepare 7": signs for its state, its senders, its
+count, and its label. The senders are a part of the route, so they give way to the value (see
+`message_labels`).
 """
 
 import re

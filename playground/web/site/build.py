@@ -120,11 +120,11 @@ def _rehearse(
 ) -> tuple[dict[str, bytes], bytes]:
     """Run the app under Pyodide in Node.js, and return its bytecode and its picture."""
     with TemporaryDirectory() as temporary:
-        engine, stage, out = (Path(temporary, name) for name in ("pyodide", "stage", "out"))
+        engine, source, out = (Path(temporary, name) for name in ("pyodide", "source", "out"))
         write_all(engine, pyodide)
-        write_all(stage, files)
+        write_all(source, files)
         out.mkdir()
-        command = [node, *map(str, (Path(__file__).with_name("rehearse.mjs"), engine, stage, out))]
+        command = [node, *map(str, (Path(__file__).with_name("rehearse.mjs"), engine, source, out))]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=False)
         if done.returncode:
             errors = done.stderr.decode(errors="replace").strip()

@@ -1,4 +1,4 @@
-// Runs playground.web.wasm.rehearsal under Node.js: node rehearse.mjs PYODIDE STAGE OUT
+// Runs playground.web.wasm.rehearsal under Node.js: node rehearse.mjs PYODIDE SOURCE OUT
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -8,13 +8,13 @@ process.on("uncaughtException", (error) => {
   process.exit(1);
 });
 
-const [runtime, stage, out] = process.argv.slice(2);
+const [runtime, source, out] = process.argv.slice(2);
 const { loadPyodide } = await import(pathToFileURL(join(runtime, "pyodide.mjs")));
 const python = await loadPyodide({ indexURL: runtime });
 
 for (const [inside, root] of [
-  ["/lib/python3.14/site-packages", join(stage, "lib/python3.14/site-packages")],
-  ["/mnt/home", join(stage, "home/pyodide")],
+  ["/lib/python3.14/site-packages", join(source, "lib/python3.14/site-packages")],
+  ["/mnt/home", join(source, "home/pyodide")],
   ["/mnt/out", out],
 ]) {
   python.FS.mkdirTree(inside);

@@ -34,7 +34,7 @@ class LateMessage(NamedTuple):
 
     @property
     def is_lost(self) -> bool:
-        """Whether it is dropped, and no copy of it arrives. Then it is not late, and in no race."""
+        """Whether it is dropped, and no copy of it arrives. Then it is in no race."""
         return self.lost is not None and self.arrives is None
 
 

@@ -8,7 +8,7 @@ from playground.checking.model_checker.random_runs.reach import Reach
 from playground.core import Action
 
 Kind = Literal["safety", "exception", "liveness", "hang"]
-"""Kinds of failure, the most serious first. A hang is a dead end that further requests may end."""
+"""Kinds of failure, the most serious first. "hang" is for one that further requests may end."""
 
 MAX_SUSPECTS = 3
 """The number of suspects that a tally keeps for each property."""
