@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 from base64 import b64decode
 from collections.abc import Iterable
 from dataclasses import replace
@@ -36,7 +37,7 @@ else:
     play = lazy_import("playground.tui.screens.play")
     presenter = lazy_import("playground.tui.screens.presenter")
 
-STYLES = str(Path(hosts.__file__).with_name(Playground.CSS_PATH))
+STYLES = str(Path(inspect.getfile(Playground)).with_name(Playground.CSS_PATH))
 """Textual would look for the style sheet beside a subclass."""
 
 NOTICE_SECONDS = 20.0
