@@ -1,8 +1,8 @@
 """PowerPoint files, read back with python-pptx."""
 
+import gc
 import subprocess
 import sys
-from cProfile import Profile
 from io import BytesIO
 from pathlib import Path
 from zipfile import ZipFile
@@ -244,10 +244,16 @@ def test_the_properties_have_the_title_and_no_author(tmp_path: Path) -> None:
 
 def test_adding_a_slide_does_not_search_the_earlier_ones(tmp_path: Path) -> None:
     def count_calls(slides: int) -> int:
-        profile = Profile()
+        """cProfile would also count other threads, and the finalisers of earlier tests."""
         pages = slides * [TITLE._replace(notes=[line("Note")])]
-        profile.runcall(write_presentation, pages, tmp_path / "deck.pptx", True)
-        return sum(entry.callcount for entry in profile.getstats())
+        events = []
+        gc.collect()
+        sys.setprofile(lambda frame, event, argument: events.append(event))
+        try:
+            write_presentation(pages, tmp_path / "deck.pptx", True)
+        finally:
+            sys.setprofile(None)
+        return events.count("call") + events.count("c_call")
 
     _, few, more, most = map(count_calls, (1, 10, 40, 70))
     assert most - more < 1.01 * (more - few)
