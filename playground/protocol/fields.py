@@ -71,6 +71,8 @@ def layers(make: Callable[[Any, Any], Any], over: str = "", on_message: bool = T
 
     With `on_message=False` only a request creates an instance, and earlier messages are ignored. A
     layer that counts rounds needs this: otherwise the sender would choose when its round 1 begins.
+
+    `__layer_labels__ = {"slots": "slot {}"}` in the role names the instances on the screen.
     """
     return field(init=False, metadata={"layer": make, "over": over, "on_message": on_message})
 

@@ -1,7 +1,8 @@
 """Faults within the nodes' `start()`, which is over before a search takes its first step.
 
 Each choice of them gets its own `Start`. A crash comes before one of the node's messages or
-outputs, and a traitor withholds all messages of its start.
+outputs, and a traitor withholds all messages of its start. A limit on states counts for each
+`Start`. Random runs have no such faults.
 """
 
 from collections import Counter

@@ -13,6 +13,8 @@ A race must also concern the facts that clash. Almost any failure is avoided if 
 never arrives makes a node skip its work. Such a race is named only if that work is the harm itself,
 and no other order does the same work without harm.
 
+Only a message can be the late one, not a timer or a request.
+
 For example, p1's timer fires while the reply that would cancel it is in flight. A replay delivers
 the reply just before the timeout. If it then keeps the property, that is the race.
 """
