@@ -45,8 +45,13 @@ def test_a_journal_keeps_its_version(session: Session, is_scripted: bool) -> Non
 
 def test_a_saved_test_keeps_its_version(session: Session) -> None:
     program = load(session.protocol.place)
-    assert replay(program, [], spell_setup(program, session.setup)).nodes["n0"].shims == 3
-    assert replay(program, [], {"nodes": 1}).nodes["n0"].shims == 1
+    assert spell_setup(program, session.setup)["shims"] == 3
+    assert replay(program, [], {"nodes": 1, "shims": 1}).nodes["n0"].shims == 1
+
+
+def test_a_test_that_names_no_version_gets_the_newest(session: Session) -> None:
+    """With the first, `finish` fails a correct program whose retries are slow."""
+    assert replay(load(session.protocol.place), [], {"nodes": 1}).nodes["n0"].shims == 3
 
 
 def test_a_run_of_shims_2_keeps_the_old_versions_that_its_lww_kv_offered():
