@@ -2,6 +2,6 @@
 
 from playground.shared_package import share_package_name
 
-__version__ = "2.0.0"
+__version__ = "3.0.0"
 
 share_package_name()

@@ -55,6 +55,7 @@ COMMANDS = {
     "export lesson.toml --until 1 --to slides -o slides": 0,
     "export lesson.toml --until 1 --to markdown -o markdown": 0,
     "export lesson.toml --until 1 --to pptx -o deck.pptx": 0,
+    "export question.toml --to challenge -o handout.toml": 0,
     "search hopeful.py --set bug=hopeful --timers 1 --save changed.toml": 1,
     f"{SEARCH} --save found.toml": 1,
     f"{SEARCH} --save test_found.py": 1,
@@ -96,6 +97,14 @@ def store_solution():
     shutil.copyfile(opened.journal.path, "solution.journal")
 
 
+def store_attempt():
+    """Make the first move in an included challenge, and save that unsolved run."""
+    opened = OpenSession.open("one_forged_yes", 1)
+    opened.session.execute(SOLUTION[0])
+    opened.begin_save("attempt.toml").finish()
+    opened.close()
+
+
 def link_to_parts(name):
     """Yield links to parts from all over a course, each with the name of its lesson."""
     places = course.load(courses.find(name)).places
@@ -133,6 +142,7 @@ def store_all():
     Path(LINKS).write_text(json.dumps({"runs": runs, "parts": parts}, indent=2) + "\n", "utf-8")
     store_claim()
     store_solution()
+    store_attempt()
     store_progress()
 
 
