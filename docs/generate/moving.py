@@ -14,7 +14,7 @@ from typing import NamedTuple
 from rich.segment import Segment
 from rich.style import Style
 
-from docs.generate.pictures import DUEL, FONT, IMAGES, opened
+from docs.generate.pictures import DUEL, FONT, IMAGES, REFUSAL, opened
 from playground.tui.app import Playground
 from playground.tui.dialogs.forge_sheet import ForgeSheet
 from playground.tui.screens.play import Play
@@ -42,7 +42,7 @@ class Moment(NamedTuple):
 
 
 MOMENTS = (
-    Moment("", 4, "a1 refuses"),
+    Moment("", 4, f"If it arrives, {REFUSAL}"),
     Moment("enter", 1.5, "AcceptRefused"),
     Moment("down", 2, "a2 would send Accepted"),
     Moment("enter", 1, "Accepted"),

@@ -54,6 +54,9 @@ SIZE = (120, 40)
 DUEL = ("space",) * 5
 """The keys that play the duel until both leaders' Accept messages are in flight."""
 
+REFUSAL = "a1 refuses A in (1,p1): it has promised the higher (1,p2)"
+"""The reason that the duel then shows, and that the pages quote."""
+
 PICTURES = (
     Picture(
         "cluster",
@@ -70,8 +73,7 @@ PICTURES = (
         "consensus/px_duel",
         SIZE,
         DUEL,
-        ("Dueling leaders · 4 of 11", "1 of 6 in flight", "a1 refuses", " now ",
-         "safe so far"),
+        ("Dueling leaders · 4 of 11", "1 of 6 in flight", REFUSAL, " now ", "safe so far"),
     ),
     Picture(
         "lecture",
@@ -87,7 +89,8 @@ PICTURES = (
         (*DUEL, ":deliver Accept p2>a1,a2", ":forge Accept p1>a1,a2 n=(9,p1) value=A",
          ":deliver Accept p1>a1,a2 n=(9,p1)"),
         ("Agreement is violated", "ballot 1 of p2 chose B, ballot 9 of p1 chose A",
-         "Not a bug: the model excludes forged Accept"),
+         "Not a bug: the model excludes forged Accept",
+         "a2 overwrites B with A: no promise forbids (9,p1)"),
     ),
     Picture(
         "commander",

@@ -6,7 +6,8 @@ import re
 import pytest
 
 from docs.generate import figures, moving
-from docs.generate.pictures import LIMIT, PICTURES, Picture, rows, screenshot
+from docs.generate.pictures import LIMIT, PICTURES, REFUSAL, Picture, rows, screenshot
+from tests.helpers import ROOT
 from tests.tui.conftest import no_valence, quick_apps  # noqa: F401
 
 each_picture = pytest.mark.parametrize("picture", PICTURES, ids=lambda picture: picture.name)
@@ -55,3 +56,10 @@ def test_the_picture_that_moves_shows_how_a_forgery_breaks_agreement() -> None:
     assert len(asyncio.run(moving.frames())) > len(moving.MOMENTS)  # each moment checks itself
     kept = moving.PATH.read_text(encoding="utf-8")
     assert len(kept.encode()) < moving.LIMIT and "Agreement\u00a0is\u00a0violated" in kept
+
+
+def test_the_readmes_first_picture_is_described_with_the_reason_that_it_shows() -> None:
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    description, path = re.findall(r"!\[([^]]*)\]\(([^)]*)\)", readme)[0]
+    assert ROOT / path == moving.PATH and REFUSAL in description
+    assert REFUSAL in moving.MOMENTS[0].shows
