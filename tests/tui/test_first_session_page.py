@@ -7,7 +7,7 @@ from tests.tui.driver import on_screen, starting
 
 @on_screen
 async def test_a_reader_gets_from_a_lesson_through_a_fault_to_the_semester() -> None:
-    bar, answer = (b.text for b in blocks("docs/first_session.md") if b.language == "text")
+    reason, bar, answer = (b.text for b in blocks("docs/first_session.md") if b.language == "text")
     async with starting(Playground(), (80, 24)) as driver:
         assert "▸   Tutorial: you are the network" in driver.text()
         await driver.type("tpc_happy")
@@ -15,6 +15,7 @@ async def test_a_reader_gets_from_a_lesson_through_a_fault_to_the_semester() -> 
         assert "When is the transaction committed?" in driver.text()
         await driver.press("2", "c", "enter")
         await driver.until(lambda: bar.strip() in driver.text())
+        assert reason.strip() in driver.text()
         await driver.press("!")
         await driver.until(lambda: all(line in driver.text() for line in answer.splitlines()))
         await driver.press("escape", "u", *["space"] * 5)  # one shows the rules
