@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import TYPE_CHECKING
 
-from playground.core import Action, Ask, CannotStep, Deliver, Fire, Heal
-from playground.core.perfect_detector import oracle_corrections
+from playground.core import Action, Ask, CannotStep, Deliver, Fire, Heal, perform
+from playground.core.perfect_detector import oracle_corrections, oracle_reports
+from playground.protocol.detector import Accuse
 from playground.session.live import SettlingSchedule
 from playground.session.schedule import FairSchedule
 from playground.session.state import State
@@ -92,10 +93,27 @@ def _correct_oracles(session: Session) -> None:
     while down != session.world.down:
         down = session.world.down
         _resolve_choices(session)
-        for report in oracle_corrections(session.world):
+        for report in _list_due_reports(session.state):
             if report.pid not in session.world.down:
                 session.history.do(report)
                 _resolve_choices(session)
+
+
+def _list_due_reports(state: State) -> list[Ask]:
+    corrections = set(oracle_corrections(state.world))
+    reports = oracle_reports(state.world)
+    return [each for each in reports if each in corrections or _is_awaited_suspicion(state, each)]
+
+
+def _is_awaited_suspicion(state: State, report: Ask) -> bool:
+    """Check for a crash that a node has not been told of, and would react to.
+
+    A handler may only send or output. No field then shows whether it has had the report.
+    """
+    if not isinstance(report.input, Accuse):
+        return False
+    is_new = state.reports.get((report.pid, report.input.who)) != report.input
+    return is_new and perform(state.world, report).has_effect(state.world, report.pid)
 
 
 def _resolve_choices(session: Session) -> None:

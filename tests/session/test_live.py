@@ -151,6 +151,39 @@ def test_a_live_simulation_of_raft_holds_one_election():
     assert summary.verdicts()["committed"] == {"reached": 1}
 
 
+FALLBACK = """
+from playground.protocol import Message, Model, Role, upon
+from playground.protocol.detector import Accuse
+
+class Alarm(Message): pass
+
+class Node(Role):
+    alarms: int = 0
+
+    @upon(Accuse)
+    def warn(self, who):
+        self.send(Alarm(), to={"a", "b"} - {self.pid})
+
+    @upon(Alarm)
+    def count(self, src):
+        self.alarms += 1
+
+def setup(): return [Node("a"), Node("b"), Node("c")]
+def model(nodes): return Model(crashes=1, recovery=False)
+def workload(nodes): return []
+"""
+
+
+def test_finish_reports_a_crash_once_to_a_handler_that_only_sends(tmp_path):
+    path = tmp_path / "fallback.py"
+    path.write_text(FALLBACK)
+    run = played(str(path), "crash c", "finish")
+    assert [node.alarms for node in run.world.nodes.values()] == [1, 1, 0]
+    run.execute("ask a Accuse who=b")
+    run.execute("finish")
+    assert [node.alarms for node in run.world.nodes.values()] == [1, 2, 0]
+
+
 def test_finish_ends_where_the_fair_schedule_would_elect_forever():
     run = played("raft", "fire p1 ElectionTimeout", "deliver RequestVote p1>p3")
     run.execute("fire p3 ElectionTimeout")
