@@ -68,6 +68,14 @@ def test_it_assumes_only_what_was_held_fixed(cli: Cli, command: str, assumed: st
     assert cli(*command.split()).out.splitlines()[2] == f"Assumed: {assumed}."
 
 
+@pytest.mark.parametrize(
+    ("crashes", "is_limited"), [("1", False), ("2", True), ("replica=2", False)]
+)
+def test_it_says_if_the_models_groups_have_limited_the_crashes(cli, crashes, is_limited):
+    report = cli("search", "megastore", "--crashes", crashes, "--states", "20").out
+    assert ("no more nodes down at once than the model allows" in report) == is_limited
+
+
 def test_play_names_what_has_failed_and_counts_what_holds(terminal: Cli) -> None:
     closing = "Termination (decided) not reached.\n  Holds: 6 safety properties.\n"
     assert closing in terminal("play", "tpc_block", "--until", "4").out
