@@ -156,6 +156,15 @@ async def test_the_back_button_closes_what_covers_a_lecture_and_then_returns(key
 
 
 @on_screen
+async def test_only_outside_a_lecture_does_a_form_offer_the_back_button_for_earlier_values():
+    async with playing(size=SIZE, until=4) as d:
+        await d.press("w")
+        assert "earlier values" in d.text()
+        await d.press("escape", "L", "w")
+        assert d.where == "FormScreen" and "earlier values" not in d.text()
+
+
+@on_screen
 async def test_outside_a_lecture_the_back_button_scrolls_a_box():
     async with playing(size=SIZE, until=4) as d:
         await d.press("?", "pageup")

@@ -130,6 +130,8 @@ class FormScreen(Modal[None]):
             own = DIAL_KEYS
         elif isinstance(entry, Picks):
             own = MULTI_CHOICE_KEYS if entry.many else SINGLE_CHOICE_KEYS
+        elif any(getattr(each, "TAKES_PAGE_UP", False) for each in self.app.screen_stack[-2:]):
+            own = ()
         self.query_one(KeyHints).set_content(*KEYS, *own)
 
     def _build_rows(self) -> list[FieldRow]:
